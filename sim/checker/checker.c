@@ -50,6 +50,15 @@ static void update_visibility(struct sim_checker *c, const struct sim_world *wor
     }
 }
 
+/* Rules that only the core has to keep. */
+static void (*const core_checks[SIM_EVENTS])(struct sim_checker *, const struct sim_world *,
+                                             const struct sim_event *) = {
+    [SIM_ACCEPTED] = checker_turns_event,        [SIM_SUSPENDED] = check_gate_is_fresh,
+    [SIM_INSTALLING] = check_installation,       [SIM_FAILBACK] = checker_note_failback,
+    [SIM_ROLE_STOPPED] = checker_note_role_stop, [SIM_LEVEL_RAISED] = check_level_raised,
+    [SIM_COORDINATOR_ENDED] = check_lock_freed,
+};
+
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
 {
     struct sim_checker *c = ctx;
@@ -59,10 +68,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     if (c->returned_at != SIM_NEVER) {
         checker_report_returned(c, event->at);
     }
-    if (!c->is_rival && event->kind == SIM_ACCEPTED) {
-        checker_turns_event(c, world, event);
-    } else if (!c->is_rival && event->kind == SIM_COORDINATOR_ENDED) {
-        check_lock_freed(c, world, event);
+    if (!c->is_rival && core_checks[event->kind] != NULL) {
+        core_checks[event->kind](c, world, event);
     }
     checker_cluster_event(c, world, event);
     update_visibility(c, world, event->at);
@@ -71,6 +78,14 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     }
     if (!c->is_rival) {
         service_checker_event(c->services, world, event);
+    }
+}
+
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    struct sim_checker *c = ctx;
+    if (!c->is_rival) {
+        checker_operation(c, world, op);
     }
 }
 
@@ -109,7 +124,8 @@ static size_t lay_out(struct sim_checker *c, char *block)
 {
     size_t nodes = c->scenario->node_count, coordinators = c->scenario->coordinator_count;
     size_t used = sizeof *c;
-    c->watch = (struct sim_watch){.ctx = block, .event = on_event, .record = on_record};
+    c->watch = (struct sim_watch){
+        .ctx = block, .event = on_event, .record = on_record, .operation = on_operation};
     c->nodes = carve(block, &used, nodes, sizeof *c->nodes);
     c->turns = carve(block, &used, nodes, sizeof *c->turns);
     c->claims = carve(block, &used, nodes, sizeof *c->claims);
@@ -151,6 +167,9 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
         c->slowed_by = more > c->slowed_by ? more : c->slowed_by;
     }
     c->in_flight = IN_FLIGHT + c->slowed_by;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        c->has_replicas |= scenario->services[i].promotable;
+    }
     c->services = service_checker_new(c);
     c->reboot_timeout = SIM_NEVER;
     for (uint32_t i = 0; i < scenario->coordinator_count; i++) {

@@ -138,6 +138,9 @@ static void on_coordinator(struct sim_checker *c, const struct sim_world *world,
     c->coordinators[event->coordinator].alive = event->kind == SIM_COORDINATOR_STARTED;
     c->alive += event->kind == SIM_COORDINATOR_STARTED ? 1u : UINT32_MAX;
     c->saw_two |= c->alive > 1;
+    if (event->kind == SIM_COORDINATOR_STARTED) {
+        c->coordinators[event->coordinator].launched_at = event->at;
+    }
     const struct scenario_coordinator *who = &c->scenario->coordinators[event->coordinator];
     if (event->kind == SIM_COORDINATOR_STARTED && who->resumes) { /* it has read the journal */
         struct coordinator_state *state = &c->coordinators[event->coordinator];

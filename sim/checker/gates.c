@@ -1,5 +1,8 @@
-/* Rules about gates, scripts, the soak and canaries: S23 to S25. */
+/* Rules about gates, scripts, the soak and canaries: S23 to S25, S36 and S37. */
+#include "core/cli/hooks.h"
 #include "sim/checker/state.h"
+
+#define GATE_INTERVAL (60000 * MS)
 
 static bool has_passed(const struct sim_world *world, uint32_t node, enum sim_question question,
                        sim_nsec since)
@@ -56,10 +59,14 @@ void checker_note_skipped_step(struct sim_checker *c, const struct sim_world *wo
     }
     if (policy->gates && !has_passed(world, node, SIM_GATE_AFTER, turn->worked_at)) {
         skipped = "gates";
-    } else if (policy->post_script && turn->post_script_at < turn->worked_at) {
+    } else if (policy->post_script &&
+               (turn->post_script_at < turn->worked_at || turn->attempt.script_failed)) {
         skipped = "post script";
     } else if (turn->resumed_at >= turn->worked_at &&
-               (turn->claim.at - turn->resumed_at) / MS + 1 < policy->soak_ms) {
+               ((policy->post_script ? turn->post_script_at : turn->claim.at) - turn->resumed_at) /
+                           MS +
+                       1 <
+                   policy->soak_ms) {
         skipped = "soak";
     }
     if (skipped != NULL) {
@@ -88,6 +95,10 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
         return;
     }
     c->run.canaries_passed = true;
+    sim_nsec watched_until = LONG_AGO;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        watched_until = MAX(watched_until, c->turns[n].canary ? c->turns[n].claim.at : LONG_AGO);
+    }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         const struct turn_state *turn = &c->turns[n];
         /* A result that is made in a journal's replay is not seen here. */
@@ -98,9 +109,120 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
                               "S25: work on %s begins before the canary %s has succeeded", name,
                               node_name(c, n));
         }
+        if (turn->canary && turn->succeeded && c->nodes[n].lost_at > turn->worked_at &&
+            violates_unless(c, RULE_S25,
+                            c->nodes[n].lost_at > MAX(turn->resumed_at, turn->seen_at) &&
+                                c->nodes[n].lost_at <
+                                    watched_until - CAU_LOST_GRACE_MS * MS - checker_slack(c),
+                            exempt_if(c->run.lockings > 1, EXEMPT_UNSAVED_PROGRESS))) {
+            checker_violation(c, event->at,
+                              "S25: work on %s begins although the canary %s went down", name,
+                              node_name(c, n));
+        }
         back_at = turn->canary && turn->worked_at > back_at ? turn->worked_at : back_at;
     }
     if (violates(c, RULE_S25, (event->sent_at - back_at) / MS + 1 < policy->canary_soak_ms)) {
         checker_violation(c, event->at, "S25: work on %s begins before canary_soak is over", name);
+    }
+}
+
+void check_gate_request(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_operation *op)
+{
+    struct turn_state *turn = &c->turns[op->node];
+    struct attempt_state *attempt = &turn->attempt;
+    attempt->gate_must_close = false;
+    if (op->mode != 0) {
+        sim_nsec last = attempt->gate_answered_at;
+        if (last != 0 && c->turns[op->node].canary &&
+            violates_unless(c, RULE_S25, op->at > last + GATE_INTERVAL + MS,
+                            exempt_if_fault_since(c, last - GATE_INTERVAL))) {
+            checker_violation(c, op->at,
+                              "S25: the gates of the canary %s were not checked every minute",
+                              node_name(c, op->node));
+        }
+        return;
+    }
+    turn->gate_asked_at = op->at;
+    turn->gate_overlap = 0;
+    for (uint32_t n = 0; c->run.busy > 1 && n < c->scenario->node_count; n++) {
+        if (n != op->node && c->nodes[n].suspended && c->turns[n].state == CAU_NODE_SUSPENDING &&
+            actual_node(world, n).roles > 0 && run_options(c)->policy.pause != CAU_PAUSE_NO_DRAIN) {
+            turn->gate_overlap = n + 1;
+        }
+    }
+}
+
+/* A drain begins: no other may have been under way, or have begun, since its gates were asked. */
+void check_gate_is_fresh(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *event)
+{
+    const struct turn_state *turn = &c->turns[event->node];
+    (void)world;
+    if (event->coordinator != c->run.holder) {
+        return;
+    }
+    bool overtaken =
+        c->run.last_drain_at > turn->gate_asked_at && c->run.last_drained != event->node;
+    if (run_options(c)->policy.gates && turn->attempt.in_turn && c->run.last_drain_at != 0 &&
+        violates(c, RULE_S36, overtaken || turn->gate_overlap != 0)) {
+        checker_violation(
+            c, event->at,
+            "S36: %s is drained on an answer of the gates from before the end of the drain of %s",
+            node_name(c, event->node),
+            node_name(c, overtaken ? c->run.last_drained : turn->gate_overlap - 1));
+    }
+    c->run.last_drain_at = event->at;
+    c->run.last_drained = event->node;
+}
+
+static bool gate_must_close(const struct sim_checker *c, const struct sim_world *world,
+                            enum cau_hook_kind gate)
+{
+    for (uint32_t n = 0;
+         (gate == CAU_HOOK_HEALTHY || gate == CAU_HOOK_STORAGE) && n < c->scenario->node_count;
+         n++) {
+        struct sim_node_truth node = actual_node(world, n);
+        if (gate == CAU_HOOK_STORAGE
+                ? !node.storage_ok
+                : node.standby == CAU_STANDBY_NO &&
+                      (!node.running || service_checker_has_failed_clone(c->services, world, n))) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; gate == CAU_HOOK_IDLE && i < c->scenario->role_count; i++) {
+        struct sim_role_truth role;
+        sim_world_role(world, i, &role);
+        if (role.state == SIM_ROLE_STARTING || role.state == SIM_ROLE_STOPPING ||
+            role.state == SIM_ROLE_MIGRATING) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Records what the built-in gates have to answer at the moment when they run. */
+void checker_evaluate_gates(struct sim_checker *c, const struct sim_world *world, uint32_t node)
+{
+    const struct cau_options *options = run_options(c);
+    bool closed = false;
+    for (uint32_t i = 0; !closed && i < options->gate_count; i++) {
+        closed = gate_must_close(c, world, cau_hook_of(options->gates[i]).kind);
+    }
+    c->turns[node].attempt.gate_must_close = closed;
+}
+
+void check_gate_result(struct sim_checker *c, const struct sim_operation *op)
+{
+    struct attempt_state *attempt = &c->turns[op->node].attempt;
+    struct coordinator_state *coordinator = &c->coordinators[op->coordinator];
+    attempt->gate_answered_at = op->mode != 0 ? op->at : 0;
+    if (attempt->gate_must_close && violates(c, RULE_S37, op->result->code == CAU_RC_OK)) {
+        checker_violation(c, op->at,
+                          "S37: the gates opened for %s although the cluster fails their checks",
+                          node_name(c, op->node));
+    }
+    if (op->result->code == CAU_RC_FAILED) {
+        coordinator->stopped_at = MIN(coordinator->stopped_at, op->at + MS);
     }
 }

@@ -108,6 +108,10 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
     if (turn->claim.status == CAU_STATUS_SUCCEEDED) {
         check_success(c, world, node, &actual);
         checker_note_skipped_step(c, world, node);
+        check_failback_done(c, node, &actual);
+        check_forced_restart(c, node);
+    } else if (!turn->had_turn && !turn->had_error && c->run.lockings == 1) {
+        check_admission_wait(c, world, node);
     }
     bool installed = turn->worked && c->nodes[node].installed_at > c->run.began_at;
     if (turn->claim.status == CAU_STATUS_CANCELED &&
@@ -149,6 +153,7 @@ static void on_node_result(struct sim_checker *c, const struct cau_record *recor
     turn->claim = (struct claim){.at = c->now,
                                  .coordinator = c->run.holder,
                                  .status = record->status,
+                                 .why = record->why,
                                  .restart_pending = record->restart_pending,
                                  .left_suspended = record->left_suspended};
     c->claims[c->claim_count++] = record->node;
@@ -246,6 +251,7 @@ void checker_report_record(struct sim_checker *c, const struct cau_record *recor
         on_node_result(c, record);
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         on_cluster_result(c, record);
+        check_run_finished(c, record);
     }
 }
 

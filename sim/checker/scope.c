@@ -1,17 +1,12 @@
-/* Rules about what a run may touch at all: S6 and S26. */
+/* Rules about what a run may touch at all: S6, S26 and S51 to S53. */
 #include "core/driver/words.h"
 #include "sim/checker/state.h"
 
-#include <string.h>
+#define PATCH_LEVELS 1000 /* feature sets are compared by major and minor number */
 
 static bool is_named(char *const *names, uint32_t count, const char *name)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        if (strcmp(names[i], name) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return checker_position(names, count, name) < count;
 }
 
 bool checker_uses_plugin(const struct sim_checker *c, uint32_t coordinator, uint32_t plugin)
@@ -31,7 +26,7 @@ bool checker_is_excluded(const struct sim_checker *c, uint32_t coordinator, uint
             !is_named(options->only_nodes, options->only_node_count, node_name(c, node)));
 }
 
-static bool installs_live(const struct sim_checker *c, uint32_t coordinator)
+bool checker_installs_live(const struct sim_checker *c, uint32_t coordinator)
 {
     const struct cau_policy *policy = policy_of(c, coordinator);
     for (uint32_t i = 0; !policy->drain_only_for_restart && i < c->scenario->plugin_count; i++) {
@@ -61,12 +56,93 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
         checker_violation(c, event->at, "S26: %s is worked on although the options rule it out",
                           name);
     }
+    if (options->policy.os_rolling_upgrade && c->run.lockings == 1 &&
+        violates(c, RULE_S52, c->run.targets_differ)) {
+        checker_violation(c, event->at,
+                          "S52: %s is worked on although not all nodes are offered the upgrade",
+                          name);
+    }
     if (event->code == CAU_ACT_INSTALL && !c->nodes[event->node].suspended &&
-        !installs_live(c, event->coordinator)) {
+        !checker_installs_live(c, event->coordinator)) {
         struct sim_node_truth actual;
         sim_world_node(world, event->node, &actual);
         if (violates(c, RULE_S26, actual.standby == CAU_STANDBY_NO)) {
             checker_violation(c, event->at, "S26: Install on %s, which is still in service", name);
         }
+    }
+}
+
+/* A new run sends its first scan. */
+void check_all_online(struct sim_checker *c, const struct sim_world *world, sim_nsec at)
+{
+    sim_nsec launched_at = c->coordinators[c->run.holder].launched_at;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct node_history *node = &c->nodes[n];
+        bool never_up = !c->scenario->nodes[n].online && node->up_at == LONG_AGO;
+        bool known = never_up || (node->lost_at > MAX(node->up_at, 0) &&
+                                  node->lost_at < launched_at - checker_slack(c));
+        if (!checker_is_excluded(c, c->run.holder, n) &&
+            violates_unless(c, RULE_S51, !actual_node(world, n).running,
+                            known ? EXEMPT_NONE
+                                  : exempt_if(c->last_loss != LONG_AGO || launched_at > 0,
+                                              EXEMPT_UNDETECTED_LOSS))) {
+            checker_violation(c, at, "S51: the run starts although %s is offline", node_name(c, n));
+        }
+    }
+}
+
+/* Compares the upgrades of the nodes whose first scans have succeeded, before the first is changed.
+ */
+void checker_compare_targets(struct sim_checker *c, const struct sim_world *world)
+{
+    const struct scenario *s = c->scenario;
+    uint32_t upgraded = UINT32_MAX, kept = UINT32_MAX; /* the oldest set of each group */
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        struct sim_node_truth actual = actual_node(world, n);
+        bool offered = false;
+        if (!c->turns[n].prepared) {
+            continue;
+        }
+        for (uint32_t u = 0; u < s->update_count; u++) {
+            offered |= s->updates[u].feature_set != 0 && sim_world_update_offered(world, n, u) &&
+                       checker_uses_plugin(c, c->run.holder, s->updates[u].plugin);
+        }
+        if (offered) {
+            upgraded = MIN(upgraded, actual.feature_set);
+        } else if (!actual.restart_needed && !s->nodes[n].restart_needed) {
+            kept = MIN(kept, actual.feature_set);
+        }
+    }
+    c->run.targets_differ = upgraded != UINT32_MAX && kept <= upgraded;
+}
+
+void check_level_raised(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event)
+{
+    uint32_t set = actual_node(world, 0).feature_set / PATCH_LEVELS;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        bool ready = policy_of(c, event->coordinator)->raise_level &&
+                     !result_of(c, event->coordinator, n)->failed &&
+                     actual_node(world, n).feature_set / PATCH_LEVELS == set;
+        if (violates(c, RULE_S52, !ready)) {
+            checker_violation(
+                c, event->at,
+                "S52: the cluster's level is raised although the options or %s rule it out",
+                node_name(c, n));
+        }
+    }
+}
+
+/* what_if only scans, and force_recovery only writes the lock and the reports. */
+void check_read_only(struct sim_checker *c, const struct sim_event *event)
+{
+    const struct cau_options *options = &c->scenario->coordinators[event->coordinator].options;
+    bool allowed = options->what_if
+                       ? event->code == CAU_ACT_SCAN || event->code == CAU_ACT_LOCK_READ
+                       : event->code == CAU_ACT_LOCK_WRITE || event->node == CAU_NO_NODE;
+    if ((options->what_if || options->force_recovery) && violates(c, RULE_S53, !allowed)) {
+        checker_violation(c, event->at, "S53: %s in spite of %s",
+                          cau_word(&cau_words_action, event->code),
+                          options->what_if ? "what_if" : "force_recovery");
     }
 }

@@ -13,6 +13,8 @@ struct entry {
     uint32_t *hosts; /* the other nodes that had an instance; NULL: it has only one */
     uint32_t host_count;
     uint32_t running, promoted, in_sync; /* the most since the node's return */
+    uint32_t own;     /* the node's instance of a clone until that has recovered, or CAU_NO_NODE */
+    bool own_in_sync; /* before the drain */
 };
 
 struct drain {
@@ -274,8 +276,16 @@ static bool note_recovery(struct drain *drain, const struct sim_world *world)
         e->running = now.running > e->running ? now.running : e->running;
         e->promoted = now.promoted > e->promoted ? now.promoted : e->promoted;
         e->in_sync = in_sync > e->in_sync ? in_sync : e->in_sync;
-        whole &= e->running >= e->before.running && e->promoted >= e->before.promoted &&
-                 e->in_sync >= e->before.ready;
+        if (e->own != CAU_NO_NODE) {
+            struct sim_role_truth own;
+
+            sim_world_role(world, e->own, &own);
+            if (own.state == SIM_ROLE_RUNNING && (own.in_sync || !e->own_in_sync)) {
+                e->own = CAU_NO_NODE;
+            }
+        }
+        whole &= e->own == CAU_NO_NODE && e->running >= e->before.running &&
+                 e->promoted >= e->before.promoted && e->in_sync >= e->before.ready;
     }
     return whole;
 }
@@ -302,7 +312,7 @@ static uint32_t unrecovered(const struct service_checker *c, uint32_t node)
                 host->drain.out || host->away_at >= drain->began || c->last_split >= drain->began;
         }
 
-        if (lacks(e->running, e->before.running, left) ||
+        if (e->own != CAU_NO_NODE || lacks(e->running, e->before.running, left) ||
             lacks(e->promoted, e->before.promoted, left) ||
             (replicated && lacks(e->in_sync, e->before.ready, left))) {
             return e->service;
@@ -402,6 +412,11 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
             struct entry *entry = &drain->entries[drain->entry_count++];
 
             entry->service = role->service;
+            entry->own = role->clone ? i : CAU_NO_NODE;
+            /* Without a probe or a score, nobody can see whether a replica is in sync. */
+            entry->own_in_sync =
+                role->promotable && actual.in_sync &&
+                (role->probed || (!role->elects_late && role->score >= 0 && actual.ready));
             sim_world_service(world, role->service, &entry->before);
             list_hosts(entry, world, event->node);
         }
@@ -577,6 +592,22 @@ void service_checker_record(struct service_checker *c, uint32_t coordinator,
     if (record->type == CAU_REC_NODE_RESULT && record->status == CAU_STATUS_SUCCEEDED) {
         check_success(c, coordinator, record->node, c->parent->now);
     }
+}
+
+bool service_checker_has_failed_clone(const struct service_checker *c,
+                                      const struct sim_world *world, uint32_t node)
+{
+    for (uint32_t i = 0; c->nodes[node].failed != NULL && i < c->scenario->role_count; i++) {
+        const struct scenario_role *role = &c->scenario->roles[i];
+        struct sim_role_truth actual;
+
+        sim_world_role(world, i, &actual);
+        if (role->clone && role->node == node && actual.state == SIM_ROLE_OFF &&
+            c->nodes[node].failed[role->service]) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct service_checker *service_checker_new(struct sim_checker *parent)

@@ -20,4 +20,8 @@ void service_checker_event(struct service_checker *checker, const struct sim_wor
 void service_checker_record(struct service_checker *checker, uint32_t coordinator,
                             const struct cau_record *record);
 
+/* Is an instance of a clone stopped on this node because its start has failed? */
+bool service_checker_has_failed_clone(const struct service_checker *checker,
+                                      const struct sim_world *world, uint32_t node);
+
 #endif

@@ -60,6 +60,7 @@ struct window_state {
 struct coordinator_state {
     struct cau_guid run, orchestrator;
     uint64_t epoch;
+    sim_nsec launched_at;
     sim_nsec started_at; /* from a journal */
     sim_nsec written_at; /* its last write that the cluster has */
     sim_nsec stopped_at; /* when its records first showed a stop, or SIM_NEVER */
@@ -71,12 +72,54 @@ struct coordinator_state {
     bool kept_lock; /* at its end */
 };
 
+enum failback_time {
+    FAILBACK_NOT_DUE,
+    FAILBACK_WITHHELD,
+    FAILBACK_BEFORE_ERROR,
+    FAILBACK_AFTER_ERROR
+};
+
+/* One attempt of a node under one coordinator. Times are 0 until the thing has happened. */
+struct attempt_state {
+    sim_nsec gate_answered_at, storage_wait_at, restart_sent_at;
+    uint32_t drain_failures;
+    uint8_t next_plugin; /* the first that may still install in this pass */
+    bool in_turn;
+    bool retryable_error, other_error; /* of a plug-in or script; of any other kind */
+    uint8_t failback;                  /* enum failback_time */
+    bool failed_before_failback, failback_incomplete;
+    bool restart_due; /* by the result of an installation */
+    bool restarted;   /* since the last scan */
+    bool gate_must_close, script_failed;
+};
+
+/* A node's plug-ins since its last full scan, which may precede the attempt. */
+struct plugin_state {
+    sim_nsec sent_at; /* the latest scan or download of the current state, or 0 */
+    uint32_t pending; /* of those */
+    uint8_t failed;   /* 1 + the position of the first plug-in that has failed, or 0 */
+    bool has_updates;
+};
+
 /* A node in the run that has the lock, or had it last. */
 struct turn_state {
+    struct attempt_state attempt;
+    struct plugin_state plugins;
+    uint64_t rank; /* in the order of its site; 0: not known, or it has had a turn */
+    uint32_t site_rank;
+    uint32_t gate_overlap;         /* 1 + a node that was draining at gate_asked_at, or 0 */
+    sim_nsec gate_asked_at;        /* before a drain */
+    uint8_t failback_before_retry; /* enum failback_time of a failed attempt, until the next one */
+    sim_nsec waited;               /* in its last state before its result */
+    sim_nsec degraded_at;          /* storage first refused its drain, or 0 */
+    bool held_up;                  /* it has reported a reason for waiting */
+    bool prepared;                 /* scanned without an error before its turn */
+    bool had_turn;
+    bool finished; /* its result is decided */
     struct claim {
         sim_nsec at;
         uint32_t coordinator;
-        uint8_t status;
+        uint8_t status, why;
         bool restart_pending, left_suspended;
     } claim;        /* its latest result */
     cau_msec began; /* its attempt, by the coordinator's clock; CAU_NEVER: by a predecessor */
@@ -108,8 +151,19 @@ struct run_state {
     const char *skipped; /* what `skipped_node` has succeeded without, or NULL */
     uint32_t skipped_node;
     struct claim skipped_in;
-    uint32_t holder; /* the coordinator that got the lock last */
-    uint32_t worked; /* nodes */
+    uint32_t holder;   /* the coordinator that got the lock last */
+    uint32_t worked;   /* nodes */
+    uint32_t lockings; /* one, and one more for each takeover or rest */
+    uint32_t overdue_restarts;
+    uint32_t last_turn, last_drained; /* nodes */
+    uint32_t ahead;      /* the node of the highest rank that has begun in the current site, */
+    uint64_t ahead_rank; /* and that rank */
+    uint32_t moved_back; /* 1 + a role that should have stayed where it was, or 0 */
+    uint32_t unretried;  /* 1 + a node that failed with retries left, or 0 */
+    sim_nsec last_drain_at, paused_at, warned_at, moved_back_at; /* or 0 */
+    bool scanning_began, needed_retries, recovery_expired;
+    bool targets_differ;
+
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */
     bool releasing;  /* of the lock: it is about to rest, or has its result */
@@ -152,7 +206,7 @@ struct sim_checker {
 
     bool lossy;    /* messages get lost, or a node may refuse the coordinator */
     bool is_rival; /* another tool decides, not the core */
-    bool feature_set_changed;
+    bool feature_set_changed, has_replicas;
     struct sim_checker_counts counts;
     char first[256];
 };
@@ -223,6 +277,12 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests);
 void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record);
 
 /* gates.c */
+void check_gate_request(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_operation *op);
+void check_gate_is_fresh(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_event *event);
+void checker_evaluate_gates(struct sim_checker *c, const struct sim_world *world, uint32_t node);
+void check_gate_result(struct sim_checker *c, const struct sim_operation *op);
 void check_gates_before(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event);
 void check_none_skipped(struct sim_checker *c, sim_nsec at);
@@ -231,12 +291,23 @@ void check_skipped_at_end(struct sim_checker *c, const struct sim_outcome *outco
 void check_canaries(struct sim_checker *c, const struct sim_event *event);
 
 /* scope.c */
+void check_all_online(struct sim_checker *c, const struct sim_world *world, sim_nsec at);
+void checker_compare_targets(struct sim_checker *c, const struct sim_world *world);
+void check_level_raised(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event);
+void check_read_only(struct sim_checker *c, const struct sim_event *event);
+bool checker_installs_live(const struct sim_checker *c, uint32_t coordinator);
 bool checker_uses_plugin(const struct sim_checker *c, uint32_t coordinator, uint32_t plugin);
 bool checker_is_excluded(const struct sim_checker *c, uint32_t coordinator, uint32_t node);
 void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event, cau_msec sent);
 
 /* timeouts.c */
+void check_storage_repair_wait(struct sim_checker *c, const struct sim_world *world,
+                               const struct sim_operation *op);
+void check_timeout_error(struct sim_checker *c, const struct cau_record *record);
+void check_admission_wait(struct sim_checker *c, const struct sim_world *world, uint32_t node);
+struct cau_policy checker_fitted_policy(const struct sim_checker *c);
 void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next);
 
 /* report.c */
@@ -247,6 +318,40 @@ void checker_report_returned(struct sim_checker *c, sim_nsec now);
 void checker_report_record(struct sim_checker *c, const struct cau_record *record);
 void check_left_reported(struct sim_checker *c, const struct sim_outcome *outcome, uint32_t node);
 void check_result_counts(struct sim_checker *c, sim_nsec at, uint32_t coordinator);
+
+/* order.c */
+uint32_t checker_position(char *const *names, uint32_t count, const char *name);
+void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uint32_t node);
+void check_site_wait(struct sim_checker *c, const struct cau_record *record);
+void check_turn_begins(struct sim_checker *c, const struct cau_record *record);
+
+/* failback.c */
+void checker_note_failback(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *event);
+void check_failback_before_retry(struct sim_checker *c, uint32_t node);
+void check_resume_request(struct sim_checker *c, const struct sim_operation *op);
+void check_failback_done(struct sim_checker *c, uint32_t node, const struct sim_node_truth *actual);
+void checker_note_role_stop(struct sim_checker *c, const struct sim_world *world,
+                            const struct sim_event *event);
+
+/* plugins.c */
+void check_forced_restart(struct sim_checker *c, uint32_t node);
+void check_plugin_overlap(struct sim_checker *c, const struct sim_operation *op);
+void checker_plugin_result(struct sim_checker *c, const struct sim_operation *op);
+void check_install_request(struct sim_checker *c, const struct sim_operation *op);
+bool checker_stops_stack(const struct sim_checker *c, uint32_t coordinator, uint32_t update);
+void check_installation(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event);
+
+/* operations.c */
+void checker_operation(struct sim_checker *c, const struct sim_world *world,
+                       const struct sim_operation *op);
+
+/* results.c */
+void check_error(struct sim_checker *c, const struct cau_record *record);
+void check_node_finished(struct sim_checker *c, const struct cau_record *record);
+void check_warning(struct sim_checker *c);
+void check_run_finished(struct sim_checker *c, const struct cau_record *record);
 
 /* cluster.c */
 void checker_cluster_event(struct sim_checker *c, const struct sim_world *world,
@@ -269,6 +374,19 @@ static inline const char *node_name(const struct sim_checker *c, uint32_t node)
 static inline const struct cau_policy *policy_of(const struct sim_checker *c, uint32_t coordinator)
 {
     return &c->scenario->coordinators[coordinator].options.policy;
+}
+
+/* The options of the coordinator that has the lock. */
+static inline const struct cau_options *run_options(const struct sim_checker *c)
+{
+    return &c->scenario->coordinators[c->run.holder].options;
+}
+
+static inline struct sim_node_truth actual_node(const struct sim_world *world, uint32_t node)
+{
+    struct sim_node_truth actual;
+    sim_world_node(world, node, &actual);
+    return actual;
 }
 
 static inline struct node_report *result_of(const struct sim_checker *c, uint32_t coordinator,

@@ -1,4 +1,4 @@
-/* Every wait is bounded: L5. */
+/* Every wait is bounded (L5), and none is cut short (S47). */
 #include "core/driver/words.h"
 #include "scenarios/format/plan.h"
 #include "sim/checker/state.h"
@@ -7,7 +7,7 @@
 #define GRACE_MS 150000
 
 /* The policy of the coordinator that has the lock, with the limits of SPEC 9.9. */
-static struct cau_policy fitted_policy(const struct sim_checker *c)
+struct cau_policy checker_fitted_policy(const struct sim_checker *c)
 {
     struct cau_options options = c->scenario->coordinators[c->run.holder].options;
     cau_options_fit_limits(&options, scenario_longest_move(c->scenario));
@@ -110,7 +110,7 @@ static bool is_overdue(const struct sim_checker *c, uint8_t state, sim_nsec sinc
 {
     cau_msec length = since < c->now ? (c->now - since) / MS - GRACE_MS : 0;
     return length > 0 && length > state_limit(c, *policy_of(c, c->run.holder), state) &&
-           length > state_limit(c, fitted_policy(c), state);
+           length > state_limit(c, checker_fitted_policy(c), state);
 }
 
 void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
@@ -125,4 +125,69 @@ void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
     c->run.busy += (uint32_t)is_busy(next) - (uint32_t)is_busy(turn->state);
     turn->state = next;
     turn->since = c->run.moved_at = c->now;
+}
+
+static void check_waited(struct sim_checker *c, uint32_t node, sim_nsec waited, cau_msec timeout,
+                         const char *option, enum sim_exemption exemption)
+{
+    if (violates_unless(c, RULE_S47, waited / MS + 2 < timeout, exemption)) {
+        checker_violation(c, c->now, "S47: the wait of %s ended after %lld s, before %s",
+                          node_name(c, node), (long long)(waited / MS / 1000), option);
+    }
+}
+
+/* A drain is requested: storage that is still degraded has had its time. */
+void check_storage_repair_wait(struct sim_checker *c, const struct sim_world *world,
+                               const struct sim_operation *op)
+{
+    sim_nsec since = c->turns[op->node].attempt.storage_wait_at;
+    for (uint32_t n = 0; since != 0 && n < c->scenario->node_count; n++) {
+        struct sim_node_truth actual = actual_node(world, n);
+        if (actual.running && !actual.storage_ok && c->nodes[n].up_at < since - SETTLED &&
+            c->nodes[n].stack_stopped_at == LONG_AGO && c->scenario->fault_count == 0) {
+            check_waited(c, op->node, op->at - since,
+                         run_options(c)->policy.storage_repair_timeout_ms,
+                         "wait_for_storage_repair_timeout_minutes", EXEMPT_NONE);
+        }
+    }
+}
+
+/* An error is reported: if it is a timeout, the time has passed. */
+void check_timeout_error(struct sim_checker *c, const struct cau_record *record)
+{
+    const struct cau_policy *policy = &run_options(c)->policy;
+    const struct turn_state *turn = &c->turns[record->node];
+    if ((record->why == CAU_WHY_REBOOT_TIMEOUT || record->why == CAU_WHY_NOT_RESTARTED) &&
+        turn->attempt.restart_sent_at != 0) {
+        check_waited(c, record->node, c->now - turn->attempt.restart_sent_at,
+                     policy->reboot_timeout_ms, "reboot_timeout_minutes", EXEMPT_NONE);
+    } else if (record->why == CAU_WHY_SUSPEND_TIMEOUT && turn->degraded_at != 0) {
+        check_waited(c, record->node, c->now - turn->degraded_at, policy->suspend_timeout_ms,
+                     "suspend_cluster_node_timeout_minutes", EXEMPT_NONE);
+    } else if (record->why == CAU_WHY_SERVICE_NOT_RECOVERED) {
+        /* A run that is stopping does not wait, so this is judged with the run's result. */
+        c->run.recovery_expired |= (c->now - turn->since) / MS + 2 >= policy->recover_limit_ms;
+    }
+}
+
+/* The node has failed without ever having a turn. */
+void check_admission_wait(struct sim_checker *c, const struct sim_world *world, uint32_t node)
+{
+    const struct claim *claim = &c->turns[node].claim;
+    const struct cau_policy *policy = policy_of(c, claim->coordinator);
+    if (claim->why == CAU_WHY_NODE_UNREACHABLE || claim->why == CAU_WHY_NODE_NOT_MEMBER ||
+        claim->why == CAU_WHY_FENCED) {
+        check_waited(c, node, c->turns[node].waited, policy->reboot_timeout_ms,
+                     "reboot_timeout_minutes", EXEMPT_NONE);
+    } else if (claim->why == CAU_WHY_QUORUM_WOULD_BE_LOST || claim->why == CAU_WHY_NOT_QUORATE) {
+        bool may_help = claim->why == CAU_WHY_NOT_QUORATE;
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            struct sim_node_truth other = actual_node(world, n);
+            bool lost = c->nodes[n].lost_at > 0 || !c->scenario->nodes[n].online;
+            may_help |= !other.running && lost && c->scenario->nodes[n].votes > 0 &&
+                        other.feature_set >= actual_node(world, node).feature_set;
+        }
+        check_waited(c, node, c->turns[node].waited, policy->quorum_wait_ms, "quorum_wait_minutes",
+                     may_help ? exempt_if_undetected(c, claim->at) : EXEMPT_HOPELESS_WAIT);
+    }
 }

@@ -9,6 +9,9 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
 {
     struct turn_state *turn = &c->turns[event->node];
     cau_msec sent = sim_world_clock(world, event->coordinator, event->sent_at);
+    if (c->run.worked == 0 && run_options(c)->policy.os_rolling_upgrade) {
+        checker_compare_targets(c, world);
+    }
     check_work_allowed(c, world, event, sent);
     if (!turn->touched && !c->nodes[event->node].suspended) {
         check_start_time(c, event, sent);
@@ -32,6 +35,7 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
 void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event)
 {
+    check_read_only(c, event);
     if (event->node == CAU_NO_NODE ||
         !cau_guid_equal(c->coordinators[event->coordinator].run, c->run.id)) {
         return;
@@ -43,6 +47,8 @@ void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
         c->turns[event->node].resumed_at = event->at;
     } else if (event->code == CAU_ACT_POST_SCRIPT) {
         c->turns[event->node].post_script_at = event->at;
+    } else if (event->code == CAU_ACT_GATE && event->coordinator == c->run.holder) {
+        checker_evaluate_gates(c, world, event->node);
     }
 }
 
@@ -113,6 +119,50 @@ static void note_try(struct turn_state *turn, const struct cau_record *record)
     }
 }
 
+static void on_finished(struct sim_checker *c, const struct cau_record *record)
+{
+    struct turn_state *turn = &c->turns[record->node];
+    if (!turn->finished && record->why != CAU_WHY_LOCK_LOST) {
+        turn->finished = true;
+        turn->waited = c->now - turn->since;
+        check_node_finished(c, record);
+    }
+}
+
+/* Follows the node's attempts. The scan and download that follow each locking are no turn. */
+static void on_state_change(struct sim_checker *c, const struct cau_record *record)
+{
+    struct turn_state *turn = &c->turns[record->node];
+    struct attempt_state *attempt = &turn->attempt;
+    if (record->state >= CAU_NODE_EXCLUDED) {
+        on_finished(c, record);
+        return;
+    }
+    turn->finished = false;
+    turn->plugins.sent_at = 0;
+    turn->plugins.pending = 0;
+    if (record->state == CAU_NODE_WAITING) {
+        if (turn->touched && (attempt->retryable_error || attempt->other_error)) {
+            turn->failback_before_retry =
+                attempt->failback == FAILBACK_NOT_DUE ? FAILBACK_WITHHELD : attempt->failback;
+        }
+        turn->prepared |= !turn->had_turn && !turn->had_error && turn->state != CAU_NODE_STATES;
+        *attempt = (struct attempt_state){0};
+    } else if (!attempt->in_turn &&
+               (turn->state == CAU_NODE_WAITING || record->state > CAU_NODE_STAGING)) {
+        check_turn_begins(c, record);
+        if (turn->failback_before_retry != FAILBACK_NOT_DUE && record->state < CAU_NODE_RESUMING) {
+            check_failback_before_retry(c, record->node);
+        }
+        attempt->in_turn = turn->had_turn = true;
+    }
+    if (record->state == CAU_NODE_SCANNING) {
+        turn->plugins.failed = 0;
+    } else if (record->state == CAU_NODE_WAITING_FOR_STORAGE) {
+        attempt->storage_wait_at = c->now;
+    }
+}
+
 static void on_status(struct sim_checker *c, const struct cau_record *record)
 {
     struct turn_state *turn = &c->turns[record->node];
@@ -123,6 +173,16 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     turn->in_doubt |= turn->state == CAU_NODE_SUSPENDING && turn->why == CAU_WHY_NONE &&
                       c->now - turn->status_at > SILENT_MS * MS;
     turn->status_at = c->now;
+    if (record->transient) {
+        check_error(c, record);
+        check_timeout_error(c, record);
+    } else if (record->why == CAU_WHY_WARN_AFTER) {
+        check_warning(c);
+    } else if (record->why == CAU_WHY_SITE_ORDER) {
+        check_site_wait(c, record);
+    } else if (record->why != CAU_WHY_NONE) {
+        turn->held_up |= record->why != CAU_WHY_FEATURE_SET;
+    }
     note_questions(c, record);
     if (record->state >= CAU_NODE_SUSPENDING && record->state <= CAU_NODE_RESTARTING &&
         !record->transient) {
@@ -132,6 +192,7 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
         turn->in_doubt |= record->transient && record->why == CAU_WHY_SUSPEND_FAILED;
         return;
     }
+    on_state_change(c, record);
     checker_leave_state(c, record->node, record->state);
     if (record->state == CAU_NODE_WAITING) {
         turn->put_back_at = turn->touched ? c->now : turn->put_back_at;
@@ -187,7 +248,15 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
         c->claim_count = 0;
     }
     sim_nsec written_at = c->coordinators[c->run.holder].written_at;
+    if (coordinator != c->run.holder) { /* what was not saved is lost with the predecessor */
+        sim_nsec saved = c->splits > 0 ? 0 : written_at - c->in_flight;
+        c->run.paused_at = c->run.paused_at < saved ? c->run.paused_at : 0;
+        c->run.warned_at = c->run.warned_at < saved ? c->run.warned_at : 0;
+        c->run.unretried = 0;
+    }
     c->run.holder = coordinator;
+    c->run.lockings++;
+    const struct cau_options *options = run_options(c);
     c->run.busy = 0;
     c->run.releasing = c->run.needs_rest = false;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -203,6 +272,11 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
         turn->state = CAU_NODE_STATES; /* not known until this coordinator reports it */
         turn->began = turn->first_asked = turn->answered = CAU_NEVER;
         turn->why = CAU_WHY_NONE;
+        turn->attempt = (struct attempt_state){0};
+        turn->plugins = (struct plugin_state){0};
+        turn->rank = 0;
+        turn->site_rank = checker_position(options->site_order, options->site_order_count,
+                                           c->scenario->sites[c->scenario->nodes[n].site].name);
         turn->in_doubt |= turn->tried != CAU_NEVER;
         turn->unheard |= turn->worked || turn->in_doubt;
         turn->touched |= turn->worked && turn->put_back_at >= written_at - c->in_flight;
@@ -221,6 +295,7 @@ void checker_turns_record(struct sim_checker *c, const struct cau_record *record
         note_questions(c, record);
         bool at_gates = c->turns[record->node].state == CAU_NODE_POST_GATE;
         bool stops = is_stop(record->why) || (at_gates && record->why == CAU_WHY_GATE_TIMEOUT);
+        on_finished(c, record);
         checker_leave_state(c, record->node, CAU_NODE_STATES);
         if (stops && state->stopped_at == SIM_NEVER) {
             state->stopped_at = c->now + MS;

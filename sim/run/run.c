@@ -55,7 +55,18 @@ static void happened(void *ctx, const struct sim_world *world, const struct sim_
     }
 }
 
-static const struct sim_ports ports = {.deliver = deliver, .news = news, .happened = happened};
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    const struct sim_play *play = ctx;
+    const struct sim_watch *watch = play->options.watch;
+
+    if (watch != NULL && watch->operation != NULL) {
+        watch->operation(watch->ctx, world, op);
+    }
+}
+
+static const struct sim_ports ports = {
+    .deliver = deliver, .news = news, .happened = happened, .operation = on_operation};
 
 /* --- Time goes on --- */
 

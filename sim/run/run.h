@@ -13,6 +13,8 @@ struct sim_watch {
     void (*event)(void *ctx, const struct sim_world *world, const struct sim_event *what);
     void (*record)(void *ctx, uint32_t coordinator, const struct cau_record *record); /* or NULL */
     const bool *halt; /* true: sim_play_on returns after this moment; NULL: never */
+    /* As in struct sim_ports; may be NULL. */
+    void (*operation)(void *ctx, const struct sim_world *world, const struct sim_operation *op);
 };
 
 /* Somebody who looks on, live: `caucus simulate --speed`. Nothing that it does has an effect on

@@ -156,6 +156,12 @@ static void count_turn(struct meter *m, const struct cau_plan *plan, cau_msec be
     }
 }
 
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    const struct meter *m = ctx;
+    m->checks->operation(m->checks->ctx, world, op);
+}
+
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
     struct meter *m = ctx;
@@ -181,7 +187,8 @@ static struct meter *meter_new(const struct sim_measure_options *options)
     struct meter *m = xcalloc(1, sizeof *m);
     m->options = options;
     m->scenario = scenario;
-    m->watch = (struct sim_watch){.ctx = m, .event = on_event, .record = on_record};
+    m->watch = (struct sim_watch){
+        .ctx = m, .event = on_event, .record = on_record, .operation = on_operation};
     m->checker = sim_checker_new(scenario);
     m->checks = sim_checker_watch(m->checker);
     m->begin = SIM_NEVER;

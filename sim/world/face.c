@@ -53,6 +53,7 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .next = r->next,
                                    .state = r->state,
                                    .promoted = (r->counted & COUNTS_PROMOTED) != 0,
+                                   .ready = (r->counted & COUNTS_READY) != 0,
                                    .in_sync = r->in_sync};
 }
 

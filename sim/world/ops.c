@@ -157,6 +157,24 @@ static void depart(struct sim_world *w, uint32_t op)
     sim_op_after(w, op, sim_later(way(w, o), work));
 }
 
+static void report_operation(const struct sim_world *w, const struct op *o,
+                             const struct cau_action *request, const struct cau_result *result)
+{
+    if (o->node != CAU_NO_NODE && w->ports->operation != NULL) {
+        const struct sim_operation op = {.request = request,
+                                         .result = result,
+                                         .at = w->now,
+                                         .sent_at = o->sent_at,
+                                         .coordinator = o->coordinator,
+                                         .node = o->node,
+                                         .kind = o->kind,
+                                         .mode = o->mode,
+                                         .plugin = o->plugin};
+
+        w->ports->operation(w->ports->ctx, w, &op);
+    }
+}
+
 void sim_world_submit(struct sim_world *w, uint32_t coordinator, const struct cau_action *a)
 {
     bool silent = a->kind == CAU_ACT_ACK || a->kind == CAU_ACT_CANCEL;
@@ -199,6 +217,7 @@ void sim_world_submit(struct sim_world *w, uint32_t coordinator, const struct ca
             deadline = w->now;
         }
         o->timer_deadline = sim_timer_put(w, deadline, TIMER_DEADLINE, op, o->node, 0);
+        report_operation(w, o, a, NULL);
     }
     depart(w, op);
 }
@@ -310,6 +329,7 @@ static void answer(struct sim_world *w, uint32_t op, enum cau_result_code code, 
     c->recent_highest = o->id > c->recent_highest ? o->id : c->recent_highest;
     o->answered = true;
     sim_timer_drop(w, &o->timer_deadline);
+    report_operation(w, o, NULL, r);
     if (forget) {
         op_release(w, op);
     }

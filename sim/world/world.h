@@ -80,6 +80,16 @@ enum sim_news {
     SIM_NEWS_KILLED, /* the node under it went down */
 };
 
+/* An operation, at the moment when its coordinator submits it or receives its result. */
+struct sim_operation {
+    const struct cau_action *request; /* exactly one of these two is set */
+    const struct cau_result *result;
+    sim_nsec at, sent_at;
+    uint32_t coordinator, node;
+    uint8_t kind, mode; /* as in the request */
+    uint8_t plugin;     /* index in the scenario */
+};
+
 /* The world's surroundings; lent, and not part of a copy. None of the calls may come back into the
  * world except sim_world_submit, _wake, _state_seen, _run_state_seen, _started and _ended. */
 struct sim_ports {
@@ -88,6 +98,8 @@ struct sim_ports {
     void (*deliver)(void *ctx, uint32_t coordinator, const struct cau_event *event);
     void (*news)(void *ctx, uint32_t coordinator, enum sim_news news, uint32_t detail);
     void (*happened)(void *ctx, const struct sim_world *world, const struct sim_event *what);
+    /* For operations on a node; may be NULL. */
+    void (*operation)(void *ctx, const struct sim_world *world, const struct sim_operation *op);
 };
 
 /* Bytes of a world; a multiple of the strictest alignment. */
@@ -190,6 +202,7 @@ struct sim_role_truth {
     uint32_t next;         /* role on the same node, or CAU_NO_NODE */
     uint8_t state;         /* enum sim_role_state */
     bool promoted;         /* now */
+    bool ready;            /* as counted in sim_service_truth */
     bool in_sync;          /* of a replica */
 };
 

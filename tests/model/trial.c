@@ -102,6 +102,13 @@ static void event(void *ctx, const struct sim_world *world, const struct sim_eve
     }
 }
 
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    const struct watcher *w = ctx;
+
+    w->checker->operation(w->checker->ctx, world, op);
+}
+
 static void record(void *ctx, uint32_t coordinator, const struct cau_record *r)
 {
     const struct watcher *w = ctx;
@@ -121,7 +128,8 @@ void trial_run(struct trial *trial, const struct sim_run_options *options)
     struct sim_checker *checker = sim_checker_new(options->scenario);
     struct cau_decider_ops spy = cau_decider_core;
     struct watcher watcher = {.trial = trial, .checker = sim_checker_watch(checker)};
-    struct sim_watch watch = {.ctx = &watcher, .event = event, .record = record};
+    struct sim_watch watch = {
+        .ctx = &watcher, .event = event, .record = record, .operation = on_operation};
     struct sim_run_options o = *options;
     char *why = NULL;
 

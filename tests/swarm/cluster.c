@@ -115,10 +115,10 @@ static const struct row policy_rows[] = {
     {50, "max_failed_nodes", "#"},
     {50, "max_retries_per_node", "<0-2>"},
     {10, "node_order", "['@']|['@','@']"},
-    {8, "site_aware_updating_order", "['$']|['$','$']"},
+    {40, "site_aware_updating_order", "['$']|['$','$']|['$','$']"},
     {25, "pre_update_script", "'/pre'"},
     {25, "post_update_script", "'/post'"},
-    {2, "configuration_name", "'confined'"},
+    {4, "configuration_name", "'confined'"},
     {8, "require_all_nodes_online", "true"},
     {8, "warn_after", "<1-30>"},
     {10, "stop_after", "'<30-900>s'|<5-90>"},
@@ -141,7 +141,7 @@ static const struct row policy_rows[] = {
     {25, "wait_for_storage_repair_timeout_minutes", "<0-45>"},
     {5, "force", "true"},
     {3, "confirm", "true"},
-    {1, "what_if", "true"},
+    {2, "what_if", "true"},
     {50, "quorum_wait_minutes", "<0-15>"},
     {35, "max_parallel_nodes", "+"},
     {25, "max_lost_nodes", "0|1|#"},
@@ -150,7 +150,7 @@ static const struct row policy_rows[] = {
     {20, "soak", "'<10-600>s'"},
     {4, "nodes", "['@']|['@','@']"},
     {6, "exclude", "['@']"},
-    {3, "step", "true"},
+    {5, "step", "true"},
     {8, "os_rolling_upgrade", "true|true,'update_cluster_functional_level':true"},
     {3, "reason", "'swarm'"},
     {8, "scan_limit", "'<30-300>s'"},
@@ -187,7 +187,32 @@ static const struct row service_policy_rows[] = {
     {0},
 };
 
+/* Some options matter only if several rare things coincide. A theme draws those together. */
+static const struct theme {
+    struct row node[5], plugin[2], update[3], policy[7], coordinator[2];
+    bool two_plugins, upgrade;
+} themes[] =
+    {
+        {.node = {{25, "unfit", "true"}, {25, "firewall", "'closed'"}, {15, "access", "'admin'"}},
+         .policy = {{70, "skip_update_checks", "true"},
+                    {70, "enable_firewall_rules", "true"},
+                    {70, "credential", "'admin'"},
+                    {85, "force_self_update", "true"},
+                    {50, "configuration_name", "'confined'"}},
+         .coordinator = {{50, "plugins_outdated", "true"}}},
+        {.two_plugins = true,
+         .plugin = {{40, "scan_failure", "0.3"}},
+         .update = {{30, "failures", "1"}},
+         .policy = {{60, "stop_on_plugin_failure", "true"}, {50, "separate_reboots", "true"}}},
+        {.upgrade = true,
+         .policy = {{90, "os_rolling_upgrade", "true,'update_cluster_functional_level':true"}}},
+        {.policy = {{100, "max_parallel_nodes", "+"}, {80, "gate", GATES}}},
+        {.policy = {{100, "gate", "['healthy']"}, {100, "recover_limit", "0"}}},
+},
+  no_theme;
+
 struct draft {
+    const struct theme *theme;
     FILE *file;
     struct dice dice;
     unsigned nodes, sites, plugins;
@@ -275,6 +300,7 @@ static void put_cluster(struct draft *d)
         fprintf(d->file, "%s{\"name\":\"n%u\",\"site\":\"%c\"", i > 0 ? "," : "", i + 1,
                 "abc"[i % d->sites]);
         put_rows(d, node_rows, false);
+        put_rows(d, d->theme->node, false);
         if (chance(&d->dice, grouped)) {
             put(d, ",'conflict_groups':");
             put(d, "[0]|[0]|[1]|[0,1]");
@@ -342,14 +368,20 @@ static void put_updates(struct draft *d)
     for (unsigned i = 0; i < d->plugins; i++) {
         put(d, i == 0 ? "{'name':'a'" : ",{'name':'b'");
         put_rows(d, plugin_rows, false);
+        put_rows(d, d->theme->plugin, false);
         put(d, "}");
     }
     put(d, "],'updates':[{'id':'kernel'");
     put(d, chance(&d->dice, 85) ? ",'restart':true" : "");
     put(d, d->tolerant && chance(&d->dice, 35) ? ",'fate':'kills'" : "");
     put_rows(d, update_rows, false);
+    put_rows(d, d->theme->update, false);
     for (size_t i = 0; i < sizeof updates / sizeof updates[0]; i++) {
-        if (chance(&d->dice, updates[i].percent > 0 ? updates[i].percent : d->services ? 20 : 0)) {
+        bool wanted = (d->theme->upgrade && strcmp(updates[i].key, "pacemaker") == 0) ||
+                      (d->theme->two_plugins && strcmp(updates[i].key, "library") == 0);
+        if (wanted || chance(&d->dice, updates[i].percent > 0 ? updates[i].percent
+                                       : d->services          ? 20
+                                                              : 0)) {
             fprintf(d->file, "},{\"id\":\"%s\"", updates[i].key);
             put(d, updates[i].values);
             put(d, d->plugins > 1 ? "|,'plugin':'b'|,'plugin':'b'" : "");
@@ -415,7 +447,7 @@ static void remove_earlier_run(struct draft *d)
 static void put_policy(struct draft *d)
 {
     put(d, ",'policy':{");
-    bool first = put_rows(d, policy_rows, true);
+    bool first = put_rows(d, d->theme->policy, put_rows(d, policy_rows, true));
     if (d->tolerant) {
         first = put_rows(d, tolerant_policy_rows, first);
     }
@@ -436,10 +468,13 @@ static void put_policy(struct draft *d)
 /* One that runs on a node dies with it, so another one waits outside. */
 static void put_coordinators(struct draft *d)
 {
-    put(d, ",'coordinators':[{'name':'c1',");
-    put(d, chance(&d->dice, 2) ? "'plugins_outdated':true," : "");
-    put(d, chance(&d->dice, 6) ? "'node':'@'},{'name':'c2','start':'30s','takeover':'expired'}]"
-                               : "'site':'$'}]");
+    bool on_node = chance(&d->dice, 12);
+    put(d, ",'coordinators':[{'name':");
+    put(d, on_node ? "'c1'|'" SWARM_ROLE "'" : "'c1'");
+    put_rows(d, d->theme->coordinator, false);
+    put(d, ",");
+    put(d,
+        on_node ? "'node':'@'},{'name':'c2','start':'30s','takeover':'expired'}]" : "'site':'$'}]");
 }
 
 static char *draft(struct draft *d, uint64_t number)
@@ -451,7 +486,7 @@ static char *draft(struct draft *d, uint64_t number)
         abort();
     }
     d->sites = between(&d->dice, 1, d->nodes < 3 ? d->nodes : 3);
-    d->plugins = between(&d->dice, 1, 2);
+    d->plugins = d->theme->two_plugins ? 2 : between(&d->dice, 1, 2);
     d->density = 50 * between(&d->dice, 1, 3);
     d->services = d->nodes > 1 && chance(&d->dice, 45);
     d->elects_late = d->services && chance(&d->dice, 20);
@@ -484,6 +519,9 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
     char *why = NULL;
     d.nodes = sizes[roll(&d.dice) % (sizeof sizes / sizeof sizes[0])];
     d.tolerant = d.nodes >= 7 && chance(&d.dice, 30);
+    d.theme = !d.tolerant && chance(&d.dice, 25)
+                  ? &themes[roll(&d.dice) % (sizeof themes / sizeof themes[0])]
+                  : &no_theme;
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
         free(why);
         char *text = draft(&d, number);

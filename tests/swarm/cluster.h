@@ -11,4 +11,8 @@ struct scenario *swarm_cluster(uint64_t number);
 /* The same, and the JSON that it was read from (malloc'd). */
 struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text);
 
+/* A first coordinator of this name stands for the self-updating role. In the swarm, though not in
+ * `caucus simulate`, it hands the run over before the turn of its own node. */
+#define SWARM_ROLE "role"
+
 #endif

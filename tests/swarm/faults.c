@@ -264,4 +264,13 @@ void placement_apply(struct placement *placement, const struct scenario *cluster
         }
         coordinator = add_successor(s, p, coordinator);
     }
+    if (strcmp(s->coordinators[0].name, SWARM_ROLE) == 0) { /* it leaves once the run rests */
+        static struct placed death = {
+            .kind = FAULT_COORDINATOR_DEATH, .at = SIM_NEVER, .part = CAU_TURN_WHOLE};
+        add_fault(s, &death, 0);
+        struct scenario_when *when = &s->faults[s->fault_count - 1].when;
+        when->by_run_state = true;
+        when->run_state = CAU_RUN_RESTING;
+        when->after = MINUTE / 10;
+    }
 }

@@ -6,8 +6,9 @@
 #include "tests/swarm/cluster.h"
 #include "tests/swarm/dice.h"
 
-#define SWARM_FAULTS_MAX  3u
-#define SWARM_MOMENTS_MAX 1024u
+#define SWARM_FAULTS_MAX       3u
+#define SWARM_COORDINATORS_MAX (2 + 2 * SWARM_FAULTS_MAX)
+#define SWARM_MOMENTS_MAX      1024u
 
 /* When something happened in a run, in rising order, and on which node. */
 struct moments {
@@ -53,9 +54,9 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
 /* A cluster with a placement in it. It borrows from both, and needs no freeing. */
 struct disturbed {
     struct scenario scenario;
-    struct scenario_fault faults[SWARM_FAULTS_MAX];
+    struct scenario_fault faults[SWARM_FAULTS_MAX + 1];
     struct scenario_request requests[2 * SWARM_FAULTS_MAX + SWARM_NODES_MAX + 1];
-    struct scenario_coordinator coordinators[2 + 2 * SWARM_FAULTS_MAX];
+    struct scenario_coordinator coordinators[SWARM_COORDINATORS_MAX];
 };
 void placement_apply(struct placement *placement, const struct scenario *cluster,
                      struct disturbed *ret);

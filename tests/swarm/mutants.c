@@ -53,6 +53,36 @@ WITH_PLAN(short_canary_soak, plan.policy.canary_soak_ms /= 4)
 WITH_PLAN(excludes_nobody, nodes[0].excluded = false)
 WITH_PLAN(always_live, plan.plugins[0].live = plan.plugins[1].live = true)
 WITH_PLAN(one_plugin, plan.plugin_count = 1)
+WITH_PLAN(no_site_order, nodes[0].site_order = CAU_UNORDERED)
+WITH_PLAN(first_node_first, nodes[0].order = 0)
+WITH_PLAN(no_step, plan.policy.step = false)
+WITH_PLAN(other_failback, plan.policy.failback = CAU_FAILBACK_IMMEDIATE)
+WITH_PLAN(parallel_plugins, plan.policy.run_plugins_serially = false)
+WITH_PLAN(serial_plugins, plan.policy.run_plugins_serially = true)
+WITH_PLAN(all_plugins, plan.policy.stop_on_plugin_failure = false)
+WITH_PLAN(one_restart, plan.policy.separate_reboots = false)
+WITH_PLAN(many_restarts, plan.policy.separate_reboots = true)
+WITH_PLAN(full_restart, plan.policy.restart = CAU_RESTART_FULL)
+WITH_PLAN(unforced, plan.policy.pause = CAU_PAUSE_AUTO)
+WITH_PLAN(drains_first, plan.policy.drain_only_for_restart = false)
+WITH_PLAN(keeps_stack, plan.policy.stop_stack = CAU_STOP_STACK_NEVER)
+WITH_PLAN(stops_stack, plan.policy.stop_stack = CAU_STOP_STACK_ALWAYS)
+WITH_PLAN(long_scan, plan.policy.scan_limit_ms++)
+WITH_PLAN(no_quorum_wait, plan.policy.quorum_wait_ms = 0)
+WITH_PLAN(no_repair_wait, plan.policy.storage_repair_timeout_ms = 0)
+WITH_PLAN(no_suspend_wait, plan.policy.suspend_timeout_ms = 0)
+WITH_PLAN(no_retry, plan.policy.max_retries_per_node = 0)
+WITH_PLAN(no_failure, plan.policy.max_failed_nodes = 0)
+WITH_PLAN(no_loss, plan.policy.max_lost_nodes = 0)
+WITH_PLAN(early_stop, plan.policy.stop_after_ms = 60000)
+WITH_PLAN(short_recovery, plan.policy.recover_limit_ms /= 10)
+WITH_PLAN(excludes_one, nodes[0].excluded = true)
+WITH_PLAN(no_warning, plan.policy.warn_after_ms = CAU_NEVER)
+WITH_PLAN(early_warning, plan.policy.warn_after_ms = 1000)
+WITH_PLAN(any_online, plan.policy.require_all_nodes_online = false)
+WITH_PLAN(any_target, plan.policy.os_rolling_upgrade = plan.policy.raise_level = false)
+WITH_PLAN(raises_level, plan.policy.os_rolling_upgrade = plan.policy.raise_level = true)
+WITH_PLAN(always_runs, plan.mode = CAU_MODE_RUN)
 
 static void step(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
@@ -115,6 +145,7 @@ static void step_changing_facts(void *state, const struct cau_event *event, stru
     }
 
 BLIND_TO(feature_set)
+BLIND_TO(roles_away)
 BLIND_TO(role_fixed)
 BLIND_TO(service_down)
 BLIND_TO(replica_short)
@@ -140,12 +171,6 @@ static void change_mode(struct cau_actions *actions, uint8_t kind, uint8_t from,
             actions->list[i].mode = to;
         }
     }
-}
-
-static void step_no_what_if(void *state, const struct cau_event *event, struct cau_actions *ret)
-{
-    cau_step(state, event, ret);
-    change_mode(ret, CAU_ACT_SUSPEND, CAU_PAUSE_AUTO, CAU_PAUSE_AND_DRAIN);
 }
 
 /* The what-if would refuse it too. */
@@ -212,6 +237,8 @@ WITH_ACTIONS(all_canceled, RESULT(NODE), a->record.status = CAU_STATUS_CANCELED)
 WITH_ACTIONS(run_succeeds, RESULT(CLUSTER), a->record.status = CAU_STATUS_SUCCEEDED)
 WITH_ACTIONS(no_notes, RESULT(CLUSTER), a->record.notes = 0)
 WITH_ACTIONS(notes_quorum, RESULT(CLUSTER), a->record.notes |= CAU_NOTE_QUORUM_LOST)
+WITH_ACTIONS(first_plugin_again, a->kind == CAU_ACT_INSTALL, a->plugin = 0)
+WITH_ACTIONS(waits_for_itself, a->kind == CAU_ACT_RECORD, a->record.waits_for = a->record.node)
 WITH_ACTIONS(keeps_lock, a->kind == CAU_ACT_LOCK_WRITE && a->lock_want.phase == CAU_LOCK_FREE,
              a->lock_want = a->lock_expect)
 
@@ -243,8 +270,6 @@ const struct mutant mutants[] = {
     {"any number of lost nodes", "S12", init_any_lost, step, false},
     {"one spare vote less", "S32", init_less_margin, step, false},
     {"drains unmanaged roles", "drained with the unmanaged", init, step_drains_fixed, false},
-    {"no what-if", "was drained, which stopped", init, step_no_what_if, false},
-    {"no probe", "drained with no replica in sync", init, step_no_what_if, false},
     {"no proof of arrival", "S16", init, step_no_service_down, false},
     {"no wait for instances", "too few instances of web", init, step_no_service_short, false},
     {"no wait for replicas", "too few instances of db", init, step_no_replica_short, false},
@@ -294,6 +319,42 @@ const struct mutant mutants[] = {
     {"waits long for services", "in the state Resuming", init_waits_for_services, step, false},
     {"keeps the lock", "L6: the run has ended", init, step_keeps_lock, false},
     {"keeps the lock without a note", "L6: the lock", init, step_keeps_lock, false},
+    {"names the wrong site", "no unfinished node", init, step_waits_for_itself, false},
+    {"fails back before a retry", "S38", init, step_early_failback, false},
+    {"does not wait for the failback", "before its resources were back", init, step_no_roles_away,
+     false},
+    {"installs with the wrong plug-in", "out of order", init, step_first_plugin_again, false},
+    {"forgets the site of a node", "of an earlier site, has a result", init_no_site_order, step,
+     false},
+    {"ignores the order of nodes", "S34", init_first_node_first, step, false},
+    {"does not pause", "S35", init_no_step, step, false},
+    {"always fails back at once", "another failback_mode", init_other_failback, step, false},
+    {"overlaps plug-ins", "run in parallel", init_parallel_plugins, step, false},
+    {"never overlaps plug-ins", "run one at a time", init_serial_plugins, step, false},
+    {"goes on after a failed plug-in", "S41", init_all_plugins, step, false},
+    {"restarts only once", "was not restarted between", init_one_restart, step, false},
+    {"restarts after each plug-in", "was restarted between", init_many_restarts, step, false},
+    {"never restarts softly", "S43", init_full_restart, step, false},
+    {"forces no pause", "suspended in another mode", init_unforced, step, false},
+    {"always drains first", "although it needs no restart", init_drains_first, step, false},
+    {"never stops the stack", "stack running", init_keeps_stack, step, false},
+    {"always stops the stack", "stack stopped", init_stops_stack, step, false},
+    {"gives a scan more time", "S46", init_long_scan, step, false},
+    {"does not wait for votes", "before quorum_wait", init_no_quorum_wait, step, false},
+    {"does not wait for storage", "before wait_for_storage", init_no_repair_wait, step, false},
+    {"gives up a refused drain", "before suspend_cluster", init_no_suspend_wait, step, false},
+    {"never retries", "with retries left", init_no_retry, step, false},
+    {"stops at the first failure", "reason MaxFailedNodes", init_no_failure, step, false},
+    {"stops at the first lost node", "reason MaxLostNodes", init_no_loss, step, false},
+    {"stops after a minute", "reason StopAfter", init_early_stop, step, false},
+    {"waits briefly for services", "reason ServiceNotRecovered", init_short_recovery, step, false},
+    {"excludes a node unasked", "S49: the result", init_excludes_one, step, false},
+    {"never warns", "warn_after is missing", init_no_warning, step, false},
+    {"warns at once", "comes too early", init_early_warning, step, false},
+    {"starts with a node offline", "S51", init_any_online, step, false},
+    {"upgrades only some nodes", "are offered the upgrade", init_any_target, step, false},
+    {"raises the level unasked", "level is raised", init_raises_level, step, false},
+    {"updates in a dry run", "S53", init_always_runs, step, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 

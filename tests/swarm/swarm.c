@@ -30,6 +30,7 @@ struct listener {
     const struct sim_watch *checker;
     struct moments *moments;
     const struct scenario *scenario;
+    bool handed_over;
 };
 
 static void note_moment(struct moments *moments, sim_nsec at, uint32_t node)
@@ -59,11 +60,18 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     l->checker->event(l->checker->ctx, world, what);
 }
 
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    const struct listener *l = ctx;
+    l->checker->operation(l->checker->ctx, world, op);
+}
+
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
     struct listener *l = ctx;
     sim_nsec skew = l->scenario->coordinators[coordinator].clock_skew;
     note_moment(l->moments, (record->at - l->scenario->start_ms) * 1000000 - skew, record->node);
+    l->handed_over |= record->why == CAU_WHY_HAND_OVER;
     l->checker->record(l->checker->ctx, coordinator, record);
 }
 
@@ -80,17 +88,47 @@ static void count(struct swarm_result *result, const struct scenario *scenario,
     result->sizes[scenario->node_count <= SWARM_NODES_MAX ? scenario->node_count : 0]++;
 }
 
+static uint32_t role_node;
+
+static int init_role(void *state, const struct cau_plan *given, const void *settings,
+                     const char **reterr_why)
+{
+    struct cau_plan plan = *given;
+    struct cau_plan_node nodes[SWARM_NODES_MAX];
+    plan.nodes = memcpy(nodes, given->nodes, given->node_count * sizeof *nodes);
+    nodes[role_node].coordinates = true;
+    return cau_decider_core.init(state, &plan, settings, reterr_why);
+}
+
+/* A rest without an end would lift the limit on simulated time. */
+static void role_status(const void *state, struct cau_status_run *ret)
+{
+    cau_decider_core.status(state, ret);
+    ret->rests_until = ret->rests_until == CAU_NEVER ? 0 : ret->rests_until;
+}
+
 /* Leaves its moments in cursor->latest, and what it broke in cursor->finding. */
 static void play(struct cursor *cursor, const struct scenario *scenario, const char *engine,
                  const struct cau_decider_ops *decider)
 {
+    struct cau_decider_ops role = cau_decider_core;
+    const struct cau_decider_ops *deciders[SWARM_COORDINATORS_MAX] = {NULL};
+    role.init = init_role;
+    role.status = role_status;
+    role_node = scenario->coordinators[0].node;
+    if (decider == NULL && role_node != CAU_NO_NODE &&
+        strcmp(scenario->coordinators[0].name, SWARM_ROLE) == 0) {
+        deciders[0] = &role;
+    }
     struct sim_checker *checker = sim_checker_new(scenario);
-    struct listener listener = {sim_checker_watch(checker), &cursor->latest, scenario};
-    const struct sim_watch watch = {.ctx = &listener, .event = on_event, .record = on_record};
+    struct listener listener = {sim_checker_watch(checker), &cursor->latest, scenario, false};
+    const struct sim_watch watch = {
+        .ctx = &listener, .event = on_event, .record = on_record, .operation = on_operation};
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = scenario->seed,
                                             .engine = engine,
                                             .decider = decider,
+                                            .deciders = deciders,
                                             .watch = &watch,
                                             .limit = HORIZON,
                                             .quiet = true};
@@ -105,9 +143,11 @@ static void play(struct cursor *cursor, const struct scenario *scenario, const c
     } else {
         sim_checker_end(checker, &outcome);
         snprintf(cursor->finding, sizeof cursor->finding, "%s", sim_checker_first(checker));
+        cursor->result.hand_overs += listener.handed_over;
         cursor->result.two_alive += sim_checker_saw_two(checker);
         count(&cursor->result, scenario, &outcome);
         counts_add(&cursor->result.counts, sim_checker_counts(checker));
+        promises_note_run(&cursor->result.options, scenario, sim_checker_counts(checker));
         sim_outcome_done(&outcome);
     }
     sim_checker_free(checker);

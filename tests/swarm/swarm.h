@@ -9,6 +9,7 @@
 #include "core/driver/turn.h"
 #include "tests/swarm/counts.h"
 #include "tests/swarm/faults.h"
+#include "tests/swarm/promises.h"
 
 #define SWARM_FINDING_MAX 256
 
@@ -23,13 +24,14 @@ struct swarm {
 };
 
 struct swarm_result {
-    uint64_t runs, broken;
+    uint64_t runs, broken, hand_overs;
     uint64_t two_alive;                   /* runs with two coordinators alive at once */
     uint64_t sizes[SWARM_NODES_MAX + 1];  /* runs by number of nodes */
     uint64_t faults[PLACED_KINDS];        /* those that happened, by kind */
     uint64_t successors[SUCCESSOR_KINDS]; /* of a coordinator that died */
     struct placement last;                /* of the last run */
     struct sim_checker_counts counts;
+    struct option_coverage options;
 };
 
 void swarm_run(const struct swarm *swarm, struct swarm_result *ret);

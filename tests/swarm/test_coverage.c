@@ -100,7 +100,7 @@ static void draws_every_option(void)
 
 static void every_fault_happens(void)
 {
-    const struct swarm swarm = {.clusters = 150, .runs = 7, .engine = "heap"};
+    const struct swarm swarm = {.clusters = 250, .runs = 7, .engine = "heap"};
     struct swarm_result result;
     swarm_run(&swarm, &result);
     for (unsigned k = 0; k < PLACED_KINDS; k++) {
@@ -114,6 +114,7 @@ static void every_fault_happens(void)
     for (unsigned n = 1; n <= SWARM_NODES_MAX; n++) {
         expect(result.sizes[n] > 0, "a number of nodes is never drawn", "");
     }
+    expect(result.hand_overs > 0, "no run is handed over", "");
     expect(result.two_alive >= 20, "two coordinators are seldom alive at once", "");
 }
 
@@ -184,6 +185,12 @@ static void halter_event(void *ctx, const struct sim_world *world, const struct 
     h->checker->event(h->checker->ctx, world, what);
 }
 
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    const struct halter *h = ctx;
+    h->checker->operation(h->checker->ctx, world, op);
+}
+
 static void halter_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
     const struct halter *h = ctx;
@@ -196,7 +203,7 @@ static uint32_t check(const struct scenario *scenario, const struct cau_decider_
                       bool copies, char first[SWARM_FINDING_MAX])
 {
     struct sim_checker *checker = sim_checker_new(scenario);
-    struct halter h = {{&h, halter_event, halter_record, copies ? &h.halt : NULL},
+    struct halter h = {{&h, halter_event, halter_record, copies ? &h.halt : NULL, on_operation},
                        .checker = sim_checker_watch(checker)};
     const struct sim_run_options options = {.scenario = scenario,
                                             .engine = "heap",

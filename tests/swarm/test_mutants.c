@@ -30,7 +30,7 @@ int main(int argc, char **argv)
     for (size_t i = argc > 1 ? strtoul(argv[1], NULL, 10) : 0; i < mutant_count; i++) {
         const struct cau_decider_ops decider = mutant_decider(&mutants[i]);
         struct hunt hunt = {.mutant = &mutants[i]};
-        const struct swarm swarm = {.clusters = 2000,
+        const struct swarm swarm = {.clusters = 5000,
                                     .runs = 4,
                                     .engine = "heap",
                                     .decider = &decider,

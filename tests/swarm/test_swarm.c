@@ -7,7 +7,8 @@
  *                                    violation allows, and the violation on standard error
  *
  * A series prints how often each rule was judged and each exemption used. It fails if a rule was
- * never judged; the long one also fails if an exemption was never used.
+ * never judged; the long one also fails if an exemption was never used. Without arguments, each
+ * option must also have met its invariants in promises.def.
  */
 #include "tests/swarm/shrink.h"
 #include "tests/swarm/swarm.h"
@@ -22,6 +23,7 @@
 #define LONG_RUNS 202u
 
 static struct sim_checker_counts counts; /* of all series */
+static struct option_coverage options;   /* of the latest */
 
 static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char *finding)
 {
@@ -42,6 +44,7 @@ static uint64_t series(const char *engine, uint64_t first, uint64_t clusters, ui
     printf("%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64 " broken\n", engine,
            first, first + clusters - 1, result.runs, result.broken);
     counts_add(&counts, &result.counts);
+    options = result.options;
     return result.broken;
 }
 
@@ -128,7 +131,8 @@ int main(int argc, char **argv)
         return run_arguments(argc, argv);
     }
     bool is_long = getenv("CAUCUS_LONG") != NULL;
-    uint64_t broken = is_long ? series("heap", 0, 10000, LONG_RUNS) : series("heap", 0, 300, 16);
+    uint64_t broken = is_long ? series("heap", 0, 10000, LONG_RUNS) : series("heap", 0, 480, 10);
+    unsigned gaps = promises_check(&options);
     broken += is_long ? series_of_commit(300, LONG_RUNS) : 0;
 #if CAUCUS_WITH_SIMGRID
     broken += series("simgrid", 0, is_long ? 2000 : 40, 7);
@@ -137,6 +141,6 @@ int main(int argc, char **argv)
         printf("`%s CLUSTER.RUN > FILE` writes a seed as a scenario\n", argv[0]);
     }
     counts_print(&counts);
-    unsigned gaps = counts_check_rules(&counts) + (is_long ? counts_check_exemptions(&counts) : 0);
+    gaps += counts_check_rules(&counts) + (is_long ? counts_check_exemptions(&counts) : 0);
     return broken > 0 || gaps > 0;
 }

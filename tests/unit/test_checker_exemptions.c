@@ -39,6 +39,13 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     trial->checker->event(trial->checker->ctx, world, what);
 }
 
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    const struct trial *trial = ctx;
+
+    trial->checker->operation(trial->checker->ctx, world, op);
+}
+
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
     const struct trial *trial = ctx;
@@ -68,7 +75,7 @@ static void try_edge(const struct edge *edge, defect_fn *defect, const char *fin
     struct scenario *scenario = load(edge->keys);
     struct sim_checker *checker = sim_checker_new(scenario);
     struct trial trial = {.edge = edge, .checker = sim_checker_watch(checker)};
-    const struct sim_watch watch = {&trial, on_event, on_record, &trial.at_known};
+    const struct sim_watch watch = {&trial, on_event, on_record, &trial.at_known, on_operation};
     const struct sim_run_options options = {
         .scenario = scenario, .seed = 1, .engine = "heap", .watch = &watch, .quiet = true};
     char *why = NULL;

@@ -296,6 +296,7 @@ static void test_a_level_raised_too_late(void)
     struct sim_checker *checker = sim_checker_new(s);
     const struct sim_watch *watch = sim_checker_watch(checker);
 
+    sim_checker_set_rival(checker); /* the other rules would need a world */
     for (uint32_t i = 0; i < 3; i++) {
         watch->event(watch->ctx, NULL, &raised[i]);
         CU_ASSERT_EQUAL(sim_checker_violations(checker), i == 2 ? 1 : 0);

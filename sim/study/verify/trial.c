@@ -32,6 +32,15 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     }
 }
 
+static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
+{
+    struct verify_trial *trial = ctx;
+    if (!trial->over) {
+        const struct sim_watch *checker = sim_checker_watch(trial->checker);
+        checker->operation(checker->ctx, world, op);
+    }
+}
+
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
     struct verify_trial *trial = ctx;
@@ -52,7 +61,7 @@ bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenari
     const struct sim_run_options options = {
         .scenario = scenario, .seed = seed, .engine = "heap", .watch = &ret->watch, .quiet = true};
     bool has_run = first->start != SIM_NEVER;
-    *ret = (struct verify_trial){.watch = {ret, on_event, on_record, &ret->halt},
+    *ret = (struct verify_trial){.watch = {ret, on_event, on_record, &ret->halt, on_operation},
                                  .scenario = scenario,
                                  .checker = has_run ? sim_checker_new(scenario) : NULL,
                                  .patched = xcalloc(scenario->node_count, sizeof(bool)),

@@ -1,0 +1,164 @@
+/* Rules about which node may begin its turn: S33 to S35. */
+#include "sim/checker/state.h"
+
+#include <strings.h>
+
+/* Returns the position of a name in a list, or the list's length if it is not there. */
+uint32_t checker_position(char *const *names, uint32_t count, const char *name)
+{
+    uint32_t i = 0;
+    while (i < count && strcasecmp(names[i], name) != 0) {
+        i++;
+    }
+    return i;
+}
+
+/* Ranks a node by SPEC 6.1 and 6.2 before the run has moved anything. Nodes with a replica tie,
+ * because the checker does not know promotion scores. */
+void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uint32_t node)
+{
+    const struct cau_options *options = run_options(c);
+    struct sim_node_truth actual = actual_node(world, node);
+    struct sim_role_truth role;
+    bool replica = false;
+    if (actual.standby != CAU_STANDBY_NO && actual.roles > 0) {
+        return; /* its roles are just leaving */
+    }
+    if (node == c->scenario->coordinators[c->run.holder].node) {
+        return; /* it comes later if its coordinator hands the run over */
+    }
+    for (uint32_t i = actual.first_role; c->has_replicas && i != CAU_NO_NODE; i = role.next) {
+        sim_world_role(world, i, &role);
+        replica |=
+            c->scenario->roles[i].promotable && !role.promoted && role.state == SIM_ROLE_RUNNING;
+    }
+    uint64_t listed =
+        checker_position(options->node_order, options->node_order_count, node_name(c, node));
+    uint64_t age = options->policy.os_rolling_upgrade ? UINT32_MAX - actual.feature_set : 0;
+    uint64_t activity = replica ? 0x7FFF : MIN(1 + actual.roles + actual.roles_promoted, 0x7FFF);
+    c->turns[node].rank =
+        listed << 48 | age << 16 | (uint64_t)(actual.roles_promoted > 0) << 15 | activity;
+}
+
+static void check_site_order(struct sim_checker *c, uint32_t node)
+{
+    uint32_t site = c->turns[node].site_rank;
+    for (uint32_t n = 0; site > 0 && n < c->scenario->node_count; n++) {
+        const struct turn_state *other = &c->turns[n];
+        bool unseen =
+            other->state == CAU_NODE_STATES && c->scenario->coordinators[c->run.holder].resumes;
+        if (other->site_rank < site && violates_unless(c, RULE_S33, !other->finished,
+                                                       exempt_if(unseen, EXEMPT_JOURNAL_REPLAY))) {
+            checker_violation(c, c->now,
+                              "S33: %s begins before %s, of an earlier site, has a result",
+                              node_name(c, node), node_name(c, n));
+        }
+    }
+}
+
+/* A node reports no reason while it waits for its conflict group or for the votes of other nodes.
+ */
+static bool may_be_held_up(const struct sim_checker *c, uint32_t node, uint32_t beside)
+{
+    const struct scenario *s = c->scenario;
+    bool equal_votes = s->nodes[node].votes == s->nodes[beside].votes &&
+                       !s->quorum.auto_tie_breaker && s->quorum.family == CAU_QUORUM_VOTEQUORUM;
+    return c->turns[node].held_up || s->nodes[node].conflict_groups != 0 ||
+           (!equal_votes && run_options(c)->policy.max_parallel_nodes > 1);
+}
+
+/* At a node's first turn: has one begun to update that should have come later? */
+static void check_node_order(struct sim_checker *c, uint32_t node)
+{
+    struct turn_state *turn = &c->turns[node];
+    struct run_state *run = &c->run;
+    bool comparable = run->ahead_rank != 0 && c->turns[run->ahead].site_rank == turn->site_rank;
+    if (comparable &&
+        violates_unless(c, RULE_S34, turn->rank < run->ahead_rank,
+                        may_be_held_up(c, node, run->ahead) ? EXEMPT_NODE_HELD_UP
+                                                            : exempt_if_fault_since(c, 0))) {
+        checker_violation(c, c->now, "S34: %s began before %s", node_name(c, run->ahead),
+                          node_name(c, node));
+    }
+    if (turn->plugins.has_updates && (!comparable || turn->rank > run->ahead_rank)) {
+        run->ahead = node;
+        run->ahead_rank = turn->rank;
+    }
+    turn->rank = 0;
+}
+
+/* A node is asked again after "not now", and no other has had a turn in between. */
+static void check_others_went_first(struct sim_checker *c, uint32_t node)
+{
+    const struct cau_options *options = run_options(c);
+    if (c->run.busy > 0 || c->run.moved_at > c->turns[node].since || options->window_count > 0 ||
+        options->policy.canary > 0 || options->policy.step || c->scenario->request_count > 0 ||
+        c->scenario->coordinators[c->run.holder].node != CAU_NO_NODE) {
+        return; /* the others may wait for a rest, the canaries or a pause */
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (c->turns[n].state == CAU_NODE_WAITING && n != node && c->turns[n].why != CAU_WHY_NONE &&
+            c->turns[n].site_rank == c->turns[node].site_rank) {
+            return; /* its reason may hold up all behind it */
+        }
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct turn_state *other = &c->turns[n];
+        if (n != node && other->site_rank == c->turns[node].site_rank &&
+            violates_unless(c, RULE_S34, other->state == CAU_NODE_WAITING,
+                            exempt_if_fault_since(c, 0))) {
+            checker_violation(c, c->now, "S34: %s did not go first while %s said \"not now\"",
+                              node_name(c, n), node_name(c, node));
+        }
+    }
+}
+
+static void check_step(struct sim_checker *c, uint32_t node)
+{
+    bool continued = false;
+    for (uint32_t i = 0; i < c->scenario->request_count; i++) {
+        const struct scenario_request *request = &c->scenario->requests[i];
+        continued |= request->kind == CAU_REQUEST_RESUME &&
+                     (request->at == SIM_NEVER || (request->at > c->run.paused_at - c->in_flight &&
+                                                   request->at <= c->now + MS));
+    }
+    if (violates_unless(c, RULE_S35, !continued,
+                        exempt_if_fault_since(c, c->run.paused_at - SETTLED))) {
+        checker_violation(c, c->now, "S35: %s begins although nobody has continued the run",
+                          node_name(c, node));
+    }
+}
+
+/* A node reports SiteOrder. */
+void check_site_wait(struct sim_checker *c, const struct cau_record *record)
+{
+    uint32_t other = record->waits_for;
+    if (violates(c, RULE_S33,
+                 other >= c->scenario->node_count ||
+                     c->turns[other].site_rank >= c->turns[record->node].site_rank ||
+                     (c->turns[other].finished && c->run.holder == 0))) {
+        checker_violation(
+            c, c->now,
+            "S33: %s names no unfinished node of an earlier site as the reason for its wait",
+            node_name(c, record->node));
+    }
+}
+
+/* Called before the node leaves Waiting, or when a successor finds it in its turn. */
+void check_turn_begins(struct sim_checker *c, const struct cau_record *record)
+{
+    uint32_t node = record->node;
+    const struct turn_state *turn = &c->turns[node];
+    check_site_order(c, node);
+    if (turn->rank != 0) {
+        check_node_order(c, node);
+    } else if (c->run.last_turn == node && turn->answered != CAU_NEVER && !turn->had_error &&
+               turn->since < c->now - NEXT_VIEW) {
+        check_others_went_first(c, node);
+    }
+    if (c->run.paused_at != 0 && turn->state == CAU_NODE_WAITING &&
+        record->state < CAU_NODE_RESUMING) {
+        check_step(c, node);
+    }
+    c->run.last_turn = node;
+}
