@@ -299,14 +299,14 @@ if command -v gnuplot >/dev/null; then
     call 0 report percent
     want "a label with a percent sign is drawn" [ -s percent/figures/length.svg ]
 fi
-plan sobol.json 2 '.factors[1].values = null | del(.factors[1].values) | .factors[1].range = {from: 0.05, to: 0.0500001} | .design = {kind: "sobol", points: 16} | .policies = [.policies[0]]'
+plan sobol.json 2 '.factors[0] = {name: "install", path: "updates[0].install", range: {from: "1m", to: "30m"}} | del(.factors[1].values) | .factors[1].range = {from: 0.05, to: 0.0500001} | .design = {kind: "sobol", points: 16} | .policies = [.policies[0]]'
 call 0 sobol.json --out sobol
 if command -v gnuplot >/dev/null; then
     call 0 report sobol
     want "what does nothing moves little: $(tr '\n' ' ' <sobol/figures/sensitivity.csv)" \
         awk -F, '$1 == 0 || $1 == 1 { if (!($1 in low) || $4 < low[$1]) low[$1] = $4; if ($4 > high[$1]) high[$1] = $4 }
             END { exit !(high[0] - low[0] > high[1] - low[1]) }' sobol/figures/sensitivity.csv
-    want "a factor in thirds" [ "$(grep -c ',crash_every,.* to ' sobol/figures/sensitivity.csv)" -eq 3 ]
+    want "a factor in thirds" [ "$(grep -c ',install,.* to ' sobol/figures/sensitivity.csv)" -eq 3 ]
 fi
 plan bad.json 5 '.factors[0].path = "faults[9].at"'
 call 65 bad.json --out bad

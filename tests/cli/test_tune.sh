@@ -80,12 +80,13 @@ want "assumptions are named" grep -q '^Assumed    typical' out
 # Nothing ever fails in this scenario, so no number of runs shows a risk. But if nodes of both sites restart at once and
 # the sites lose each other, neither has quorum.
 jq 'del(.faults) | del(.updates[].failure) | del(.roles)' "$scenarios/six-nodes.json" >quiet.json
-small 1 quiet.json --vary max_parallel_nodes=1..2 --out quiet
+small 1 quiet.json --vary max_parallel_nodes=1..2 --hold site_aware_updating_order --out quiet
 want "a single fault may not cost quorum" stays
 want "the report says what speed would cost" \
     grep -q '^Rejected   a policy that saves [0-9]* %, because quorum is lost if site leeds is cut off .* restarts:$' out
 want "so does the table" [ "$(cell quiet rejected max_parallel_nodes=2)" = fault ]
-want "orders of sites are tried" grep -q 'site_aware_updating_order=leeds,london' quiet/candidates.csv
+small 0 quiet.json --vary max_parallel_nodes=1..2 --out ordered
+want "an order of sites makes two at once safe: $(cat out)" grep -q 'site.aware.updating.order' out
 if command -v gnuplot >/dev/null; then
     ends 0 tune report quiet
     want "no axis for a risk that is always 0" grep -q 'no run had a failure' quiet/front.svg
