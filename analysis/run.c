@@ -176,7 +176,8 @@ static void spans_finish(struct run_node *node, int64_t end_utc_ms, int64_t zero
         }
         if (last && last->to_ms == span.from_ms && last->phase == span.phase &&
             last->attempt == span.attempt && last->out == span.out &&
-            strcmp(last->state, span.state) == 0 && strcmp(last->reason, span.reason) == 0) {
+            strcmp(last->state, span.state) == 0 && strcmp(last->reason, span.reason) == 0 &&
+            strcmp(last->why, span.why) == 0) {
             last->to_ms = span.to_ms;
         } else {
             node->spans[kept++] = span;

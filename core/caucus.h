@@ -79,6 +79,9 @@ size_t cau_progress_again(const struct cau_core *core, void *buf, size_t size,
 /* When the run began whose progress this is, ms UTC; false when it is none. */
 bool cau_progress_began(const void *data, size_t size, cau_msec *ret_start);
 
+/* Was it written by a coordinator with other options? */
+bool cau_progress_policy_differs(const void *data, size_t size, uint64_t policy_digest);
+
 /* Was it written while the run was paused? */
 bool cau_progress_paused(const void *data, size_t size);
 

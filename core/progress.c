@@ -6,13 +6,14 @@
 
 #include <string.h>
 
-#define FLAGS_AT 6u
-#define RUN_AT   8u
-#define START_AT 32u
-#define NODES_AT 40u
-#define STOP_AT  48u
-#define RESTS_AT 49u
-#define NAMED_AT 52u
+#define FLAGS_AT  6u
+#define RUN_AT    8u
+#define POLICY_AT 24u
+#define START_AT  32u
+#define NODES_AT  40u
+#define STOP_AT   48u
+#define RESTS_AT  49u
+#define NAMED_AT  52u
 
 static bool has_head(const void *data, size_t size)
 {
@@ -35,6 +36,11 @@ bool cau_progress_began(const void *data, size_t size, cau_msec *ret_start)
     }
     *ret_start = (cau_msec)number_at(data, START_AT, 8);
     return true;
+}
+
+bool cau_progress_policy_differs(const void *data, size_t size, uint64_t policy_digest)
+{
+    return has_head(data, size) && number_at(data, POLICY_AT, 8) != policy_digest;
 }
 
 bool cau_progress_paused(const void *data, size_t size)

@@ -110,7 +110,7 @@ const char *cau_sentence_record(const struct cau_names *names, const struct cau_
     if (record->why != CAU_WHY_SITE_ORDER) {
         return cau_sentence_node(names, record->node, record->why, record->service, buf);
     }
-    snprintf(buf, CAU_SENTENCE_MAX, "%.250s%s", cau_name_node(names, record->waits_for),
+    snprintf(buf, CAU_SENTENCE_MAX, "node %.250s%s", cau_name_node(names, record->waits_for),
              list_sentence[record->why] + strlen("a node"));
     return buf;
 }

@@ -343,6 +343,20 @@ static bool wants_forecast(const struct run *run)
            (read || cau_options_need_estimate(&request->options));
 }
 
+/* Options are not stored in the cluster, so a successor that omits one would drop its protection.
+ */
+static void warn_of_other_options(const struct run *run, const struct snapshot *snapshot)
+{
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
+    if (run->continues && cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
+        run_say(
+            run->request,
+            "warning: the run had other options until now. Only those given here apply to the "
+            "remaining nodes, so repeat any site order, exclusions, windows, gates and scripts");
+    }
+}
+
 /* `told` is what the nodes have reported, or NULL. */
 static int plan_from(struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
@@ -360,6 +374,7 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
         return code;
     }
     warn_options(run);
+    warn_of_other_options(run, &answer->snapshot);
     run_warn(run, answer, told);
     if (wants_forecast(run)) {
         run_forecast(run, answer);

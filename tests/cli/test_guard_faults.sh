@@ -32,6 +32,7 @@ fails_to_start web n1
 touch "$tmp/go"
 start --node-order n1,n2 --take-over
 exits 1
+! logged 'other options' || fail 'the options are the same'
 has_logged 'web failed to start'
 never standby@n2
 cib_lacks caucus-services

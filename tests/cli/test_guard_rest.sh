@@ -18,6 +18,7 @@ hours() {
 echo "a successor finishes the first node, and rests as the second does not fit"
 start --node-order n1,n2 --take-over --no-wait --turn-time 3h --window "$(hours -1 1)" --window "$(hours 3 9)"
 exits 5
+has_logged 'warning: the run had other options'
 updated n1
 
 echo "a service crashes on the first node meanwhile"

@@ -11,9 +11,12 @@ done
 
 sites=scenarios/testbed/real-27-first-site-not-now.json
 ends 0 simulate $sites --engine heap --speed 100000
-want "the log must name the node" grep -q 'p1 .*: d1 of an earlier site is not finished' "$tmp/out" "$tmp/err"
+want "the log must name the node" grep -q 'p1 .*: node d1 of an earlier site is not finished' "$tmp/out" "$tmp/err"
 ends 0 simulate $sites --engine heap --format json
 want "the records must name each node in turn" \
-    [ "$(jq -j 'select(.Reason == "SiteOrder").Message[:3]' "$tmp/out")" = "d1 d2 " ]
+    [ "$(jq -j 'select(.Reason == "SiteOrder").Message[5:8]' "$tmp/out")" = "d1 d2 " ]
+
+ends 0 simulate $sites --engine heap --out "$tmp/run"
+want "so must the report" grep -q 'node d2 of an earlier site' "$tmp/run/report.html"
 
 finish "$checks checks"

@@ -203,6 +203,8 @@ static const char *readable(const void *data, size_t size)
     struct cau_rest rest = {0};
     bool valid = cau_progress_began(data, size, &began);
     bool resting = cau_progress_resting(data, size, &rest);
+    CU_ASSERT_FALSE(cau_progress_policy_differs(data, size, 0));
+    CU_ASSERT_EQUAL(cau_progress_policy_differs(data, size, 1), valid);
     snprintf(text, sizeof text, "%d %d %d %d %d %d", valid ? (int)began : 0,
              cau_progress_paused(data, size), cau_progress_stopping(data, size) != CAU_WHY_NONE,
              cau_progress_fits(data, size, 3, 5), resting, rest.handed_over);
