@@ -99,6 +99,9 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
         bool gives_up = overdue && cau_stopping(core); /* else the lock's expiry ends it */
         if (gives_up && is_judged(core, node)) {
             fail_recovery(core, node, 0, ret);
+        } else if (gives_up && node->error == CAU_WHY_NONE && !node->stored.stopped) {
+            /* A node that cannot be seen does not succeed [SPEC 3.5]. */
+            cau_node_error(core, node, (enum cau_reason)core->stop_why, ret);
         }
         node->step.limit = overdue ? CAU_NEVER : node->step.limit;
         return gives_up;

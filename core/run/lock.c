@@ -177,6 +177,7 @@ static void meet_foreign(struct cau_core *core, const struct cau_result *result,
     }
     core->run = core->lock.took_over ? value->run : core->plan.run;
     if (core->lock.took_over) {
+        core->request_stale = 0; /* it was meant for this run */
         core->notes |= CAU_NOTE_TAKEN_OVER;
     }
     claim(core, ret);

@@ -59,7 +59,10 @@ static void take_request(struct cau_core *core, const struct cau_request *reques
     }
     if (!cau_lock_held(core)) {
         bool early = !core->whole_seen || (core->state == CAU_RUN_RESTING && !core->touched);
-        if (early && core->plan.takeover == CAU_TAKEOVER_REFUSE) {
+        /* It may have been started to carry out a stop or a pause. */
+        bool obeys =
+            core->plan.takeover != CAU_TAKEOVER_REFUSE && request->kind != CAU_REQUEST_RESUME;
+        if (early && !obeys) {
             core->request_stale = request->id;
         } else if (core->let_go && request->kind == CAU_REQUEST_STOP) {
             cau_run_stop(core, CAU_WHY_STOP_REQUESTED); /* it takes the lock for that */
