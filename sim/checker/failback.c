@@ -47,9 +47,7 @@ void check_failback_done(struct sim_checker *c, uint32_t node, const struct sim_
     const struct turn_state *turn = &c->turns[node];
     if (turn->resumed_at > turn->worked_at &&
         violates_unless(c, RULE_S39, actual->roles_away > 0 && !turn->attempt.failback_incomplete,
-                        c->run.lockings > 1 && !turn->attempt.in_turn
-                            ? EXEMPT_UNSAVED_PROGRESS
-                            : exempt_if_fault_since(c, turn->worked_at))) {
+                        exempt_if_fault_since(c, turn->worked_at))) {
         checker_violation(c, turn->claim.at, "S39: %s has succeeded before its resources were back",
                           node_name(c, node));
     }

@@ -33,16 +33,11 @@ void check_gates_before(struct sim_checker *c, const struct sim_world *world,
 /* A run that stops judges a node by what was done, so this counts only if the run goes on. */
 void check_none_skipped(struct sim_checker *c, sim_nsec at)
 {
-    const struct claim *claim = &c->run.skipped_in;
-    bool known = claim->coordinator == c->run.holder ||
-                 claim->at < c->coordinators[claim->coordinator].written_at - c->in_flight;
     const struct cau_policy *policy = policy_of(c, c->run.holder);
     bool skipped = c->run.skipped != NULL;
     bool applies =
         c->run.worked > 0 && (policy->gates || policy->post_script || policy->soak_ms > 0);
-    if ((applies || skipped) &&
-        violates_unless(c, RULE_S24, skipped,
-                        exempt_if(skipped && !known, EXEMPT_UNSAVED_PROGRESS))) {
+    if ((applies || skipped) && violates(c, RULE_S24, skipped)) {
         checker_violation(c, at, "S24: the run goes on although %s has succeeded without its %s",
                           node_name(c, c->run.skipped_node), c->run.skipped);
         c->run.skipped = NULL;
@@ -72,7 +67,6 @@ void checker_note_skipped_step(struct sim_checker *c, const struct sim_world *wo
     if (skipped != NULL) {
         c->run.skipped = skipped;
         c->run.skipped_node = node;
-        c->run.skipped_in = turn->claim;
     }
 }
 
@@ -110,11 +104,10 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
                               node_name(c, n));
         }
         if (turn->canary && turn->succeeded && c->nodes[n].lost_at > turn->worked_at &&
-            violates_unless(c, RULE_S25,
-                            c->nodes[n].lost_at > MAX(turn->resumed_at, turn->seen_at) &&
-                                c->nodes[n].lost_at <
-                                    watched_until - CAU_LOST_GRACE_MS * MS - checker_slack(c),
-                            exempt_if(c->run.lockings > 1, EXEMPT_UNSAVED_PROGRESS))) {
+            violates(c, RULE_S25,
+                     c->nodes[n].lost_at > MAX(turn->resumed_at, turn->seen_at) &&
+                         c->nodes[n].lost_at <
+                             watched_until - CAU_LOST_GRACE_MS * MS - checker_slack(c))) {
             checker_violation(c, event->at,
                               "S25: work on %s begins although the canary %s went down", name,
                               node_name(c, n));

@@ -22,7 +22,7 @@ void check_level_epoch(struct sim_checker *c, const struct sim_world *world,
 
 /* With wait_for_all a member can lack the quorum that the others have. No view is settled then, and
  * a successor leaves the lock [SPEC 4.7]. */
-static bool members_agree(const struct sim_checker *c, const struct sim_world *world)
+bool checker_members_agree(const struct sim_checker *c, const struct sim_world *world)
 {
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         struct sim_node_truth actual;
@@ -51,10 +51,10 @@ void check_lock_freed(struct sim_checker *c, const struct sim_world *world,
     bool disturbed = !one_store || c->cuts > 0 || c->lossy ||
                      MAX(c->last_cut_change, c->last_loss) >= event->at - SETTLED;
     enum sim_exemption exemption =
-        disturbed ? EXEMPT_RECENT_FAULT
-        : ended_earlier
-            ? EXEMPT_JOURNAL_REPLAY
-            : exempt_if(state->kept_lock && !members_agree(c, world), EXEMPT_PARTIAL_QUORUM);
+        disturbed       ? EXEMPT_RECENT_FAULT
+        : ended_earlier ? EXEMPT_JOURNAL_REPLAY
+                        : exempt_if(state->kept_lock && !checker_members_agree(c, world),
+                                    EXEMPT_PARTIAL_QUORUM);
     if (state->has_run && violates_unless(c, RULE_L6, state->kept_lock, exemption)) {
         checker_violation(c, event->at, "L6: the run has ended, and the lock is still held");
     }

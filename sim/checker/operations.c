@@ -72,9 +72,7 @@ static void check_suspend_request(struct sim_checker *c, const struct sim_world 
     for (uint32_t u = 0; !needed && u < c->scenario->update_count; u++) {
         needed = checker_stops_stack(c, op->coordinator, u);
     }
-    if (violates_unless(c, RULE_S44, !needed,
-                        exempt_if(c->nodes[op->node].lost_at > c->turns[op->node].seen_at,
-                                  EXEMPT_UNDETECTED_LOSS))) {
+    if (violates(c, RULE_S44, !needed)) {
         checker_violation(c, op->at, "S44: %s is drained although it needs no restart",
                           node_name(c, op->node));
     }

@@ -7,10 +7,8 @@ static void check_updated(struct sim_checker *c, const struct sim_world *world, 
     const struct claim *claim = &c->turns[node].claim;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         const struct scenario_update *update = &c->scenario->updates[u];
-        bool loops = update->fate == FATE_LOOPS && sim_world_update_installed(world, node, u);
         if (checker_uses_plugin(c, claim->coordinator, update->plugin) &&
-            violates_unless(c, RULE_S27, sim_world_update_offered(world, node, u),
-                            exempt_if(loops, EXEMPT_LOOPING_UPDATE))) {
+            violates(c, RULE_S27, sim_world_update_offered(world, node, u))) {
             checker_violation(c, claim->at, "S27: %s has succeeded but lacks the update %s",
                               node_name(c, node), update->id);
         }
@@ -66,16 +64,22 @@ static void check_restart(struct sim_checker *c, uint32_t node, const struct sim
     }
 }
 
-static void check_left(struct sim_checker *c, uint32_t node, const struct sim_node_truth *actual)
+static void check_left(struct sim_checker *c, const struct sim_world *world, uint32_t node,
+                       const struct sim_node_truth *actual)
 {
     const struct claim *claim = &c->turns[node].claim;
     const struct node_history *state = &c->nodes[node];
     sim_nsec since = state->up_at > state->installed_at ? state->up_at : state->installed_at;
     bool unready = !actual->quorate || actual->busy || since > claim->at - SETTLED ||
                    c->turns[node].resumed_at > claim->at - checker_slack(c);
-    if (!violates_unless(c, RULE_S29, true,
-                         unready ? EXEMPT_NODE_NOT_READY
-                                 : exempt_if_fault_since(c, claim->at - SETTLED))) {
+    enum sim_exemption exemption =
+        unready ? EXEMPT_NODE_NOT_READY : exempt_if_fault_since(c, claim->at - SETTLED);
+    if (exemption == EXEMPT_NONE &&
+        (claim->why == CAU_WHY_LOCK_UNAVAILABLE || claim->why == CAU_WHY_UNSETTLED) &&
+        !checker_members_agree(c, world)) {
+        exemption = EXEMPT_PARTIAL_QUORUM;
+    }
+    if (!violates_unless(c, RULE_S29, true, exemption)) {
         return;
     }
     checker_violation(c, claim->at,
@@ -124,7 +128,7 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
     }
     check_restart(c, node, &actual);
     if (turn->claim.left_suspended) {
-        check_left(c, node, &actual);
+        check_left(c, world, node, &actual);
     } else if (cau_guid_equal(c->nodes[node].suspended_in, c->run.id) &&
                violates(c, RULE_S29, c->nodes[node].suspended)) {
         checker_violation(c, turn->claim.at, "S29: %s is suspended, but its result does not say so",

@@ -413,11 +413,13 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
 
             entry->service = role->service;
             entry->own = role->clone ? i : CAU_NO_NODE;
-            /* Without a probe or a score, nobody can see whether a replica is in sync. */
-            entry->own_in_sync =
-                role->promotable && actual.in_sync &&
-                (role->probed || (!role->elects_late && role->score >= 0 && actual.ready));
             sim_world_service(world, role->service, &entry->before);
+            /* Only a probe or a score shows that a replica is in sync. The score of a primary does
+             * not show that the agent scores replicas [SPEC 9.4]. */
+            bool scored = actual.ready && !role->elects_late && role->score >= 0 &&
+                          !(actual.promoted && entry->before.ready == 1);
+
+            entry->own_in_sync = role->promotable && actual.in_sync && (role->probed || scored);
             list_hosts(entry, world, event->node);
         }
     }

@@ -150,7 +150,6 @@ struct run_state {
     uint32_t busy;       /* nodes in a state between Waiting and their result */
     const char *skipped; /* what `skipped_node` has succeeded without, or NULL */
     uint32_t skipped_node;
-    struct claim skipped_in;
     uint32_t holder;   /* the coordinator that got the lock last */
     uint32_t worked;   /* nodes */
     uint32_t lockings; /* one, and one more for each takeover or rest */
@@ -263,6 +262,7 @@ void check_restart_again(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event);
 
 /* lock.c */
+bool checker_members_agree(const struct sim_checker *c, const struct sim_world *world);
 void check_epoch(struct sim_checker *c, const struct sim_event *event, const char *on);
 void check_level_epoch(struct sim_checker *c, const struct sim_world *world,
                        const struct sim_event *event);

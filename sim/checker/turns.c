@@ -138,6 +138,9 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
         on_finished(c, record);
         return;
     }
+    if (c->run.skipped_node == record->node) {
+        c->run.skipped = NULL; /* its result was not saved, and a successor finishes it */
+    }
     turn->finished = false;
     turn->plugins.sent_at = 0;
     turn->plugins.pending = 0;

@@ -4,6 +4,7 @@
 #include "sim/checker/checker.h"
 
 #include <ctype.h>
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -308,6 +309,30 @@ bool swarm_try(const char *text, const struct cau_decider_ops *decider, char ret
     memcpy(ret, cursor->finding, SWARM_FINDING_MAX);
     munmap(cursor, sizeof *cursor);
     return ret[0] != '\0';
+}
+
+static void play_file(struct cursor *cursor, const void *path)
+{
+    char *why = NULL;
+    struct scenario *scenario = scenario_read_file(path, NULL, &why);
+    if (scenario != NULL && scenario->coordinator_count <= SWARM_COORDINATORS_MAX) {
+        play(cursor, scenario, "heap", NULL);
+    }
+    scenario_free(scenario);
+    free(why);
+}
+
+void swarm_count_files(const char *pattern, struct sim_checker_counts *counts)
+{
+    struct cursor *cursor = cursor_new();
+    glob_t files = {0};
+    glob(pattern, 0, NULL, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        in_child(cursor, play_file, files.gl_pathv[i]);
+    }
+    counts_add(counts, &cursor->result.counts);
+    globfree(&files);
+    munmap(cursor, sizeof *cursor);
 }
 
 bool swarm_same_kind(const char *a, const char *b)

@@ -43,6 +43,9 @@ char *swarm_scenario(uint64_t cluster, uint32_t run, const struct cau_decider_op
 bool swarm_try(const char *text, const struct cau_decider_ops *decider,
                char ret[SWARM_FINDING_MAX]);
 
+/* Runs the scenario files that match a pattern, and adds their counts. */
+void swarm_count_files(const char *pattern, struct sim_checker_counts *counts);
+
 /* Do two findings differ only in times, numbers and nodes? */
 bool swarm_same_kind(const char *a, const char *b);
 

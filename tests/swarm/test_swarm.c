@@ -140,7 +140,10 @@ int main(int argc, char **argv)
     if (broken > 0) {
         printf("`%s CLUSTER.RUN > FILE` writes a seed as a scenario\n", argv[0]);
     }
+    gaps += counts_check_rules(&counts);
+    /* Some exemptions are needed once in a million runs. The regression cases keep such runs. */
+    swarm_count_files("scenarios/cases/*.json", &counts);
     counts_print(&counts);
-    gaps += counts_check_rules(&counts) + (is_long ? counts_check_exemptions(&counts) : 0);
+    gaps += is_long ? counts_check_exemptions(&counts) : 0;
     return broken > 0 || gaps > 0;
 }
