@@ -121,9 +121,11 @@ void run_waiting_on_event(struct run_waiting *waiting, const struct run *run,
         request->id > waiting->request_seen) {
         waiting->request_seen = request->id;
         exit_if_canceled(waiting, run);
-    } else if (event->kind == CAU_EV_RESULT && lock_read->code == CAU_RC_OK && !waiting->checked &&
-               !(role && finds_run(run, lock_read))) {
-        waiting->exit_code = update_record(run, WAITING_REMOVE);
+    } else if (event->kind == CAU_EV_RESULT && lock_read->code == CAU_RC_OK && !waiting->checked) {
+        /* Only the first such result is the read; the next is that of the claim. */
+        if (!(role && finds_run(run, lock_read))) {
+            waiting->exit_code = update_record(run, WAITING_REMOVE);
+        }
         waiting->checked = true;
         waiting->has_entry = false;
     }

@@ -20,6 +20,7 @@ until_it_moves
 converge --op-inject web_monitor_10000@n1=7
 role_exits 1
 has_logged 'web started on n1, but then failed its monitor'
+! logged 'nothing was changed' || fail 'the successor took the hand-over for a canceled run'
 updated n1
 cib_lacks caucus-services
 
