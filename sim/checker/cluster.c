@@ -180,8 +180,13 @@ static void on_node_lost(struct sim_checker *c, const struct sim_world *world,
     c->nodes[event->node].lost_at = event->at;
     struct sim_best best;
     sim_world_best(world, &best);
+    uint32_t running = 0; /* the membership lags behind several losses at once */
+    for (uint32_t n = 0; running < 2 && n < c->scenario->node_count; n++) {
+        running += n != event->node && actual_node(world, n).running;
+    }
     /* Perhaps no member stays up from one view to the next, which counts as a loss [SPEC 3.3]. */
-    c->quorum_was_lost |= !best.quorate || best.members <= 1 + (event->kind == SIM_SWITCHED_OFF);
+    c->quorum_was_lost |=
+        !best.quorate || running < 2 || best.members <= 1 + (event->kind == SIM_SWITCHED_OFF);
 }
 
 static void on_route_changed(struct sim_checker *c, const struct sim_world *world,

@@ -44,7 +44,8 @@ void check_node_finished(struct sim_checker *c, const struct cau_record *record)
     const struct attempt_state *attempt = &c->turns[record->node].attempt;
     bool drain_failed =
         record->why == CAU_WHY_SUSPEND_FAILED || record->why == CAU_WHY_SUSPEND_NOT_BEGUN;
-    if (attempt->in_turn && !attempt->other_error &&
+    bool seen_whole = attempt->in_turn && c->turns[record->node].began != CAU_NEVER;
+    if (seen_whole && !attempt->other_error &&
         (attempt->drain_failures > 0 ? drain_failed && c->run.lockings == 1
                                      : attempt->retryable_error)) {
         bool left = attempt->drain_failures > 0

@@ -76,6 +76,14 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
 void check_all_online(struct sim_checker *c, const struct sim_world *world, sim_nsec at)
 {
     sim_nsec launched_at = c->coordinators[c->run.holder].launched_at;
+    for (uint32_t i = 0;
+         c->coordinators[c->run.holder].epoch > 1 && i < c->scenario->coordinator_count; i++) {
+        const struct coordinator_state *other = &c->coordinators[i];
+        if (c->scenario->coordinators[i].start <= at && !other->has_run &&
+            c->scenario->coordinators[c->run.holder].takeover != CAU_TAKEOVER_REFUSE) {
+            return; /* this may be the takeover of a run that was never announced */
+        }
+    }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         const struct node_history *node = &c->nodes[n];
         bool never_up = !c->scenario->nodes[n].online && node->up_at == LONG_AGO;

@@ -165,6 +165,7 @@ struct run_state {
 
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */
+    bool rests;      /* the latest status was that of a rest, with no node in its turn */
     bool releasing;  /* of the lock: it is about to rest, or has its result */
 };
 

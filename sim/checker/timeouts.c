@@ -100,7 +100,8 @@ static sim_nsec counts_since(const struct sim_checker *c, const struct turn_stat
         return since;
     }
     /* These wait for other nodes, which have their own limits. */
-    if (c->run.busy > is_busy(turn->state) || (turn->state == CAU_NODE_WAITING && may_pause(c))) {
+    if (c->run.busy > is_busy(turn->state) ||
+        (turn->state == CAU_NODE_WAITING && (may_pause(c) || c->run.rests))) {
         return SIM_NEVER;
     }
     return MAX(MAX(since, c->run.moved_at), c->held_at);

@@ -261,7 +261,7 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
     c->run.lockings++;
     const struct cau_options *options = run_options(c);
     c->run.busy = 0;
-    c->run.releasing = c->run.needs_rest = false;
+    c->run.releasing = c->run.needs_rest = c->run.rests = false;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         struct turn_state *turn = &c->turns[n];
         if (is_new) {
@@ -292,6 +292,7 @@ void checker_turns_record(struct sim_checker *c, const struct cau_record *record
     struct coordinator_state *state = &c->coordinators[c->run.holder];
     if (record->type == CAU_REC_NODE_STATUS && record->node != CAU_NO_NODE) {
         on_status(c, record);
+        c->run.rests = record->why == CAU_WHY_WINDOW_CLOSED && c->run.busy == 0;
         c->run.needs_rest |=
             record->why == CAU_WHY_WINDOW_CLOSED || record->why == CAU_WHY_HAND_OVER;
     } else if (record->type == CAU_REC_NODE_RESULT) {

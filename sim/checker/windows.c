@@ -130,12 +130,12 @@ static bool was_worked_on(const struct cau_record *result)
 /* Judged only where the next window is known to fit: the turn has a fixed time, the node is no
  * canary, and it is in service. */
 static bool failed_too_early(const struct window_state *state, const struct cau_options *options,
-                             const struct cau_record *record)
+                             const struct cau_record *record, bool is_back)
 {
     const struct cau_policy *policy = &options->policy;
     if (cau_options_need_estimate(options) || record->left_suspended ||
         policy->begin_until_ms != CAU_NEVER || policy->stop_after_ms != CAU_NEVER ||
-        (was_worked_on(record) && state->worked_on < policy->canary)) {
+        ((was_worked_on(record) || is_back) && state->worked_on < policy->canary)) {
         return false;
     }
     struct calendar calendar = calendar_at(state, record->at);
@@ -190,7 +190,10 @@ void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct c
     }
     bool timed_out = record->status != CAU_STATUS_CANCELED &&
                      (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
-    if (timed_out && violates(c, RULE_S20, failed_too_early(state, options, record))) {
+    if (timed_out &&
+        violates(c, RULE_S20,
+                 failed_too_early(state, options, record,
+                                  c->turns[record->node].state == CAU_NODE_POST_GATE))) {
         checker_violation(
             c, c->now,
             "S20: a node failed for \"not now\" although it could wait for the next window");
