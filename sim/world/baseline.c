@@ -311,9 +311,9 @@ void sim_baseline_lock_written(struct sim_world *w, const struct op *o)
                                       &rest) &&
                  cau_guid_equal(rest.run, w->noted_run);
     }
-    if (!counts && !held) {
-        forget_all(w);
-    } else if (counts != w->notes_count) {
+    /* The write may be lost when partitions merge, so only the next run's first note erases them.
+     */
+    if (counts != w->notes_count) {
         w->notes_count = counts;
         sim_touch_all(w);
     }

@@ -236,6 +236,9 @@ void sim_store_init(struct sim_world *w);
 void sim_store_arrives(struct sim_world *w, uint32_t op);
 /* Is it of another run, or of an older claim, than its contact's store knows? */
 bool sim_store_stale(const struct sim_world *w, const struct op *o);
+/* Raises the version of its contact's replica for a change that is kept elsewhere: a standby mark.
+ */
+void sim_store_count_write(struct sim_world *w, const struct op *o);
 void sim_store_settled(struct sim_world *w); /* try the blocked ones again */
 /* What a node's own copy of it says. */
 const struct replica *sim_store_at(const struct sim_world *w, uint32_t node);

@@ -223,6 +223,14 @@ static void write_all(struct sim_world *w, uint32_t contact, const struct replic
     r->refs = 1;
 }
 
+void sim_store_count_write(struct sim_world *w, const struct op *o)
+{
+    struct replica value = *sim_store_at(w, o->contact);
+
+    value.version++;
+    write_all(w, o->contact, &value);
+}
+
 static void lock_write(struct sim_world *w, uint32_t op)
 {
     struct op *o = &ops(w)[op];

@@ -30,6 +30,7 @@ static void accepted(struct sim_world *w, uint32_t op, enum sim_event_kind kind)
 {
     const struct op *o = &ops(w)[op];
 
+    sim_store_count_write(w, o);
     sim_happen_op(w, SIM_ACCEPTED, o, 0, o->kind);
     sim_happen_op(w, kind, o, o->mode, 0);
 }
