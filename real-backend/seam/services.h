@@ -74,6 +74,7 @@ struct service_guest {
 /* A location constraint of -INFINITY on one node, such as `crm_resource --ban` leaves. */
 struct service_ban {
     char *id, *resource, *node;
+    bool promotion_only; /* a replica may still run there */
 };
 
 /* A mandatory colocation or order: `dependent` cannot run without `base`. */

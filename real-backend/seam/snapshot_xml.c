@@ -379,7 +379,8 @@ static bool is_banned(const struct services *services, const struct service *ser
 {
     for (uint32_t i = 0; i < services->ban_count; i++) {
         const struct service_ban *ban = &services->bans[i];
-        if (streq(ban->node, node) && service_is_named(service, ban->resource)) {
+        if (!ban->promotion_only && streq(ban->node, node) &&
+            service_is_named(service, ban->resource)) {
             return true;
         }
     }

@@ -19,6 +19,8 @@ done
 converge "$@"
 crm_resource --resource disabled-clone --meta --set-parameter target-role --parameter-value Stopped >/dev/null
 cibadmin --create --scope constraints --xml-text "$(location banned-clone n1 -INFINITY)"
+cibadmin --create --scope constraints \
+    --xml-text '<rsc_location id="never-promoted" rsc="web-clone" role="Promoted" node="n1" score="-INFINITY"/>'
 check_gate 'gate healthy reports "not now": failed or not running: web@n1$'
 
 echo "unless its node is in standby"

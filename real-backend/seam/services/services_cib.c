@@ -255,6 +255,12 @@ static const char *banned_node(const xmlNode *location)
     return is_ban(location) ? xml_attribute(location, "node") : NULL;
 }
 
+static bool is_for_promoted_role(const xmlNode *element)
+{
+    const char *role = wire_text(xml_attribute(element, "role"));
+    return strcasecmp(role, "Promoted") == 0 || strcasecmp(role, "Master") == 0;
+}
+
 static void parse_bans(struct services *services, const xmlNode *constraints)
 {
     EACH(location, constraints, "rsc_location")
@@ -265,6 +271,8 @@ static void parse_bans(struct services *services, const xmlNode *constraints)
             ban->id = xstrdup(wire_text(xml_attribute(location, "id")));
             ban->resource = xstrdup(resource);
             ban->node = xstrdup(node);
+            ban->promotion_only =
+                is_for_promoted_role(location) || is_for_promoted_role(xml_child(location, "rule"));
         }
     }
 }
