@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #define HEAD_SIZE 16384 /* a signature lies within these first bytes */
+#define COPY_MAX  (16u << 20)
 
 enum file_type {
     PLAIN,
@@ -189,6 +190,16 @@ char *cau_output_check_file(const char *path, const char *signature)
 {
     const char *reason = reason_to_keep(path, &(struct output_file){.signatures = {signature}});
     return reason != NULL ? format_refusal(path, reason) : NULL;
+}
+
+char *cau_output_check_unedited(const char *path, const char *copy, const char *input)
+{
+    CAU_OWNED char *written = cau_read_path(copy, COPY_MAX, NULL);
+    if (written == NULL || access(path, F_OK) != 0 || is_same_file(path, input)) {
+        return NULL;
+    }
+    CAU_OWNED char *now = cau_read_path(path, COPY_MAX, NULL);
+    return streq(now, written) ? NULL : format_refusal(path, "was edited");
 }
 
 static bool is_file_of_run(const char *path, const char *dir)

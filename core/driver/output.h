@@ -44,6 +44,10 @@ char *cau_output_check_files(const char *dir, unsigned groups, const char *input
 /* The same for one file with a computed name. `signature` is a shell pattern for its contents. */
 char *cau_output_check_file(const char *path, const char *signature);
 
+/* Checks that a file that users often edit still equals the `copy` that was written with it, if
+ * there is one. Edits are not lost if the file is the command's `input`, which may be NULL. */
+char *cau_output_check_unedited(const char *path, const char *copy, const char *input);
+
 /* Checks that a file named by the user is neither one of the `inputs` nor part of a real run's
  * record. An input is a file, a run directory, "-" or NULL. `path` may be NULL. */
 char *cau_output_check_named(const char *path, const char *const *inputs, size_t input_count);

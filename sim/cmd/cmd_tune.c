@@ -148,6 +148,7 @@ static int write_files(const struct tune *tune, const struct question *question,
     /* This file comes first because it identifies the directory. */
     int code = question_write(question, "candidates.csv", candidates.data);
     code = code != 0 ? code : question_write(question, "profile.json", profile);
+    code = code != 0 ? code : question_write(question, ".profile.json", profile);
     return code != 0 ? code : question_write(question, "report.txt", report);
 }
 
@@ -198,11 +199,23 @@ static int search(struct tune *tune, struct question *question)
     return rc > 0 || rc == SIM_ESTIMATE_DEFECT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT;
 }
 
+static int check_out(const struct question *question)
+{
+    int code = question_check_out(question, CAU_OUTPUT_TUNE | CAU_OUTPUT_TUNE_CHART);
+    if (code != 0 || question->out == NULL) {
+        return code;
+    }
+    CAU_OWNED char *profile = xasprintf("%s/profile.json", question->out);
+    CAU_OWNED char *copy = xasprintf("%s/.profile.json", question->out);
+    CAU_OWNED char *why = cau_output_check_unedited(profile, copy, question->over.profile);
+    return why == NULL ? 0 : cau_fail("tune", CAU_EXIT_INPUT, "--out %s", why);
+}
+
 static int execute(void *request)
 {
     struct arguments *arguments = request;
     struct question *question = &arguments->question;
-    int code = question_check_out(question, CAU_OUTPUT_TUNE | CAU_OUTPUT_TUNE_CHART);
+    int code = check_out(question);
     if (code != 0 || (code = question_load(question)) != 0 ||
         (code = required_parse(&arguments->required, question, true)) != 0) {
         return code;

@@ -72,6 +72,10 @@ ln run-real/journal.ndjson journal.svg
 ln -s run-real real-link
 ln -s ../d4bfd33/run-taken-over/coordinators r1/coordinators
 ln -sf ../three.json run-real/report.html
+ends 0 policy set t1/profile.json reason=mine
+refuses 'was edited' $tune --out t1
+ends 1 $tune --profile t1/profile.json --out t1
+want "tune must keep the edits of its input" grep -q mine t1/profile.json
 echo '// approved' >>t1/profile.json
 while IFS='|' read -r message command; do
     refuses "$message" $command
