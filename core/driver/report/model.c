@@ -15,11 +15,12 @@ static uint32_t count_of(const cJSON *result, const char *key)
     return count > 0 && count < UINT32_MAX ? (uint32_t)count : 0;
 }
 
-static const char *service_failure_of(const cJSON *result)
+/* Returns the message of the node's first transient error with this reason, or NULL. */
+static const char *find_transient(const cJSON *result, uint8_t why)
 {
     JSON_FOR_EACH (error, json_get(result, "TransientInstallErrors")) {
-        if (strcmp(json_get_string(error, "FullyQualifiedErrorId", ""),
-                   cau_word_reason(CAU_WHY_SERVICE_FAILED)) == 0) {
+        if (strcmp(json_get_string(error, "FullyQualifiedErrorId", ""), cau_word_reason(why)) ==
+            0) {
             return json_get_string(error, "Message", "");
         }
     }
@@ -28,19 +29,20 @@ static const char *service_failure_of(const cJSON *result)
 
 static struct cau_node_result node_of(const cJSON *result)
 {
-    return (struct cau_node_result){.name = json_get_string(result, "Node", ""),
-                                    .status = json_get_string(result, "Status", ""),
-                                    .suspended =
-                                        json_get_string(result, "NodeSuspendedDuration", ""),
-                                    .error = cau_report_error(result),
-                                    .service_failure = service_failure_of(result),
-                                    .attempts = count_of(result, "Attempts"),
-                                    .restarts = count_of(result, "Restarts"),
-                                    .succeeded = count_of(result, "NumberOfSucceededUpdates"),
-                                    .failed = count_of(result, "NumberOfFailedUpdates"),
-                                    .restart_pending = json_get_bool(result, "RestartPending"),
-                                    .left_suspended = json_get_bool(result, "LeftSuspended"),
-                                    .no_trial_boot = cJSON_IsFalse(json_get(result, "TrialBoot"))};
+    return (struct cau_node_result){
+        .name = json_get_string(result, "Node", ""),
+        .status = json_get_string(result, "Status", ""),
+        .suspended = json_get_string(result, "NodeSuspendedDuration", ""),
+        .error = cau_report_error(result),
+        .service_failure = find_transient(result, CAU_WHY_SERVICE_FAILED),
+        .roles_away = find_transient(result, CAU_WHY_FAILBACK_INCOMPLETE) != NULL,
+        .attempts = count_of(result, "Attempts"),
+        .restarts = count_of(result, "Restarts"),
+        .succeeded = count_of(result, "NumberOfSucceededUpdates"),
+        .failed = count_of(result, "NumberOfFailedUpdates"),
+        .restart_pending = json_get_bool(result, "RestartPending"),
+        .left_suspended = json_get_bool(result, "LeftSuspended"),
+        .no_trial_boot = cJSON_IsFalse(json_get(result, "TrialBoot"))};
 }
 
 bool cau_report_read(struct cau_report *ret, cJSON *tree)

@@ -21,6 +21,7 @@ struct cau_node_result {
     const char *service_failure; /* a service failed on it, perhaps after its result; or NULL */
     uint32_t attempts, restarts, succeeded, failed; /* the last two count updates */
     bool restart_pending, left_suspended;
+    bool roles_away;    /* a failback was incomplete */
     bool no_trial_boot; /* its new kernel was booted without a trial */
 };
 

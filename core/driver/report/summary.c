@@ -22,9 +22,10 @@ static void print_node(FILE *file, const struct cau_node_result *node, int width
     fprintf(file, "%-*s  %-15s  %8" PRIu32 "  %8" PRIu32 "  %9" PRIu32 "  %6" PRIu32 "  %14s",
             width, node->name, or_dash(node->status), node->attempts, node->restarts,
             node->succeeded, node->failed, or_dash(node->suspended));
-    fprintf(file, "%s%s%s%s%s\n", *error != '\0' ? "  " : "", error,
+    fprintf(file, "%s%s%s%s%s%s\n", *error != '\0' ? "  " : "", error,
             node->restart_pending ? "  (still has to restart)" : "",
             node->left_suspended ? "  (left out of service)" : "",
+            node->roles_away ? "  (failback incomplete)" : "",
             node->no_trial_boot ? "  (no trial boot)" : "");
 }
 

@@ -90,7 +90,10 @@ void pkg_report_missing_versions(const struct pkg_options *options, const struct
             strv_add(&missing, pattern);
         }
     }
-    pkg_say_names("blocked", "these versions in Query are neither installed nor offered", &missing);
+    pkg_say_names(
+        "blocked",
+        "these versions in Query are not offered, or need other versions that Query must name too",
+        &missing);
 }
 
 char *pkg_check_allowed(const struct pkg_options *options, const char *name, const char *version)
