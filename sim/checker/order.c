@@ -1,13 +1,13 @@
 /* Rules about which node may begin its turn: S33 to S35. */
 #include "sim/checker/state.h"
 
-#include <strings.h>
+#include <string.h>
 
 /* Returns the position of a name in a list, or the list's length if it is not there. */
 uint32_t checker_position(char *const *names, uint32_t count, const char *name)
 {
     uint32_t i = 0;
-    while (i < count && strcasecmp(names[i], name) != 0) {
+    while (i < count && strcmp(names[i], name) != 0) {
         i++;
     }
     return i;

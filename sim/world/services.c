@@ -16,7 +16,7 @@ static uint8_t counts_as(const struct role *r, const struct scenario_role *s)
         return serves;
     }
     if (s->score < 0) {
-        return COUNTS_RUNNING;
+        return r->in_sync ? COUNTS_RUNNING | COUNTS_SYNCED_ONLY : COUNTS_RUNNING;
     }
     /* Where the score comes only with an election, nothing but the probe tells readiness. */
     bool ready = s->elects_late ? s->probed && r->in_sync : r->scored && (r->in_sync || !s->probed);

@@ -192,7 +192,13 @@ struct role {
     bool restart; /* is due, since a role starts that it depends on */
 };
 
-enum { COUNTS_RUNNING = 1, COUNTS_PROMOTED = 2, COUNTS_READY = 4, COUNTS_CURRENT = 8 };
+enum {
+    COUNTS_RUNNING = 1,
+    COUNTS_PROMOTED = 2,
+    COUNTS_READY = 4,
+    COUNTS_CURRENT = 8,
+    COUNTS_SYNCED_ONLY = 16, /* in sync but never promoted: in no sum, but a change is an event */
+};
 
 /* A service with replicas or several instances, as last described to the guard. */
 struct described {

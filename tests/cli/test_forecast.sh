@@ -18,7 +18,7 @@ Duration   about 6m35s
            plus at most 4m21s: some operations were never measured, so only their timeout is known
 Downtime   shop unknown, at most 2m40s; pg unknown, at most 1m40s
 Quorum     holds, with no vote to spare while anna is out
-Waits      the run waits 5s at anna, until all instances of shop are ready again
+Waits      the run waits up to 5s at each of anna, bert, until all instances of pg are ready again
 Fails      cora: the cluster would lose quorum without this node; bring back missing voters or add a witness
 Note       pg: how long a replica takes to catch up is not known; the run waits for that; the timeout is --recover-limit
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`

@@ -9,7 +9,7 @@ for retries in 0 2; do
     want "$retries retries must be announced, not $count" [ "$count" -eq $retries ]
 done
 
-ends 3 simulate scenarios/testbed/real-28-one-failback.json --engine heap --node-order node1 --stop-after 14s
+ends 3 simulate scenarios/testbed/real-28-one-failback.json --engine heap --node-order node1 --stop-after 13500ms
 want "a stop before the retry leaves web away: $(cat "$tmp/out")" grep -q '^node1 .*(failback incomplete)' "$tmp/out"
 
 sites=scenarios/testbed/real-27-first-site-not-now.json

@@ -325,7 +325,8 @@ static void put_services(struct draft *d)
                 i, (first + i) % d->nodes + 1, truth(i == 0 || all_promoted), monitor,
                 truth(probed), truth(rejoins), truth(d->elects_late),
                 truth(i == 0 || chance(&d->dice, 85)));
-        put(d, "'score':0,|'score':50,|'score':100,|'score':150,");
+        put(d, i == 2 && !all_promoted ? "'score':-1000,|'score':50,|'score':100,|'score':150,"
+                                       : "'score':0,|'score':50,|'score':100,|'score':150,");
         put(d, chance(&d->dice, 7) ? "'catch_up':'never'}" : "'catch_up':'<0-300>s'}");
     }
     fprintf(d->file, ",{\"name\":\"address\",\"node\":\"n%u\",\"with_promoted\":true}", first + 1);
