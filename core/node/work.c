@@ -5,6 +5,7 @@
 #include "core/node/node.h"
 
 #include <assert.h>
+#include <string.h>
 
 #define CAU_STOP_GRACE_MS 20000 /* after a stop a node that is gone this long is lost */
 
@@ -74,9 +75,7 @@ static bool lost_while_preparing(struct cau_core *core, struct cau_node *node,
         return true;
     }
     cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
-    for (uint32_t i = 0; i < core->plan.plugin_count; i++) {
-        node->epoch.plugin_op[i] = 0;
-    }
+    memset(node->epoch.plugin_op, 0, sizeof node->epoch.plugin_op);
     fail_early(core, node, ret);
     return true;
 }

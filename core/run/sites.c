@@ -49,6 +49,7 @@ bool cau_site_holds_back(struct cau_core *core, struct cau_node *node, struct ca
 void cau_site_update_wait(struct cau_core *core, struct cau_actions *ret)
 {
     struct cau_node *node = cau_node_at(core, core->site_waiter);
+    /* A damaged progress record can give a finished node any reason. */
     if (node->why != CAU_WHY_SITE_ORDER || cau_final(node->state)) {
         return;
     }

@@ -321,7 +321,7 @@ static void on_record(const struct cau_record *record)
             entry[strcspn(entry, ":")] = '\0';
         }
         append_reason(entry, record->why, record->service);
-        if (record->why == CAU_WHY_SITE_ORDER) {
+        if (record->why == CAU_WHY_SITE_ORDER || record->waits_for != 0) {
             append(entry, ">%u", record->waits_for);
         }
         append(entry, "%s%s", record->transient ? "!" : "",
