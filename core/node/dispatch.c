@@ -35,7 +35,6 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     /* This intent makes a successor prove the drain too. */
     node->intent = node->stored.suspended ? CAU_INTENT_SUSPEND : CAU_INTENT_NONE;
     node->attempt.begun_before = node->stored.begun;
-    cau_new_attempt_rows(core, node);
 }
 
 /* Its turn has come: the guard said yes. */
@@ -46,17 +45,20 @@ void cau_node_admit(struct cau_core *core, struct cau_node *node, struct cau_act
     cau_activate(core, node);
     cau_node_unblock(core, node, ret);
     uint8_t early = node->error; /* of the scan before its turn */
-    uint8_t plugins_failed = early != CAU_WHY_NONE ? node->attempt.plugins_failed : 0;
+    const struct cau_node_attempt before = node->attempt;
     /* asked again whether this is a good moment, it is not scanned again */
     bool retry =
         !node->epoch.scanned || (node->attempts > 0 && node->epoch.not_now_since == CAU_NEVER);
     new_attempt(core, node);
     if (retry) {
+        cau_new_attempt_rows(core, node);
         cau_work_begin_scan(core, node, ret);
         return;
     }
+    /* The scan and staging before the turn are part of this attempt, and so are their failures. */
     node->error = early;
-    node->attempt.plugins_failed = plugins_failed;
+    node->attempt.plugins_failed = before.plugins_failed;
+    node->attempt.plugins_broken = before.plugins_broken;
     cau_work_begin(core, node, ret);
 }
 
@@ -71,6 +73,7 @@ static void prepare(struct cau_core *core, struct cau_node *node, struct cau_act
         /* A successor repeats the scan or download that had this error [SPEC 4.7]. */
         if (node->attempts == 0 || cau_node_was_postponed(node)) {
             node->error = CAU_WHY_NONE;
+            cau_new_attempt_rows(core, node);
         }
         node->boot_before = node->facts.boot_id;
         node->stored.pre_done = false;

@@ -199,6 +199,13 @@ static void foreign_gone(struct cau_core *core, bool by_its_owner, struct cau_ac
     cau_run_abort(core, by_its_owner ? CAU_WHY_RUN_ENDED : CAU_WHY_NOTHING_TO_TAKE_OVER, ret);
 }
 
+/* Does the free lock show the end of our run? A claim may take effect without our knowledge, and a
+ * successor may then have finished the run. */
+static bool was_ended(const struct cau_core *core, const struct cau_result *result)
+{
+    return cau_guid_equal(result->lock.run, core->run) && !has_rest(result);
+}
+
 static void on_read(struct cau_core *core, const struct cau_result *result, struct cau_actions *ret)
 {
     if (result->code != CAU_RC_OK) {
@@ -222,8 +229,8 @@ static void on_read(struct cau_core *core, const struct cau_result *result, stru
         } else if (!mine && core->lock.foreign_seen && !has_rest(result)) {
             foreign_gone(core, same_run, ret);
             return;
-        } else if (!mine && core->after_replay &&
-                   core->touched) { /* somebody cleared it while we were dead */
+        } else if (!mine && core->after_replay && (core->touched || was_ended(core, result))) {
+            /* Somebody cleared it or ended the run while we were dead. */
             cau_run_abort(core, CAU_WHY_LOCK_LOST, ret);
             return;
         }
