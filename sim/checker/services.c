@@ -126,6 +126,29 @@ static bool may_be_electing(const struct scenario *s, uint32_t service)
     return role->elects_late;
 }
 
+/* With recover_limit 0 the run does not wait for new promotion scores. Has a replica returned so
+ * shortly before the drain that its score may be from before its update? */
+static bool may_have_stale_score(const struct service_checker *c, const struct sim_event *event,
+                                 uint32_t service)
+{
+    const struct scenario *s = c->scenario;
+    bool follows = s->roles[s->services[service].roles[0]].with_promoted;
+
+    if (options_of(c, event->coordinator)->policy.recover_limit_ms > 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        const struct scenario_role *role = &s->roles[i];
+
+        if (role->promotable && (follows || role->service == service) &&
+            role->node != CAU_NO_NODE && c->nodes[role->node].drain.returned &&
+            c->nodes[role->node].away_at + role->monitor >= c->nodes[event->node].drain.began) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_drained(struct service_checker *c, const struct sim_world *world,
                        const struct sim_event *event)
 {
@@ -143,7 +166,9 @@ static void on_drained(struct service_checker *c, const struct sim_world *world,
             violates_unless(
                 c->parent, RULE_S15, true,
                 disturbed ? EXEMPT_FAULT_IN_DRAIN
-                          : exempt_if(may_be_electing(c->scenario, i), EXEMPT_LATE_ELECTION))) {
+                : may_have_stale_score(c, event, i)
+                    ? EXEMPT_STALE_SCORE
+                    : exempt_if(may_be_electing(c->scenario, i), EXEMPT_LATE_ELECTION))) {
             violation(c, event->at, "S15", event->node, "was drained, which stopped ", i);
         }
     }
