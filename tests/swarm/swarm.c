@@ -108,6 +108,19 @@ static void role_status(const void *state, struct cau_status_run *ret)
     ret->rests_until = ret->rests_until == CAU_NEVER ? 0 : ret->rests_until;
 }
 
+/* A real coordinator exits once it has handed over. Here a fault ends it, but another coordinator's
+ * rest may have triggered that fault already. */
+static bool only_role_is_left(const struct sim_outcome *outcome)
+{
+    for (uint32_t i = 1; i < outcome->coordinator_count; i++) {
+        if (!outcome->coordinators[i].ended && !outcome->coordinators[i].died) {
+            return false;
+        }
+    }
+    const struct cau_status_run *role = &outcome->coordinators[0].status;
+    return role->state == CAU_RUN_RESTING && role->rests_for == CAU_WHY_HAND_OVER;
+}
+
 /* Leaves its moments in cursor->latest, and what it broke in cursor->finding. */
 static void play(struct cursor *cursor, const struct scenario *scenario, const char *engine,
                  const struct cau_decider_ops *decider)
@@ -142,6 +155,7 @@ static void play(struct cursor *cursor, const struct scenario *scenario, const c
         snprintf(cursor->finding, sizeof cursor->finding, "it does not start: %s", why);
         free(why);
     } else {
+        outcome.did_not_end &= !only_role_is_left(&outcome);
         sim_checker_end(checker, &outcome);
         snprintf(cursor->finding, sizeof cursor->finding, "%s", sim_checker_first(checker));
         cursor->result.hand_overs += listener.handed_over;
