@@ -116,7 +116,8 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
         node->idle_since = cau_msec_min(node->idle_since, core->now);
     }
     uint32_t missing = facts->service_short != 0 ? facts->service_short : facts->replica_short;
-    if (missing == 0) {
+    /* An unsettled view proves nothing: a successor may have cleared the node's notes. */
+    if (missing == 0 && (core->settled || !overdue)) {
         return (idle || overdue) && scores_are_fresh(core, node, ret);
     }
     if (overdue || (idle && cau_stopping(core))) {

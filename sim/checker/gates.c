@@ -31,13 +31,15 @@ void check_gates_before(struct sim_checker *c, const struct sim_world *world,
 }
 
 /* A run that stops judges a node by what was done, so this counts only if the run goes on. */
-void check_none_skipped(struct sim_checker *c, sim_nsec at)
+void check_none_skipped(struct sim_checker *c, sim_nsec decided_at, sim_nsec at)
 {
     const struct cau_policy *policy = policy_of(c, c->run.holder);
     bool skipped = c->run.skipped != NULL;
     bool applies =
         c->run.worked > 0 && (policy->gates || policy->post_script || policy->soak_ms > 0);
-    if ((applies || skipped) && violates(c, RULE_S24, skipped)) {
+    bool delayed = skipped && decided_at < c->turns[c->run.skipped_node].claim.at;
+    if ((applies || skipped) &&
+        violates_unless(c, RULE_S24, skipped, exempt_if(delayed, EXEMPT_DELAYED_SUSPEND))) {
         checker_violation(c, at, "S24: the run goes on although %s has succeeded without its %s",
                           node_name(c, c->run.skipped_node), c->run.skipped);
         c->run.skipped = NULL;
@@ -74,7 +76,7 @@ void check_skipped_at_end(struct sim_checker *c, const struct sim_outcome *outco
 {
     const struct sim_outcome_coordinator *last = &outcome->coordinators[c->run.holder];
     if (last->ended && last->status.status == CAU_STATUS_SUCCEEDED) {
-        check_none_skipped(c, outcome->end);
+        check_none_skipped(c, outcome->end, outcome->end);
     }
 }
 

@@ -286,7 +286,7 @@ void checker_evaluate_gates(struct sim_checker *c, const struct sim_world *world
 void check_gate_result(struct sim_checker *c, const struct sim_operation *op);
 void check_gates_before(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event);
-void check_none_skipped(struct sim_checker *c, sim_nsec at);
+void check_none_skipped(struct sim_checker *c, sim_nsec decided_at, sim_nsec at);
 void checker_note_skipped_step(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 void check_skipped_at_end(struct sim_checker *c, const struct sim_outcome *outcome);
 void check_canaries(struct sim_checker *c, const struct sim_event *event);

@@ -21,7 +21,7 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
         struct sim_node_truth actual;
         sim_world_node(world, event->node, &actual);
         turn->unheard |= actual.restart_needed;
-        check_none_skipped(c, event->at);
+        check_none_skipped(c, event->sent_at, event->at);
         check_canaries(c, event);
         c->run.worked++;
     }
