@@ -80,13 +80,32 @@ void check_skipped_at_end(struct sim_checker *c, const struct sim_outcome *outco
     }
 }
 
+/* A predecessor drained the canary and put it back, but could not save that. Nothing was installed,
+ * so its successor may choose another canary. */
+static void forget_unsaved_canaries(struct sim_checker *c)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        struct turn_state *turn = &c->turns[n];
+        if (turn->canary && turn->return_unsaved && turn->state == CAU_NODE_WAITING &&
+            !turn->finished) {
+            turn->worked = turn->canary = false;
+            c->run.worked--;
+        }
+    }
+}
+
 /* A node is about to be worked on for the first time. */
+
 void check_canaries(struct sim_checker *c, const struct sim_event *event)
 {
     const struct cau_policy *policy = policy_of(c, event->coordinator);
     const char *name = node_name(c, event->node);
     sim_nsec back_at = LONG_AGO;
+    if (policy->canary > 0 && c->run.worked == policy->canary) {
+        forget_unsaved_canaries(c);
+    }
     c->turns[event->node].canary = c->run.worked < policy->canary;
+
     if (policy->canary == 0 || c->run.worked < policy->canary || c->run.canaries_passed) {
         return;
     }

@@ -114,7 +114,9 @@ struct turn_state {
     sim_nsec degraded_at;          /* storage first refused its drain, or 0 */
     bool held_up;                  /* it has reported a reason for waiting */
     bool prepared;                 /* scanned without an error before its turn */
+    bool return_unsaved;           /* a predecessor undid its drain, but did not save that */
     bool had_turn;
+
     bool finished; /* its result is decided */
     struct claim {
         sim_nsec at;

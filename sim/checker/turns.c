@@ -29,6 +29,7 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
         check_restart_again(c, world, event);
     }
     turn->touched = turn->worked = true;
+    turn->return_unsaved = false;
     turn->worked_at = event->at;
 }
 
@@ -161,6 +162,13 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
     }
     if (record->state == CAU_NODE_SCANNING) {
         turn->plugins.failed = 0;
+    } else if (record->state == CAU_NODE_VERIFYING && turn->state == CAU_NODE_RESTARTING &&
+               !turn->worked) {
+        /* It was in standby already, and a crash restarted it before the order arrived. */
+        turn->canary = c->run.worked++ < run_options(c)->policy.canary;
+        turn->worked = true;
+        turn->worked_at = turn->since;
+
     } else if (record->state == CAU_NODE_WAITING_FOR_STORAGE) {
         attempt->storage_wait_at = c->now;
     }
@@ -272,6 +280,7 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
             turn->worked = turn->canary = false; /* nothing shows it to a successor */
             c->run.worked--;
         }
+        turn->return_unsaved |= turn->resumed_at > written_at && was_only_drained(c, n);
         turn->state = CAU_NODE_STATES; /* not known until this coordinator reports it */
         turn->began = turn->first_asked = turn->answered = CAU_NEVER;
         turn->why = CAU_WHY_NONE;
