@@ -5,11 +5,13 @@
  *     @N                 higher for a later drain of that run
  *     NAME/R/P/C/HOSTS   a service that the drain touches: running, promoted and promotable
  *                        instances and, for a clone or bundle, their hosts, separated by commas
- *     +NAME/OWN/NODES    follows that for a clone or bundle. OWN is this node's instance: r
- * running, p promoted, s scored, b behind. NODES are the hosts whose replica could not be promoted,
- * and other nodes that may get an instance of their own back !NAME              it had failed to
- * start on this node already ~NAME              its monitor had failed on this node already -NAME
- * it was down
+ *     +NAME/OWN/NODES    follows that for a clone or bundle. OWN is this node's instance:
+ *                        r running, p promoted, s scored, b behind. NODES are the hosts whose
+ *                        replica could not be promoted, and other nodes that may get an
+ *                        instance of their own back
+ *     !NAME              it had failed to start on this node already
+ *     ~NAME              its monitor had failed on this node already
+ *     -NAME              it was down
  *
  * Older releases neither write nor read the words with @ and +. */
 #include "real-backend/seam/guard.h"
