@@ -40,6 +40,19 @@ static uint8_t *instances_of(const struct sim_world *w, uint32_t service)
     return instances(w) + (size_t)services(w)[service].row * w->scenario->node_count;
 }
 
+/* A lock write in another partition does not end the run for this coordinator. */
+static bool notes_apply(const struct sim_world *w, uint32_t coordinator)
+{
+    const struct coord *c = &coords(w)[coordinator];
+
+    if (w->notes_count || c->view.observer_count == 0) {
+        return w->notes_count;
+    }
+    const struct cau_lock *lock = &sim_store_at(w, c->observer[0])->lock;
+
+    return lock->phase != CAU_LOCK_FREE && cau_guid_equal(lock->run, w->noted_run);
+}
+
 /* ---- levels ---- */
 
 /* Each node's enum cau_host_level, as two sets, so that 64 nodes are compared at once. */
@@ -167,8 +180,8 @@ static void describe_outage(struct sim_world *w, uint32_t coordinator, uint32_t 
     if (leader != NONE) {
         row->electing = cached_row(w, coordinator, leader)->electing;
     }
-    for (uint32_t n = 0; w->notes_count && (n = sim_set_next(set, all, n)) < all; n++) {
-        if (nodes(w)[n].standby == CAU_STANDBY_OURS) {
+    for (uint32_t n = 0; (n = sim_set_next(set, all, n)) < all; n++) {
+        if (nodes(w)[n].standby == CAU_STANDBY_OURS && notes_apply(w, coordinator)) {
             cau_service_add_held(row, noted(w, service, n));
         }
     }
@@ -470,7 +483,7 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     if (w->has_replicas) {
         ret->replica_rank = sim_replica_rank(w, ret->node);
     }
-    if (n->noted_at == 0 || !w->notes_count) {
+    if (n->noted_at == 0 || !notes_apply(w, coordinator)) {
         return;
     }
     for (uint32_t i = 0; (i = sim_set_next(compared(w), all, i)) < all; i++) {
