@@ -259,6 +259,7 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
         if (core->recover_at == 0 && core->settled && core->quorate) {
             go_on(core);
         } else if (core->now >= core->phase_limit) {
+            core->notes |= core->settled ? 0u : (uint32_t)CAU_NOTE_UNLOCK_FAILED;
             cau_run_abort(core, core->settled ? CAU_WHY_LOCK_LOST : CAU_WHY_UNSETTLED, ret);
         }
         break;
