@@ -41,10 +41,8 @@ static bool is_own_replica_worse(const struct cau_service *service,
     if (own & CAU_INSTANCE_BEHIND) {
         return !(note->own & CAU_INSTANCE_BEHIND);
     }
-    /* It lacks only a score. A former primary needs none if no other instance had one. */
-    bool replicas_unscored = (note->own & CAU_INSTANCE_PROMOTED) && note->counts.ready == 1;
-    return cau_instance_level(service, note->own) == CAU_HOST_READY && !replicas_unscored &&
-           !service->scores_one_replica;
+    /* It lacks only a score. */
+    return cau_instance_level(service, note->own) == CAU_HOST_READY && !service->scores_one_replica;
 }
 
 void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *service,
