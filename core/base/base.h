@@ -57,8 +57,8 @@ bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node);
 bool cau_service_others_out(const struct cau_core *core, const struct cau_node *node);
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node);
-/* Does the node bring back a replica, and is its recovery judged? [SPEC 9.12] */
-bool cau_node_holds_primary(const struct cau_core *core, const struct cau_node *node);
+/* Does the policy hold primaries for returning replicas [SPEC 9.12]? */
+bool cau_holds_enabled(const struct cau_core *core);
 /* Does the failback wait until the node's services have recovered? [SPEC 9.6, 9.12] */
 bool cau_failback_is_deferred(const struct cau_core *core, const struct cau_node *node);
 /* For a dry run: is the node's drain certain to be needed, and to be refused? [SPEC 1.6] */

@@ -158,15 +158,15 @@ bool cau_node_may_be_out(const struct cau_node *node)
     return node->stored.suspended || node->intent != CAU_INTENT_NONE || node->stored.restart_given;
 }
 
-bool cau_node_holds_primary(const struct cau_core *core, const struct cau_node *node)
+bool cau_holds_enabled(const struct cau_core *core)
 {
-    return node->facts.service_monitored != 0 && core->plan.policy.recover_limit_ms > 0 &&
-           core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
+    return core->plan.policy.recover_limit_ms > 0 && core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
 }
 
 bool cau_failback_is_deferred(const struct cau_core *core, const struct cau_node *node)
 {
     uint8_t mode = core->plan.policy.failback;
     return mode == CAU_FAILBACK_KEEP_PROMOTED ||
-           (mode == CAU_FAILBACK_IMMEDIATE && cau_node_holds_primary(core, node));
+           (mode == CAU_FAILBACK_IMMEDIATE && cau_holds_enabled(core) &&
+            node->facts.service_monitored != 0);
 }

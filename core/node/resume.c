@@ -7,7 +7,10 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
                                          core->plan.policy.resume_limit_ms);
     action->mode = core->plan.policy.failback;
-    action->hold = cau_node_holds_primary(core, node) ? CAU_HOLD_SET : CAU_HOLD_KEEP;
+    /* A view that does not show the standby yet also lacks the node's note. */
+    bool may_have_replica =
+        node->facts.service_monitored != 0 || node->facts.standby != CAU_STANDBY_OURS;
+    action->hold = cau_holds_enabled(core) && may_have_replica ? CAU_HOLD_SET : CAU_HOLD_KEEP;
     if (cau_failback_is_deferred(core, node)) { /* a node that has failed gets no roles */
         action->mode = node->stored.left_suspended ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
         node->step.failback_due =
