@@ -124,10 +124,12 @@ struct cau_node_step {
     uint8_t phase;          /* enum cau_phase */
     uint8_t failback_tries;
     bool others_were_out; /* Suspending: when the suspend was sent */
+    bool refused_alone;   /* its last suspend ended with LastSpare while no other node was out */
     bool stack_stopped;   /* Installing: by the installation in flight */
     bool resume_unknown;  /* Resuming: the result is awaited, or was not OK */
     bool returned;        /* Resuming: back in service, see node/service_return.c */
     bool failback_due;    /* Resuming: the list of roles that are away has to be cleared */
+    uint8_t reserved[7];
 };
 #define CAU_NEW_STEP ((struct cau_node_step){.limit = CAU_NEVER, .blocked_since = CAU_NEVER})
 

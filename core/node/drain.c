@@ -58,6 +58,7 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
                                          core->plan.policy.drain_limit_ms);
     action->mode = core->plan.policy.pause;
     action->others_out = cau_service_must_spare(core, node);
+    node->step.refused_alone = false;
     cau_op_sent(core, node, action->id);
     node->idle_since = CAU_NEVER;
     node->step.others_were_out = cau_service_others_out(core, node);

@@ -44,10 +44,8 @@ static bool should_defer(const struct cau_core *core, const struct cau_node *nod
  * was refused for a copy that no node in its turn will bring back. */
 bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *node)
 {
-    bool refused_alone = node->refusal == CAU_WHY_LAST_SPARE &&
-                         node->attempt.refused_since != CAU_NEVER && !node->step.others_were_out;
     return cau_service_others_may_be_out(core, node) ||
-           (core->plan.policy.max_parallel_nodes > 1 && !refused_alone);
+           (core->plan.policy.max_parallel_nodes > 1 && !node->step.refused_alone);
 }
 
 void cau_service_refused(struct cau_core *core, struct cau_node *node,
@@ -62,6 +60,7 @@ void cau_service_refused(struct cau_core *core, struct cau_node *node,
         node->attempt.refused_since = core->now; /* our own nodes have limits of their own */
     }
     if (why == CAU_WHY_LAST_SPARE && !others_out) {
+        node->step.refused_alone = true;
         node->service = result->service;
         cau_op_retry_after(core, node, POLL_MIN_MS);
         return;
