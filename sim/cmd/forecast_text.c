@@ -208,6 +208,16 @@ static void append_slower(const struct answer *answer)
     }
 }
 
+static bool quorum_prevents_all(const struct answer *answer)
+{
+    const struct forecast *forecast = answer->forecast;
+    bool refused = forecast->why == CAU_WHY_QUORUM_WOULD_BE_LOST;
+    for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
+        refused |= forecast->errors[i] == CAU_WHY_QUORUM_WOULD_BE_LOST;
+    }
+    return refused && forecast->tightest_count == 0;
+}
+
 static void say_quorum(const struct answer *answer)
 {
     const struct sim_best *votes = &answer->forecast->tightest;
@@ -215,6 +225,8 @@ static void say_quorum(const struct answer *answer)
     cau_text_say(answer->text, "Quorum     ");
     if (!votes->quorate) {
         cau_text_say(answer->text, "is lost");
+    } else if (spare == 0 && quorum_prevents_all(answer)) {
+        cau_text_say(answer->text, "has no vote to spare, so no voter can be taken out");
     } else if (spare == 0) {
         cau_text_say(answer->text, "holds, with no vote to spare");
     } else {

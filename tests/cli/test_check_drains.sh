@@ -109,5 +109,8 @@ check 0
 filter_tool corosync-quorumtool "$with_device; s/A,V,NMW n2/NR n2/"
 refused 1 'the cluster would lose quorum .*first repair the QDevice'
 has_logged 'note: n2: the QDevice does not vote'
+coordinate root@n1 --what-if --cau-plugin-name exec --cau-plugin-arguments Command=/bin/true
+exits 1
+has_logged '^Quorum  *has no vote to spare, so'
 
 finish "check and the dry run agree with the guard"
