@@ -54,8 +54,12 @@ int required_parse(struct required *required, const struct question *question, b
     for (uint32_t i = 0; i < required->count; i++) {
         CAU_OWNED char *why =
             sim_requirement_parse(&required->list[i], question->scenario, own_allowed);
+        if (why == NULL && required->list[i].worst_case) {
+            why = xstrdup("must be P(EVENT)<X");
+        }
         if (why != NULL) {
-            return cau_usage_error(question->command, "--require: %s", why);
+            return cau_usage_error(question->command, "--require '%s': %s", required->list[i].text,
+                                   why);
         }
     }
     return 0;

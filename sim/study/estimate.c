@@ -16,8 +16,6 @@
 #define TASK_MAX         64u     /* runs */
 #define ENGINE_TOLERANCE 0.05
 
-const char *const sim_verdict_words[] = {"PASS", "INCONCLUSIVE", "FAIL"};
-
 struct work {
     const struct sim_estimate_options *options;
     struct sim_estimate *estimate;
@@ -158,7 +156,7 @@ static void bound(struct sim_count *counts, uint32_t count, uint32_t runs)
 
 enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit)
 {
-    return count->high < limit ? SIM_PASS : count->low >= limit ? SIM_FAIL : SIM_INCONCLUSIVE;
+    return sim_verdict_decide(count->low >= limit, count->high < limit, false);
 }
 
 void sim_estimate_judge(struct sim_estimate *estimate, const struct sim_estimate_options *options)

@@ -5,22 +5,19 @@
 
 #include "sim/study/again.h"
 #include "sim/study/requirement.h"
+#include "sim/study/verdict.h"
 
 #include <errno.h>
 
-#define SIM_CONFIDENCE       0.95 /* of each bound by itself */
-#define SIM_REQUIREMENTS_MAX 16u
-#define SIM_RUNS_MAX         10000000u
-#define SIM_COURSE_MAX       256u
+#define SIM_CONFIDENCE 0.95 /* of each bound by itself */
+#define SIM_RUNS_MAX   10000000u
+#define SIM_COURSE_MAX 256u
 
 /* One run. */
 struct sim_run_figures {
     struct result result;                      /* must be first */
     uint32_t done_count, done[SIM_COURSE_MAX]; /* with `courses`: when nodes got their result, ms */
 };
-
-enum sim_verdict { SIM_PASS, SIM_INCONCLUSIVE, SIM_FAIL };
-extern const char *const sim_verdict_words[]; /* "PASS", ... */
 
 /* How often something happened, in which run first, and the bounds of its probability. */
 struct sim_count {

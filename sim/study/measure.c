@@ -278,7 +278,7 @@ static void add_service(const struct meter *m, uint32_t index, struct result *re
     for (uint32_t i = 0; i < m->options->requirement_count; i++) {
         const struct sim_requirement *limit = &m->options->requirements[i];
         bool applies = limit->event == SIM_EVENT_DOWN &&
-                       (limit->service == CAU_NO_NODE || limit->service == index);
+                       (limit->service == SIM_ANY_SERVICE || limit->service == index);
         if (applies && (service->down || service->total > limit->limit)) {
             ret->down_too_long |= 1u << limit->index;
         }

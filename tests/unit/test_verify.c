@@ -219,7 +219,7 @@ static void test_each_kind_of_successor(void)
 /* A node that stays off is out of service whether or not the run is stopped. */
 static void test_a_case_keeps_only_the_faults_that_it_needs(void)
 {
-    const struct verify_requirement none_out = {.quantity = VERIFY_NODES_OUT};
+    const struct sim_requirement none_out = {.quantity = SIM_NODES_OUT};
     const struct verify_search search = {
         .space = &space, .faults = 2, .jobs = 1, .requirements = &none_out, .requirement_count = 1};
     struct verify_placement pair = {0};
@@ -253,6 +253,9 @@ static void test_requirements(void)
         {"down<90 s", 90 * VERIFY_SECOND - 1},
         {"down:vm<=0", 0},
         {"out<2", 1},
+        {"Duration <= 1h", 3600 * VERIFY_SECOND},
+        {"p(Longer:1h) < 5 %", 3600 * VERIFY_SECOND},
+        {"duration<=4", -1},
         {"No single fault takes any service down for more than 1 minute", 60 * VERIFY_SECOND},
         {"out<0", -1},
         {"down:vm>2m", -1},
@@ -261,11 +264,9 @@ static void test_requirements(void)
         {"no single fault takes vm down", -1}};
     open_space(KIND(STOP), true, 0);
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct verify_requirement requirement;
-        char *why = NULL;
-        bool parsed = verify_requirement_parse(cases[i].text, scenario, &requirement, &why);
-        CU_ASSERT_EQUAL(parsed ? requirement.most : -1, cases[i].most);
-        CU_ASSERT_EQUAL(parsed, why == NULL);
+        struct sim_requirement requirement = {.text = cases[i].text};
+        char *why = sim_requirement_parse(&requirement, scenario, false);
+        CU_ASSERT_EQUAL(why == NULL ? requirement.limit : -1, cases[i].most);
         free(why);
     }
     close_space();

@@ -18,7 +18,7 @@
 struct request {
     struct question question; /* must be first */
     struct vary vary;
-    const char *requirements[VERIFY_REQUIREMENTS_MAX];
+    const char *requirements[SIM_REQUIREMENTS_MAX];
     uint32_t requirement_count;
     uint32_t faults, kinds;
     uint64_t budget;
@@ -50,9 +50,9 @@ static int parse_subject(void *into, const char *word)
 static int add_requirement(void *into, const struct cau_flag *flag, const char *text)
 {
     struct request *request = into;
-    if (request->requirement_count == VERIFY_REQUIREMENTS_MAX) {
+    if (request->requirement_count == SIM_REQUIREMENTS_MAX) {
         return cau_usage_error(COMMAND, "%s: more than the limit of %u", flag->name,
-                               VERIFY_REQUIREMENTS_MAX);
+                               SIM_REQUIREMENTS_MAX);
     }
     request->requirements[request->requirement_count++] = text;
     return 0;
@@ -314,11 +314,15 @@ static int find(const struct request *request, const struct scenario *scenario,
 }
 
 static int parse_requirements(const struct request *request, const struct scenario *scenario,
-                              struct verify_requirement *ret)
+                              struct sim_requirement *ret)
 {
     for (uint32_t i = 0; i < request->requirement_count; i++) {
-        CAU_OWNED char *why = NULL;
-        if (!verify_requirement_parse(request->requirements[i], scenario, &ret[i], &why)) {
+        ret[i] = (struct sim_requirement){.text = request->requirements[i]};
+        CAU_OWNED char *why = sim_requirement_parse(&ret[i], scenario, false);
+        if (why == NULL && !ret[i].worst_case) {
+            why = xstrdup("`caucus forecast` checks probabilities");
+        }
+        if (why != NULL) {
             return cau_usage_error(COMMAND, "--require '%s': %s", request->requirements[i], why);
         }
     }
@@ -365,7 +369,7 @@ static int verify_one(const struct request *request, const struct scenario *scen
 static int verify(struct request *request, const struct scenario *scenario)
 {
     const struct question *question = &request->question;
-    struct verify_requirement requirements[VERIFY_REQUIREMENTS_MAX];
+    struct sim_requirement requirements[SIM_REQUIREMENTS_MAX];
     const struct verify_space_options options = {
         .seed = question->seed, .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
     uint32_t required_faults = request->faults_given ? request->faults : 1;

@@ -131,13 +131,13 @@ static void add_requirements(cJSON *root, const struct verify_answer *answer)
 {
     cJSON *list = cJSON_AddArrayToObject(root, "Requirements");
     for (uint32_t r = 0; r < answer->search->requirement_count; r++) {
-        const struct verify_requirement *requirement = &answer->search->requirements[r];
+        const struct sim_requirement *requirement = &answer->search->requirements[r];
         int64_t worst = answer->findings->extremes[r].value;
         cJSON *object = add_element(list);
         add_text(object, "Requirement", requirement->text);
         add_count(object, "Faults", verify_required_faults(answer->search, r));
-        cJSON_AddBoolToObject(object, "Holds", worst <= requirement->most);
-        if (requirement->quantity == VERIFY_NODES_OUT) {
+        cJSON_AddBoolToObject(object, "Holds", worst <= requirement->limit);
+        if (requirement->quantity == SIM_NODES_OUT) {
             add_count(object, "WorstNodes", worst > 0 ? (uint64_t)worst : 0);
         } else {
             add_seconds(object, "WorstSeconds", worst);

@@ -48,8 +48,8 @@ int verify_origin_init(struct verify_origin *ret, const struct scenario *scenari
                                   .search = hash_bytes(SCENARIO_HASH, bounds, sizeof bounds),
                                   .requirements = SCENARIO_HASH};
     for (uint32_t i = 0; i < search->requirement_count; i++) {
-        const struct verify_requirement *one = &search->requirements[i];
-        const int64_t fields[] = {one->quantity, one->service, one->most,
+        const struct sim_requirement *one = &search->requirements[i];
+        const int64_t fields[] = {one->quantity, one->service, one->limit,
                                   verify_required_faults(search, i)};
         ret->requirements = hash_bytes(ret->requirements, fields, sizeof fields);
     }

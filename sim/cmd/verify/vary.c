@@ -63,7 +63,7 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
     }
     for (uint32_t i = 0; i < search.requirement_count; i++) {
         row->verdict =
-            findings->extremes[i].value > search.requirements[i].most ? SIM_FAIL : row->verdict;
+            findings->extremes[i].value > search.requirements[i].limit ? SIM_FAIL : row->verdict;
     }
     set_figures(row, &costs, &space);
     *ret_faults = costs.count;

@@ -10,8 +10,7 @@
 #include <string.h>
 
 #define CASES_MAX                                                                                  \
-    (VERIFY_DEFECTS_MAX + VERIFY_FAULTS_MAX * VERIFY_HARMS * VERIFY_CAUSES +                       \
-     VERIFY_REQUIREMENTS_MAX)
+    (VERIFY_DEFECTS_MAX + VERIFY_FAULTS_MAX * VERIFY_HARMS * VERIFY_CAUSES + SIM_REQUIREMENTS_MAX)
 
 #define WIDE_TRIES 8u /* moments that are tried as a better place for a fault */
 #define MSEC       INT64_C(1000000)
@@ -97,7 +96,7 @@ static void select_cases(struct maker *maker)
     }
     add_singles(maker, VERIFY_LEFT_OUT, VERIFY_LEFT_OUT);
     for (uint32_t i = 0; i < maker->search->requirement_count; i++) {
-        if (findings->extremes[i].value > maker->search->requirements[i].most) {
+        if (findings->extremes[i].value > maker->search->requirements[i].limit) {
             maker->cases->list[maker->cases->count++] =
                 (struct verify_case){.id = findings->extremes[i].id,
                                      .measured = findings->extremes[i].value,
@@ -160,12 +159,12 @@ static void assess(const struct verify_search *search, struct verify_measures *m
     }
     memcpy(one->violation, measures->violation, sizeof one->violation);
     if (one->requirement != UINT32_MAX) {
-        const struct verify_requirement *requirement = &search->requirements[one->requirement];
-        uint32_t service = requirement->service != VERIFY_ANY_SERVICE
+        const struct sim_requirement *requirement = &search->requirements[one->requirement];
+        uint32_t service = requirement->service != SIM_ANY_SERVICE
                                ? requirement->service
                                : verify_longest_down(&space->base.scenario, measures);
         one->measured = verify_measured(&space->base.scenario, requirement, measures);
-        if (requirement->quantity == VERIFY_DOWNTIME) {
+        if (requirement->quantity == SIM_DOWNTIME) {
             one->result.service = service;
             one->result.with_run.down = measures->down[service];
             one->result.without_run.down = idle.down[service];

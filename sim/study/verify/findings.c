@@ -14,7 +14,7 @@ struct verify_findings *verify_findings_new(const struct verify_space *space)
 {
     struct verify_findings *findings = xcalloc(1, verify_findings_size(space));
     findings->moment_count = space->plain.moments.count;
-    for (uint32_t i = 0; i < VERIFY_REQUIREMENTS_MAX; i++) {
+    for (uint32_t i = 0; i < SIM_REQUIREMENTS_MAX; i++) {
         findings->extremes[i].value = -1;
     }
     return findings;
@@ -121,7 +121,7 @@ void verify_findings_merge(struct verify_findings *into, const struct verify_fin
     for (uint32_t i = 0; i < from->defect_count; i++) {
         merge_defect(into, &from->defects[i]);
     }
-    for (uint32_t i = 0; i < VERIFY_REQUIREMENTS_MAX; i++) {
+    for (uint32_t i = 0; i < SIM_REQUIREMENTS_MAX; i++) {
         merge_extreme(&into->extremes[i], from->extremes[i]);
     }
     for (uint32_t moment = 0; moment <= into->moment_count; moment++) {

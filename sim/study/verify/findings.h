@@ -13,7 +13,7 @@ struct verify_row {
     uint64_t extensions;         /* ways to add one more fault */
     sim_nsec longest;            /* the downtime of the service that is down longest */
     uint32_t longest_service, unpatched;
-    int64_t measured[VERIFY_REQUIREMENTS_MAX]; /* by requirement; -1: it does not apply */
+    int64_t measured[SIM_REQUIREMENTS_MAX]; /* by requirement; -1: it does not apply */
 };
 
 /* Placements with the same harm, number of faults and, if single, cause. */
@@ -38,7 +38,7 @@ struct verify_findings {
     struct verify_group failovers; /* all single faults that cost services no more than that */
     struct verify_group defects[VERIFY_DEFECTS_MAX]; /* one for each rule, sorted by it */
     uint32_t defect_count, moment_count;
-    struct verify_extreme extremes[VERIFY_REQUIREMENTS_MAX]; /* by requirement */
+    struct verify_extreme extremes[SIM_REQUIREMENTS_MAX]; /* by requirement */
     /* Of single faults: a bit for each harm that they did. A row for each moment, and a last one
      * for the timeless faults. */
     uint8_t harms[][VERIFY_KINDS];

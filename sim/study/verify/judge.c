@@ -199,14 +199,13 @@ void verify_judge(const struct verify_judge *judge, const struct verify_placemen
     }
 }
 
-int64_t verify_measured(const struct scenario *scenario,
-                        const struct verify_requirement *requirement,
+int64_t verify_measured(const struct scenario *scenario, const struct sim_requirement *requirement,
                         const struct verify_measures *measures)
 {
-    if (requirement->quantity != VERIFY_DOWNTIME) {
-        return requirement->quantity == VERIFY_NO_QUORUM ? measures->no_quorum : measures->out;
+    if (requirement->quantity != SIM_DOWNTIME) {
+        return requirement->quantity == SIM_NO_QUORUM ? measures->no_quorum : measures->out;
     }
-    uint32_t service = requirement->service != VERIFY_ANY_SERVICE
+    uint32_t service = requirement->service != SIM_ANY_SERVICE
                            ? requirement->service
                            : verify_longest_down(scenario, measures);
     return cost_of(scenario, measures, service).down;

@@ -3,7 +3,7 @@
 #ifndef VERIFY_JUDGE_H
 #define VERIFY_JUDGE_H
 
-#include "sim/study/verify/requirement.h"
+#include "sim/study/requirement.h"
 #include "sim/study/verify/trial.h"
 #include "sim/study/verify/variant.h"
 
@@ -73,8 +73,7 @@ uint32_t verify_longest_down(const struct scenario *scenario,
                              const struct verify_measures *measures);
 
 /* The figure that a requirement limits. */
-int64_t verify_measured(const struct scenario *scenario,
-                        const struct verify_requirement *requirement,
+int64_t verify_measured(const struct scenario *scenario, const struct sim_requirement *requirement,
                         const struct verify_measures *measures);
 
 /* > 0: `a` is worse than `b`. */

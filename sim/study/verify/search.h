@@ -11,7 +11,7 @@ struct verify_search {
     uint64_t budget; /* placements of two faults, and as many of three */
     uint32_t jobs;
     uint32_t shard, shards; /* only this part, from 0, of so many; 0 shards: all */
-    const struct verify_requirement *requirements;
+    const struct sim_requirement *requirements;
     uint32_t requirement_count;
     uint32_t required_faults; /* the requirements apply to placements of up to so many */
     void *ctx;
