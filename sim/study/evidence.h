@@ -1,0 +1,30 @@
+/* Evidence that a verdict may lack, and the command that supplies it. */
+#ifndef SIM_EVIDENCE_H
+#define SIM_EVIDENCE_H
+
+#include "scenarios/format/scenario.h"
+#include "sim/study/verdict.h"
+
+enum sim_missing {
+    SIM_MISSING_NOTHING,
+    SIM_MISSING_RUN,        /* no node was taken out of service */
+    SIM_MISSING_RATES,      /* see sim_lacks_rates */
+    SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
+    SIM_MISSING_DURATIONS,  /* the verdict is different with SIM_TIMING_UNMEASURED */
+};
+
+/* What the user asked about. */
+struct sim_subject {
+    const char *name;
+    bool live; /* a cluster, not a file */
+};
+
+/* Is it a captured cluster in which no node, link or witness ever fails at random? */
+bool sim_lacks_rates(const struct scenario *scenario);
+
+/* As sim_judge, with the texts for what is missing. */
+struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *detail,
+                                        enum sim_missing missing, const struct scenario *scenario,
+                                        struct sim_subject subject);
+
+#endif

@@ -1,0 +1,279 @@
+/* See timing.h. */
+#include "sim/study/timing.h"
+
+#include "core/util/owned.h"
+#include "sim/study/forecast_services.h"
+#include "sim/world/chance.h"
+
+#include <sys/param.h>
+
+#define MSEC   INT64_C(1000000)
+#define SECOND (1000 * MSEC)
+
+#define SLOW_QUANTILE 0.999
+#define SHORT_STEP    SECOND
+#define SHORT_INSTALL (5 * SECOND) /* of all updates together */
+#define LONG_ABSENCE  (660 * SECOND)
+#define LONGEST_LIMIT (86400 * SECOND)
+
+const char *const sim_timing_names[SIM_TIMING_KINDS] = {"typical", "slow", "overlap", "straggler",
+                                                        "unmeasured"};
+
+void sim_view_init(struct scenario *ret, const struct scenario *from)
+{
+    *ret = *from;
+    ret->nodes = xmemdup(from->nodes, from->node_count, sizeof *from->nodes);
+    ret->roles = xmemdup(from->roles, from->role_count, sizeof *from->roles);
+    ret->plugins = xmemdup(from->plugins, from->plugin_count, sizeof *from->plugins);
+    ret->updates = xmemdup(from->updates, from->update_count, sizeof *from->updates);
+    ret->coordinators =
+        xmemdup(from->coordinators, from->coordinator_count, sizeof *from->coordinators);
+    for (uint32_t i = 0; i < ret->node_count; i++) {
+        ret->nodes[i].turn_policy = 0; /* forgets the cached estimate of its turn */
+    }
+}
+
+void sim_view_done(struct scenario *view)
+{
+    free(view->nodes);
+    free(view->roles);
+    free(view->plugins);
+    free(view->updates);
+    free(view->coordinators);
+}
+
+static struct scenario_dist fixed(sim_nsec duration)
+{
+    return (struct scenario_dist){.law = LAW_FIXED, .a = duration / MSEC * MSEC};
+}
+
+static sim_nsec quantile(const struct scenario_dist *dist, double u)
+{
+    if (dist->law != LAW_SEQUENCE) {
+        return sim_chance_quantile(dist, u);
+    }
+    CAU_OWNED sim_nsec *sorted = xmemdup(dist->values, dist->count, sizeof *sorted);
+    sim_sort_times(sorted, dist->count);
+    return sorted[(uint32_t)(u * dist->count)];
+}
+
+/* The time that work may take without reaching this timeout. */
+static sim_nsec within(cau_msec timeout_ms)
+{
+    return MIN(timeout_ms, LONGEST_LIMIT / MSEC) * MSEC / 100 * 97;
+}
+
+static sim_nsec restart_limit(const struct scenario *s)
+{
+    return MAX(within(s->coordinators[0].options.policy.reboot_timeout_ms) - s->join, SHORT_STEP);
+}
+
+static double lowest_speed(const struct scenario *s)
+{
+    double speed = s->nodes[0].speed;
+    for (uint32_t i = 1; i < s->node_count; i++) {
+        speed = MIN(speed, s->nodes[i].speed);
+    }
+    return speed;
+}
+
+/* As a duration at speed 1. */
+static sim_nsec install_limit(const struct scenario *s)
+{
+    sim_nsec limit = within(s->coordinators[0].options.policy.install_limit_ms);
+    return (sim_nsec)((double)limit * lowest_speed(s));
+}
+
+/* ---- slow ---- */
+
+/* Fixes consecutive random steps at their high quantiles, or so much closer to their medians that
+ * together they fit into `limit`. A step that times out is a fault, and would end the run early. */
+static bool slow_down(struct scenario_dist *const *steps, uint32_t count, sim_nsec limit)
+{
+    double medians = 0, highs = 0;
+    bool changed = false;
+    for (uint32_t i = 0; i < count; i++) {
+        medians += (double)quantile(steps[i], 0.5);
+        highs += (double)quantile(steps[i], SLOW_QUANTILE);
+    }
+    double room = MAX((double)limit - medians, 0);
+    double share = highs - medians > room ? room / (highs - medians) : 1;
+    for (uint32_t i = 0; i < count; i++) {
+        if (steps[i]->law != LAW_FIXED) {
+            sim_nsec median = quantile(steps[i], 0.5), high = quantile(steps[i], SLOW_QUANTILE);
+            *steps[i] = fixed(median + (sim_nsec)(share * (double)(high - median)));
+            changed = true;
+        }
+    }
+    return changed;
+}
+
+static bool slow_down_one(struct scenario_dist *step, sim_nsec limit)
+{
+    return slow_down(&step, 1, limit);
+}
+
+static bool slow_down_installs(struct scenario *s)
+{
+    CAU_OWNED struct scenario_dist **steps =
+        xcalloc(s->update_count, sizeof(struct scenario_dist *));
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        steps[i] = &s->updates[i].install;
+    }
+    return slow_down(steps, s->update_count, install_limit(s));
+}
+
+static bool apply_slow(struct scenario *s)
+{
+    const struct cau_policy *policy = &s->coordinators[0].options.policy;
+    struct scenario_script *scripts[] = {&s->pre, &s->post, &s->gate};
+    sim_nsec boot_limit = restart_limit(s);
+    bool changed = slow_down_installs(s);
+    for (uint32_t i = 0; i < s->node_count; i++) {
+        struct scenario_node *node = &s->nodes[i];
+        struct scenario_dist *steps[] = {&node->shutdown, &node->boot, &node->startup};
+        changed |= slow_down(steps, ARRAY_SIZE(steps), restart_limit(s));
+        steps[1] = &node->soft_boot;
+        changed |= slow_down(steps, ARRAY_SIZE(steps), restart_limit(s));
+        boot_limit = MIN(boot_limit, restart_limit(s) - MIN(node->shutdown.a, LONGEST_LIMIT) -
+                                         MIN(node->startup.a, LONGEST_LIMIT));
+    }
+    for (uint32_t i = 0; i < s->plugin_count; i++) {
+        changed |= slow_down_one(&s->plugins[i].scan, within(policy->scan_limit_ms));
+        changed |= slow_down_one(&s->plugins[i].reboot, boot_limit);
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(scripts); i++) {
+        changed |= slow_down_one(&scripts[i]->duration, within(policy->script_limit_ms));
+    }
+    changed |= slow_down_one(&s->gate.settle, within(policy->not_now_limit_ms));
+    changed |= slow_down_one(&s->storage_resync, within(policy->storage_repair_timeout_ms));
+    return changed;
+}
+
+/* ---- overlap ---- */
+
+/* Zero and SIM_NEVER have meanings of their own, and stay. */
+static void shorten(sim_nsec *duration)
+{
+    *duration = *duration == SIM_NEVER ? SIM_NEVER : MIN(*duration, SHORT_STEP);
+}
+
+static void shorten_dist(struct scenario_dist *dist)
+{
+    if (dist->law != LAW_FIXED) {
+        *dist = fixed(SHORT_STEP);
+    }
+    shorten(&dist->a);
+}
+
+/* Whatever could make one node of a batch restart later than another. */
+static void shorten_waits(struct scenario *s)
+{
+    struct scenario_dist *waits[] = {&s->pre.duration, &s->post.duration, &s->gate.duration,
+                                     &s->gate.settle, &s->storage_resync};
+    for (size_t i = 0; i < ARRAY_SIZE(waits); i++) {
+        shorten_dist(waits[i]);
+    }
+    shorten(&s->pre.not_now_until);
+    shorten(&s->gate.not_now_until);
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        struct scenario_role *role = &s->roles[i];
+        sim_nsec *steps[] = {&role->stop,   &role->start,   &role->promote,
+                             &role->demote, &role->migrate, &role->catch_up};
+        for (size_t k = 0; k < ARRAY_SIZE(steps); k++) {
+            shorten(steps[k]);
+        }
+        role->size = MIN(role->size, 1);
+    }
+    for (uint32_t i = 0; i < s->plugin_count; i++) {
+        shorten_dist(&s->plugins[i].scan);
+    }
+    s->options.policy.soak_ms = s->coordinators[0].options.policy.soak_ms = 0;
+}
+
+/* A node also has no vote while it installs with its cluster software stopped. */
+static bool stops_stack(const struct scenario *s, const struct scenario_update *update)
+{
+    return update->cluster_stack ||
+           s->coordinators[0].options.policy.stop_stack == CAU_STOP_STACK_ALWAYS;
+}
+
+/* `straggler` is CAU_NO_NODE if all restarts are long. */
+static void apply_overlap(struct scenario *s, uint32_t straggler)
+{
+    sim_nsec absence = MIN(LONG_ABSENCE, restart_limit(s) / 10 * 9);
+    sim_nsec noticed = MIN(absence, s->detection + 10 * SECOND);
+    uint32_t without_vote = 0;
+    shorten_waits(s);
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        without_vote += stops_stack(s, &s->updates[i]);
+    }
+    for (uint32_t i = 0; i < s->node_count; i++) {
+        struct scenario_node *node = &s->nodes[i];
+        sim_nsec boot = straggler == CAU_NO_NODE || i == straggler ? absence : noticed;
+        sim_nsec speedup = without_vote > 0 ? absence / boot : 1;
+        node->boot = node->soft_boot = fixed(boot);
+        node->speed = (double)speedup;
+        shorten_dist(&node->shutdown);
+        shorten_dist(&node->startup);
+        shorten(&node->eligible_after);
+    }
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        struct scenario_update *update = &s->updates[i];
+        update->size = MIN(update->size, 1);
+        update->install = without_vote > 0 && stops_stack(s, update)
+                              ? fixed(MIN(absence, install_limit(s) / 2) / without_vote)
+                              : fixed(SHORT_INSTALL / s->update_count);
+    }
+    for (uint32_t i = 0; i < s->plugin_count; i++) {
+        if (s->plugins[i].reboot.a != SIM_NEVER) {
+            s->plugins[i].reboot = fixed(absence);
+        }
+    }
+}
+
+/* ---- unmeasured ---- */
+
+static bool apply_unmeasured(struct scenario *s)
+{
+    bool restarts = s->captured && s->measured.restarts == 0;
+    bool installs = s->captured && s->measured.installs == 0;
+    for (uint32_t i = 0; restarts && i < s->node_count; i++) {
+        struct scenario_node *node = &s->nodes[i];
+        shorten_dist(&node->shutdown);
+        shorten_dist(&node->startup);
+        node->boot = node->soft_boot = fixed(MAX(restart_limit(s) - 2 * SHORT_STEP, 0));
+    }
+    for (uint32_t i = 0; installs && i < s->update_count; i++) {
+        s->updates[i].install = fixed(install_limit(s) / s->update_count);
+    }
+    return forecast_assume_timeouts(s) || restarts || installs;
+}
+
+static void remove_deadlines(struct cau_options *options)
+{
+    options->window_count = 0;
+    options->policy.stop_after_ms = options->policy.begin_until_ms = CAU_NEVER;
+}
+
+bool sim_timing_apply(struct scenario *view, struct sim_timing timing)
+{
+    if (timing.no_deadlines) {
+        remove_deadlines(&view->options);
+        remove_deadlines(&view->coordinators[0].options);
+    }
+    switch (timing.kind) {
+    case SIM_TIMING_SLOW:
+        return apply_slow(view);
+    case SIM_TIMING_OVERLAP:
+    case SIM_TIMING_STRAGGLER:
+        apply_overlap(view, timing.kind == SIM_TIMING_STRAGGLER ? timing.node : CAU_NO_NODE);
+        return true;
+    case SIM_TIMING_UNMEASURED:
+        return apply_unmeasured(view);
+    case SIM_TIMING_TYPICAL:
+    case SIM_TIMING_KINDS:
+        break;
+    }
+    return false;
+}
