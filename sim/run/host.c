@@ -232,13 +232,14 @@ static void prepare(struct sim_host *h)
                  h->play->scenario->coordinators[c].predecessor == h->index;
     }
     sim_backend_init(&h->backend, h->play->stage.world, h->index);
-    h->driver = (struct cau_driver){.ops = decider(h->play, h->index),
-                                    .plan = &plan->plan,
-                                    .tell = sim_plans_log_writer(h->play->plans, h->index),
-                                    .recording = keeps ? &h->recording : NULL,
-                                    .backend = &h->backend.base,
-                                    .on_action = on_action,
-                                    .on_action_ctx = h};
+    h->driver =
+        (struct cau_driver){.ops = decider(h->play, h->index),
+                            .plan = &plan->plan,
+                            .tell = sim_plans_log_writer(h->play->plans, h->index),
+                            .recording = keeps && !h->play->skips_journals ? &h->recording : NULL,
+                            .backend = &h->backend.base,
+                            .on_action = on_action,
+                            .on_action_ctx = h};
     if (strcmp(h->driver.ops->name, cau_decider_core.name) != 0) {
         sim_world_set_rival(h->play->stage.world, h->index);
     }
@@ -284,6 +285,20 @@ static void go_on(struct sim_host *h, struct sim_host *predecessor)
     turn(h, &event);
 }
 
+/* Has the same effect as a replay of the predecessor's journal. */
+static void resume_from_memory(struct sim_host *h, struct sim_host *predecessor)
+{
+    assert(!predecessor->dying);
+    leave(predecessor, true);
+    h->driver = predecessor->driver;
+    h->driver.backend = &h->backend.base;
+    h->driver.on_action_ctx = h;
+    cau_driver_copy(&h->driver, &predecessor->driver);
+    h->made = true;
+    struct cau_event event = now_event(h, CAU_EV_TAKEOVER);
+    turn(h, &event);
+}
+
 static void start(struct sim_host *h)
 {
     const struct scenario_coordinator *c = &h->play->scenario->coordinators[h->index];
@@ -296,6 +311,10 @@ static void start(struct sim_host *h)
     h->outcome->started_at = sim_world_now(h->play->stage.world);
     sim_world_started(h->play->stage.world, h->index);
     prepare(h);
+    if (c->resumes && h->play->skips_journals && h->play->hosts[c->predecessor].made) {
+        resume_from_memory(h, &h->play->hosts[c->predecessor]);
+        return;
+    }
     if (c->resumes && h->play->hosts[c->predecessor].recording.size > 0) {
         go_on(h, &h->play->hosts[c->predecessor]);
         return;

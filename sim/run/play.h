@@ -43,7 +43,9 @@ struct sim_play {
     struct sim_host *hosts;
     struct sim_ports ports;
     sim_nsec rested; /* until when a coordinator last waited for its window */
+    sim_nsec pause;  /* see sim_play_on_until */
     bool stuck;      /* or given up */
+    bool skips_journals;
 };
 
 /* host.c */

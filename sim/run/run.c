@@ -100,6 +100,9 @@ static sim_nsec next(void *ctx)
         play->outcome.did_not_end = true;
         return SIM_NEVER;
     }
+    if (at > play->pause) {
+        at = sim_world_now(play->stage.world) < play->pause ? play->pause : SIM_STOP;
+    }
     return halted(play) ? SIM_STOP : at;
 }
 
@@ -112,6 +115,7 @@ static sim_nsec horizon(const struct sim_play *play, sim_nsec now)
         return now;
     }
     sim_nsec until = engine->ops->next_report(engine) - 1;
+    until = until < play->pause ? until : play->pause;
     return until - play->rested > play->options.limit ? play->rested + play->options.limit : until;
 }
 
@@ -127,12 +131,25 @@ static void step(void *ctx, sim_nsec now)
     sim_world_steps(play->stage.world, now, horizon(play, now), watch != NULL ? watch->halt : NULL);
 }
 
-bool sim_play_on(struct sim_play *play)
+bool sim_play_on_until(struct sim_play *play, sim_nsec pause)
 {
     struct sim_loop loop = {.ctx = play, .next = next, .step = step};
 
+    play->pause = pause;
     sim_stage_run(&play->stage, &loop);
-    return finished(play) || play->outcome.did_not_end || !halted(play);
+    return finished(play) || play->outcome.did_not_end ||
+           (!halted(play) && sim_world_now(play->stage.world) < pause);
+}
+
+bool sim_play_on(struct sim_play *play)
+{
+    return sim_play_on_until(play, SIM_NEVER);
+}
+
+void sim_play_skip_journals(struct sim_play *play)
+{
+    assert(play->options.quiet);
+    play->skips_journals = true;
 }
 
 struct stretch {
@@ -325,6 +342,7 @@ struct sim_play *sim_play_copy(const struct sim_play *from, const struct sim_wat
     assert(from->options.quiet && from->options.onlooker == NULL && "nobody has seen it yet");
     play->options.watch = watch;
     play->stuck = from->stuck;
+    play->skips_journals = from->skips_journals;
     play->rested = from->rested;
     play->plans = from->plans;
     play->plans->users++;

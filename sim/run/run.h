@@ -87,6 +87,11 @@ struct sim_play;
 struct sim_play *sim_play_begin(const struct sim_run_options *options, char **reterr_why);
 /* Lets time pass until it is over (true) or its watch halts it. */
 bool sim_play_on(struct sim_play *play);
+/* The same, but it also returns false after the time `pause`. */
+bool sim_play_on_until(struct sim_play *play, sim_nsec pause);
+/* Lets a resuming coordinator copy its predecessor's state instead of replaying a journal. Call it
+ * before time passes, and only for a quiet run in which no coordinator dies within a turn. */
+void sim_play_skip_journals(struct sim_play *play);
 /* Lets time pass up to and including `until`, whether or not a coordinator is still at work. */
 void sim_play_until(struct sim_play *play, sim_nsec until);
 /* Of a quiet one without an onlooker. What was lent to the original is lent to the copy. */

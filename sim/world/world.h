@@ -117,6 +117,9 @@ void sim_world_branch(struct sim_world *world, uint32_t level, uint64_t copy);
  * time that is still to come. */
 void sim_world_schedule_fault(struct sim_world *world, uint32_t fault);
 void sim_world_schedule_request(struct sim_world *world, uint32_t request);
+void sim_world_schedule_start(struct sim_world *world, uint32_t coordinator);
+/* For a search: a fault that is in effect now ends at the later time `end`, or SIM_NEVER. */
+void sim_world_extend_fault(struct sim_world *world, uint32_t fault, sim_nsec end);
 /* Tells the engine which hosts are off. Once, after the first bind of a fresh world. */
 void sim_world_begin(struct sim_world *world);
 

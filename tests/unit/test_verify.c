@@ -62,8 +62,9 @@ static void test_a_snapshot_gives_what_a_run_from_the_start_gives(void)
 {
     uint32_t compared = 0;
     open_space(VERIFY_ALL_KINDS, false, 0);
-    for (uint64_t number = 0; number < space.plain.size; number += 11) {
-        compared += compare_with_replay((struct verify_id){number, 1});
+    for (uint64_t number = 0; number < space.plain.size; number += number % 23 == 0 ? 93 : 1) {
+        compared +=
+            compare_with_replay((struct verify_id){number, 1}); /* in a row, so they branch */
     }
     for (uint64_t number = 0; number < 600; number += 2) {
         compared += compare_with_replay((struct verify_id){number, 2});

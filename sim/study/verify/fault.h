@@ -38,7 +38,13 @@ enum verify_cause {
     VERIFY_CAUSES
 };
 
-enum verify_successor { VERIFY_NOBODY, VERIFY_BY_JOURNAL, VERIFY_AT_ONCE, VERIFY_AFTER_EXPIRY };
+enum verify_successor {
+    VERIFY_NOBODY,
+    VERIFY_BY_JOURNAL,
+    VERIFY_AT_ONCE,
+    VERIFY_AFTER_EXPIRY,
+    VERIFY_SUCCESSORS
+};
 
 struct verify_kind_info {
     const char *word; /* on the command line and in JSON */
@@ -68,6 +74,11 @@ struct verify_fault {
     uint32_t target, detail;
     uint8_t kind; /* enum verify_kind */
 };
+
+static inline enum verify_successor verify_successor_of(const struct verify_fault *fault)
+{
+    return fault->kind == VERIFY_COORDINATOR_DEATH ? fault->detail : VERIFY_NOBODY;
+}
 
 /* Whatever their moments and durations are. */
 static inline bool verify_is_same_fault(const struct verify_fault *a, const struct verify_fault *b)

@@ -107,7 +107,7 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     const struct verify_placement none = {0};
     struct verify_measures planned;
     struct verify_trial trial;
-    *ret = (struct verify_space){.judge = {.seed = options->seed}, .snapshot_at = SIM_NEVER};
+    *ret = (struct verify_space){.judge = {.seed = options->seed}};
     verify_base_init(&ret->base, scenario);
     if (!verify_trial_begin(&trial, &ret->base.scenario, options->seed, reterr_why)) {
         verify_base_done(&ret->base);
@@ -127,18 +127,9 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     return true;
 }
 
-static void drop_snapshot(struct verify_space *space)
-{
-    if (space->snapshot_at != SIM_NEVER) {
-        verify_trial_drop(&space->snapshot);
-        verify_variant_done(&space->variant);
-    }
-    space->snapshot_at = SIM_NEVER;
-}
-
 void verify_space_done(struct verify_space *space)
 {
-    drop_snapshot(space);
+    verify_snapshots_clear(&space->snapshots);
     for (uint32_t i = 0; i < space->catalog.count; i++) {
         free(space->idle[i].down);
     }
@@ -261,7 +252,7 @@ bool verify_space_find(struct verify_space *space, struct verify_id id,
 {
     uint64_t number = id.faults > 1 ? id.number / VERIFY_DRAW : 0;
     if (id.faults != space->drawn_id.faults || number != space->drawn_id.number) {
-        drop_snapshot(space);
+        verify_snapshots_clear(&space->snapshots);
         space->drawn_id = (struct verify_id){number, id.faults};
         if (id.faults > 1) {
             draw(space, id.faults, number);
@@ -276,34 +267,14 @@ bool verify_space_find(struct verify_space *space, struct verify_id id,
                : extend(space, &space->drawn, space->drawn_first + id.number % VERIFY_DRAW, ret);
 }
 
-/* Brings the snapshot to just before `at`, on the course of the earlier faults. */
-static void advance_snapshot(struct verify_space *space, const struct verify_placement *placement,
-                             sim_nsec at)
-{
-    if (space->snapshot_at > at) {
-        struct verify_placement earlier = *placement;
-        earlier.count--;
-        drop_snapshot(space);
-        verify_variant_init(&space->variant, &space->base, &earlier, VERIFY_WITH_SPARE);
-        begin(space, &space->variant, &space->snapshot);
-        space->snapshot_at = 0;
-    }
-    if (space->snapshot_at < at) {
-        sim_play_until(space->snapshot.play, at - 1);
-        space->snapshot_at = at;
-    }
-}
-
 void verify_space_run(struct verify_space *space, const struct verify_placement *placement,
                       struct verify_measures *ret, uint64_t *ret_size)
 {
     struct verify_moments moments = {0};
-    if (placement->count > 0 && verify_can_inject(last_of(placement))) {
+    if (placement->count > 0 && !verify_kinds[last_of(placement)->kind].timeless) {
         struct verify_trial trial;
-        advance_snapshot(space, placement, last_of(placement)->when.at);
-        verify_trial_copy(&trial, &space->snapshot);
-        verify_variant_inject(&space->variant, sim_play_world(trial.play), last_of(placement));
-        verify_moments_restart(&trial.moments, space->snapshot_at);
+        verify_snapshots_branch(&space->snapshots, &space->base, space->judge.seed, placement,
+                                &trial);
         verify_trial_finish(&trial, ret);
         moments = trial.moments;
     } else {

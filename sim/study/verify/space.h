@@ -8,6 +8,7 @@
 #define VERIFY_SPACE_H
 
 #include "sim/study/verify/judge.h"
+#include "sim/study/verify/snapshots.h"
 
 #define VERIFY_DRAW 16u
 
@@ -42,9 +43,7 @@ struct verify_space {
     struct verify_course drawn;
     struct verify_id drawn_id;
     uint64_t drawn_first;
-    struct verify_variant variant;
-    struct verify_trial snapshot;
-    sim_nsec snapshot_at; /* SIM_NEVER: there is none */
+    struct verify_snapshots snapshots;
 };
 
 /* Runs the scenario without faults. Returns false with a sentence (malloc'd). */

@@ -129,15 +129,20 @@ static void measure_nodes(const struct verify_trial *trial, struct verify_measur
     }
 }
 
+void verify_trial_advance(struct verify_trial *trial, sim_nsec until)
+{
+    while (!trial->over && sim_world_now(sim_play_world(trial->play)) < until) {
+        trial->over = sim_play_on_until(trial->play, until);
+        trial->halt &= trial->over;
+    }
+}
+
 void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret)
 {
     const struct scenario *scenario = trial->scenario;
     struct sim_outcome outcome;
-    while (!trial->over && !sim_play_on(trial->play)) {
-        trial->halt = false;
-    }
-    bool ended = trial->over || trial->halt;
-    trial->over = true;
+    verify_trial_advance(trial, SIM_NEVER);
+    bool ended = trial->checker == NULL || trial->halt;
     sim_nsec end = sim_world_now(sim_play_world(trial->play));
     verify_moments_end(&trial->moments, end);
     if (ended) {

@@ -44,6 +44,9 @@ bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenari
 /* A snapshot of a trial that keeps no list of moments. */
 void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from);
 
+/* Runs it up to and including `until`, or until the run is over. */
+void verify_trial_advance(struct verify_trial *trial, sim_nsec until);
+
 /* Runs it to its end, and frees all but its moments. */
 void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret);
 

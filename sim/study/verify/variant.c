@@ -219,7 +219,7 @@ static void add(struct verify_variant *variant, const struct verify_fault *fault
     } else {
         add_entry(variant, fault, plain[fault->kind]);
     }
-    if (fault->kind == VERIFY_COORDINATOR_DEATH && fault->detail != VERIFY_NOBODY) {
+    if (verify_successor_of(fault) != VERIFY_NOBODY) {
         add_successor(variant, fault);
     }
 }
@@ -251,7 +251,8 @@ void verify_variant_init(struct verify_variant *ret, const struct verify_base *b
     s->faults = ret->faults;
     s->coordinators = ret->coordinators;
     s->requests = ret->requests;
-    for (uint32_t i = 0; i < placement->count; i++) {
+    uint32_t count = placement->count - (form == VERIFY_WITH_SPARE);
+    for (uint32_t i = 0; i < count; i++) {
         if (form != VERIFY_NO_RUN || !verify_kinds[placement->faults[i].kind].needs_run) {
             add(ret, &placement->faults[i]);
         }
@@ -263,6 +264,10 @@ void verify_variant_init(struct verify_variant *ret, const struct verify_base *b
         s->fault_count += spare_count(ret);
         s->request_count++;
         clear_spares(ret);
+        if (verify_successor_of(&placement->faults[count]) != VERIFY_NOBODY) {
+            add_successor(ret, &placement->faults[count]);
+            ret->coordinators[s->coordinator_count - 1].start = SIM_NEVER;
+        }
     }
 }
 
@@ -276,25 +281,41 @@ void verify_variant_done(struct verify_variant *variant)
     }
 }
 
-bool verify_can_inject(const struct verify_fault *fault)
-{
-    return !verify_kinds[fault->kind].timeless &&
-           (fault->kind != VERIFY_COORDINATOR_DEATH || fault->detail == VERIFY_NOBODY);
-}
-
-void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
-                           const struct verify_fault *fault)
+/* Writes the fault into the spare entries. Returns the end of those that it uses. */
+static uint32_t fill_spares(struct verify_variant *variant, const struct verify_fault *fault)
 {
     struct scenario *s = &variant->scenario;
     uint32_t faults = s->fault_count, requests = s->request_count;
     clear_spares(variant);
     s->fault_count = variant->first_spare;
     s->request_count--;
+    s->coordinator_count -= verify_successor_of(fault) != VERIFY_NOBODY;
     add(variant, fault);
-    for (uint32_t i = variant->first_spare; i < s->fault_count; i++) {
-        sim_world_schedule_fault(world, i);
-    }
-    sim_world_schedule_request(world, requests - 1);
+    uint32_t end = s->fault_count;
     s->fault_count = faults;
     s->request_count = requests;
+    return end;
+}
+
+void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
+                           const struct verify_fault *fault)
+{
+    uint32_t end = fill_spares(variant, fault);
+    for (uint32_t i = variant->first_spare; i < end; i++) {
+        sim_world_schedule_fault(world, i);
+    }
+    sim_world_schedule_request(world, variant->scenario.request_count - 1);
+    if (verify_successor_of(fault) != VERIFY_NOBODY) {
+        sim_world_schedule_start(world, variant->scenario.coordinator_count - 1);
+    }
+}
+
+void verify_variant_extend(struct verify_variant *variant, struct sim_world *world,
+                           const struct verify_fault *fault)
+{
+    uint32_t end = fill_spares(variant, fault);
+    for (uint32_t i = variant->first_spare; i < end; i++) {
+        sim_world_extend_fault(
+            world, i, fault->lasts == SIM_NEVER ? SIM_NEVER : fault->when.at + fault->lasts);
+    }
 }

@@ -40,7 +40,7 @@ struct verify_variant {
 enum verify_form {
     VERIFY_BY_TIME,
     VERIFY_BY_STATE,   /* faults follow node states, so that a testbed can play them too */
-    VERIFY_WITH_SPARE, /* by time, and with room for verify_variant_inject */
+    VERIFY_WITH_SPARE, /* by time, with room for verify_variant_inject in place of the last fault */
     VERIFY_NO_RUN,     /* the same faults in a cluster that nobody updates */
 };
 
@@ -48,12 +48,13 @@ void verify_variant_init(struct verify_variant *ret, const struct verify_base *b
                          const struct verify_placement *placement, enum verify_form form);
 void verify_variant_done(struct verify_variant *variant);
 
-/* Can it be added to a run that is under way? */
-bool verify_can_inject(const struct verify_fault *fault);
-
-/* Adds such a fault to a world of this variant, whose time is still before the fault's. It replaces
+/* Adds a fault to a world of this variant, whose time is still before the fault's. It replaces
  * the one that was injected before: only one such world may be in use at a time. */
 void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
+                           const struct verify_fault *fault);
+
+/* Gives the injected fault, which has not ended yet, the longer duration of `fault`. */
+void verify_variant_extend(struct verify_variant *variant, struct sim_world *world,
                            const struct verify_fault *fault);
 
 #endif

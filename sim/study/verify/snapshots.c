@@ -1,0 +1,86 @@
+/* See snapshots.h. */
+#include "sim/study/verify/snapshots.h"
+
+#include <stdlib.h>
+
+static void drop_trunk(struct verify_snapshots *snapshots)
+{
+    if (snapshots->has_trunk) {
+        verify_trial_drop(&snapshots->trunk);
+    }
+    snapshots->has_trunk = false;
+}
+
+static void drop(struct verify_snapshot *snapshot)
+{
+    if (snapshot->exists) {
+        verify_trial_drop(&snapshot->trial);
+        verify_variant_done(&snapshot->variant);
+    }
+    snapshot->exists = false;
+}
+
+void verify_snapshots_clear(struct verify_snapshots *snapshots)
+{
+    drop_trunk(snapshots);
+    for (uint32_t i = 0; i < VERIFY_SUCCESSORS; i++) {
+        drop(&snapshots->by_successor[i]);
+    }
+}
+
+/* Brings the snapshot to just before the last fault of the placement. */
+static void advance(struct verify_snapshot *snapshot, const struct verify_base *base, uint64_t seed,
+                    const struct verify_placement *placement)
+{
+    sim_nsec at = placement->faults[placement->count - 1].when.at;
+    if (!snapshot->exists || snapshot->at > at) {
+        char *why = NULL;
+        drop(snapshot);
+        verify_variant_init(&snapshot->variant, base, placement, VERIFY_WITH_SPARE);
+        if (!verify_trial_begin(&snapshot->trial, &snapshot->variant.scenario, seed, &why)) {
+            abort(); /* the same options have been accepted for the run without faults */
+        }
+        sim_play_skip_journals(snapshot->trial.play);
+        snapshot->exists = true;
+        snapshot->at = 0;
+    }
+    if (snapshot->at < at) {
+        sim_play_until(snapshot->trial.play, at - 1);
+        snapshot->at = at;
+    }
+}
+
+static bool continues_trunk(const struct verify_snapshots *snapshots,
+                            const struct verify_fault *fault)
+{
+    const struct verify_fault *shorter = &snapshots->trunk_fault;
+    return snapshots->has_trunk && verify_is_same_fault(shorter, fault) &&
+           shorter->when.at == fault->when.at && shorter->lasts < fault->lasts;
+}
+
+void verify_snapshots_branch(struct verify_snapshots *snapshots, const struct verify_base *base,
+                             uint64_t seed, const struct verify_placement *placement,
+                             struct verify_trial *ret)
+{
+    const struct verify_fault *fault = &placement->faults[placement->count - 1];
+    struct verify_snapshot *snapshot = &snapshots->by_successor[verify_successor_of(fault)];
+    if (continues_trunk(snapshots, fault)) {
+        verify_variant_extend(&snapshot->variant, sim_play_world(snapshots->trunk.play), fault);
+    } else {
+        drop_trunk(snapshots);
+        advance(snapshot, base, seed, placement);
+        snapshots->has_trunk = placement->count == 1 && fault->lasts != SIM_NEVER &&
+                               fault->kind != VERIFY_COORDINATOR_DEATH;
+        struct verify_trial *trial = snapshots->has_trunk ? &snapshots->trunk : ret;
+        verify_trial_copy(trial, &snapshot->trial);
+        verify_variant_inject(&snapshot->variant, sim_play_world(trial->play), fault);
+        verify_moments_restart(&trial->moments, fault->when.at);
+    }
+    if (snapshots->has_trunk) {
+        if (fault->lasts != SIM_NEVER) {
+            verify_trial_advance(&snapshots->trunk, fault->when.at + fault->lasts - 1);
+        }
+        snapshots->trunk_fault = *fault;
+        verify_trial_copy(ret, &snapshots->trunk);
+    }
+}

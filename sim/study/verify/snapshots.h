@@ -1,0 +1,34 @@
+/* Avoids simulating again what consecutive placements have in common: the run up to their last
+ * fault, and a single fault up to the end of its next shorter duration. The results are exactly
+ * those of runs from the start. */
+#ifndef VERIFY_SNAPSHOTS_H
+#define VERIFY_SNAPSHOTS_H
+
+#include "sim/study/verify/trial.h"
+#include "sim/study/verify/variant.h"
+
+struct verify_snapshot {
+    struct verify_variant variant;
+    struct verify_trial trial;
+    sim_nsec at; /* the trial is paused just before this time */
+    bool exists;
+};
+
+/* Zero when empty. Points into itself: do not move it. */
+struct verify_snapshots {
+    struct verify_snapshot by_successor[VERIFY_SUCCESSORS];
+    struct verify_trial trunk; /* with `trunk_fault`, paused before that ends */
+    struct verify_fault trunk_fault;
+    bool has_trunk;
+};
+
+/* Must be called before the earlier faults of the placements change. */
+void verify_snapshots_clear(struct verify_snapshots *snapshots);
+
+/* Begins the trial of a placement whose last fault has a moment. The trial must be finished before
+ * the next call. */
+void verify_snapshots_branch(struct verify_snapshots *snapshots, const struct verify_base *base,
+                             uint64_t seed, const struct verify_placement *placement,
+                             struct verify_trial *ret);
+
+#endif
