@@ -7,6 +7,9 @@
 
 static WORDS(rules, "rules", "votequorum", "windows");
 static WORDS(device, "algorithm", "none", "ffsplit", "lms", "arbitration");
+static WORDS(action, "action", "reboot", "off");
+static WORDS(no_quorum, "no_quorum_policy", "stop", "freeze", "ignore", "demote", "fence");
+static WORDS(limits, "limits", "unknown", "none", "dependencies", "contention");
 static WORDS(sharing, "sharing", "none", "shared");
 static WORDS(node_kind, "kind", "member", "remote");
 static WORDS(firewall, "firewall", "open", "closed", "locked_by_policy");
@@ -77,9 +80,16 @@ static const struct scn_row quorum_rows[] = {
 static const struct scn_table quorum = {ROWS("quorum rules", quorum_rows, scenario),
                                         .traits = families};
 
+#define SECONDS(n) UNLESS("\"" #n "s\"", INT64_C(1000000000) * (n))
+
 static const struct scn_row fencing_rows[] = {
     KEY_OF(scenario, fencing, enabled, BOOL, "true"),
     KEY_OF(scenario, fencing_delay, delay, SPAN, "\"5s\"", .max = NS_MAX),
+    KEY_OF(scenario, fencing_unknown, unknown, SPAN, OR_NONE(0), .min = 1, .max = NS_MAX),
+    SPAN(scenario, priority_delay, SECONDS(0)),
+    SPAN(scenario, watchdog, SECONDS(0)),
+    KEY_OF(scenario, fencing_action, action, WORD, UNLESS("\"reboot\"", FENCING_REBOOT),
+           .words = &action_words),
 };
 static const struct scn_table fencing = {ROWS("fencing", fencing_rows, scenario)};
 
@@ -87,6 +97,9 @@ static const struct scn_row cluster_rows[] = {
     KEY_OF(scenario, cluster, name, NAME, NULL, .required = ALWAYS),
     OBJECT(quorum),
     OBJECT(fencing),
+    KEY(scenario, no_quorum_policy, WORD, UNLESS("\"stop\"", NO_QUORUM_STOP),
+        .words = &no_quorum_words),
+    SEVERAL(scenario, ignored_options, ignored_option_count, TEXTS),
     SPAN(scenario, detection, "\"2.2s\"", .min = 1),
     SPAN(scenario, join, "\"2s\""),
     SPAN(scenario, lock_settle, "\"5s\""),
@@ -108,7 +121,6 @@ static const struct scn_row network_rows[] = {
 };
 static const struct scn_table network = {ROWS("network", network_rows, scenario)};
 
-#define SECONDS(n) UNLESS("\"" #n "s\"", INT64_C(1000000000) * (n))
 #define YES        UNLESS("true", 1)
 #define NO         UNLESS("false", 0)
 #define IMPAIRMENT UNLESS("\"none\"", IMPAIRED_NONE), .words = &impairment_words
@@ -141,6 +153,7 @@ static const struct scn_row node_rows[] = {
     DIST(scenario_node, startup, "\"20s\""),
     KEY(scenario_node, impaired, WORD, IMPAIRMENT),
     SPAN(scenario_node, eligible_after, SECONDS(0)),
+    KEY(scenario_node, fencing_delay, SPAN, SECONDS(0), .max = SIM_NEVER),
 };
 static const struct scn_table nodes = {ROWS("node", node_rows, scenario_node), .ref = SCN_REF_NODE,
                                        .defaults = "node_defaults", .expands = true,
@@ -208,6 +221,8 @@ static const struct scn_row order_rows[] = {
 };
 static const struct scn_table order = {ROWS("order", order_rows, scenario_order)};
 static const struct scn_row placement_rows[] = {
+    KEY_OF(scenario, placement_limits, limits, WORD, UNLESS("\"unknown\"", LIMITS_UNKNOWN),
+           .words = &limits_words),
     LIST(scenario, places, place_count, "[]", .max = UINT16_MAX),
     LIST(scenario, moves, move_count, "[]", .max = 1000000),
     LIST(scenario, order, order_count, "[]", .max = 100000),

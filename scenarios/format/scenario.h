@@ -104,6 +104,7 @@ struct scenario_node {
     double soft_reboot_failure; /* probability that it falls back to a full restart */
     uint8_t impaired;           /* enum scenario_impairment: from the start, and for good */
     sim_nsec eligible_after;    /* each return to service: it can host nothing for so long */
+    sim_nsec fencing_delay;     /* added to the cluster's; SIM_NEVER: nothing can fence it */
     struct scenario_dist shutdown, boot, soft_boot, startup;
     cau_msec turn_ms;     /* in no file: what sim_turns_estimate found last, */
     uint64_t turn_policy; /* and under the policy of which digest */
@@ -179,6 +180,14 @@ struct scenario_move {
     uint32_t *restarts; /* roles that it restarts in place */
     uint32_t restart_count;
     uint32_t failback; /* the default failback to this node, or CAU_NO_NODE: the usual move */
+};
+
+/* What can leave a role without a place although a node that it may run on is in service. */
+enum scenario_limits {
+    LIMITS_UNKNOWN,
+    LIMITS_NONE,
+    LIMITS_DEPENDENCIES, /* it needs another role, which has no node left */
+    LIMITS_CONTENTION,   /* capacity or anti-colocation */
 };
 
 /* One role stops before another one and starts after it. */
@@ -374,6 +383,17 @@ struct scenario_measured {
     double drift;  /* the same between those runs and later ones: assumed */
 };
 
+enum scenario_fencing_action { FENCING_REBOOT, FENCING_OFF };
+
+/* Pacemaker's no-quorum-policy. */
+enum scenario_no_quorum {
+    NO_QUORUM_STOP,
+    NO_QUORUM_FREEZE,
+    NO_QUORUM_IGNORE,
+    NO_QUORUM_DEMOTE,
+    NO_QUORUM_FENCE,
+};
+
 struct scenario {
     char *name, *note, *cluster;
     char *assumed; /* see scenario_assumptions; NULL or "": nothing */
@@ -385,9 +405,16 @@ struct scenario {
     char *tie_breaker_node;  /* auto_tie_breaker_node as it was written; "": the lowest, */
     enum cau_quorum_tie tie; /* and what it means, with the nodes' tie_place */
     bool fencing;
-    sim_nsec fencing_delay; /* from the decision to power off */
-    sim_nsec detection;     /* membership loss: token + consensus */
-    sim_nsec join;          /* boot done to membership */
+    sim_nsec fencing_delay;   /* from the decision to power off */
+    sim_nsec fencing_unknown; /* if that is a guess, its timeout; else 0 */
+    sim_nsec priority_delay;  /* added to it in a partition without a majority of the nodes */
+    sim_nsec watchdog;        /* diskless SBD resets a node so long after it lost quorum; 0: none */
+    uint8_t fencing_action;   /* enum scenario_fencing_action */
+    uint8_t no_quorum_policy; /* enum scenario_no_quorum */
+    char **ignored_options;   /* "NAME=VALUE": set in the cluster, and not modeled */
+    uint32_t ignored_option_count;
+    sim_nsec detection; /* membership loss: token + consensus */
+    sim_nsec join;      /* boot done to membership */
     sim_nsec lock_settle;
     bool enable_soft_reboot;    /* the cluster property of that name */
     sim_nsec transport_timeout; /* a stalled flow fails after this */
@@ -406,6 +433,7 @@ struct scenario {
     char **other_services;   /* names of resources that no role stands for */
     uint32_t service_count, other_service_count;
     bool placement_given;
+    uint8_t placement_limits;      /* enum scenario_limits */
     struct scenario_place *places; /* the first is the beginning; none: a simple rule moves roles */
     struct scenario_move *moves;
     struct scenario_order *order;
@@ -453,6 +481,16 @@ void scenario_free(struct scenario *scenario);
 /* Writes it out with every default filled in; reading that back gives the same scenario and the
  * same text. malloc'd. */
 char *scenario_write(const struct scenario *scenario);
+
+/* The same with only the values that differ from their defaults, and without secrets (write.h). */
+char *scenario_write_brief(const struct scenario *scenario);
+
+/* With up to `nodes_out` nodes out of service, could a service be left without a place in a
+ * situation that the scheduler was not asked about? `capture --nodes-out N` asks about them. */
+bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nodes_out);
+
+/* Was it captured by a version that did not read the cluster's fencing and no-quorum-policy? */
+bool scenario_fencing_is_unread(const struct scenario *scenario);
 
 /* From now on one of these times (rising) is drawn, each as likely as the others; they are copied.
  */

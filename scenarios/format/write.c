@@ -6,6 +6,7 @@
 #include "scenarios/format/write.h"
 #include "scenarios/format/format.h"
 #include "scenarios/format/profile.h"
+#include "scenarios/format/read.h"
 
 #include "core/driver/redact.h"
 #include "core/util/json_write.h"
@@ -29,6 +30,7 @@ struct out {
     struct json_writer line; /* into `text`, for values that always stand on one line */
     const struct scenario *scenario;
     bool redact;
+    bool brief; /* defaults are left out */
 };
 
 /* Between members: OPEN before the first one. */
@@ -295,6 +297,25 @@ static void write_options(struct out *out, const struct cau_options *options,
     cau_text_say(&out->text, first ? "}" : CLOSE "}");
 }
 
+/* Removes the options from `rows` that a reader would give the same value anyway. */
+static void drop_default_options(const struct scenario *scenario, struct cau_option_rows *rows)
+{
+    const struct cau_options *options = &scenario->options;
+    CAU_AT_END(cau_options_done) struct cau_options defaults;
+    CAU_OWNED char *why = NULL;
+
+    cau_options_init(&defaults);
+    if (cau_options_fit(&defaults, scenario->node_count, &why) < 0) {
+        return;
+    }
+    if (options->policy.max_failed_nodes != defaults.policy.max_failed_nodes) {
+        defaults.policy.max_lost_nodes = options->policy.max_failed_nodes; /* which implies it */
+    }
+    for (size_t i = 0; i < cau_option_count; i++) {
+        rows->has[i] &= !cau_option_equal(options, &defaults, &cau_option_table[i]);
+    }
+}
+
 /* The scenario's policy in full; a coordinator's where it differs from that. */
 static void write_policy(struct out *out, const struct cau_options *options)
 {
@@ -308,6 +329,9 @@ static void write_policy(struct out *out, const struct cau_options *options)
             (options == base || !cau_option_equal(options, base, option))) {
             rows.has[i] = true;
         }
+    }
+    if (out->brief && options == base) {
+        drop_default_options(out->scenario, &rows);
     }
     write_options(out, options, &rows);
 }
@@ -432,19 +456,62 @@ static void write_value(struct out *out, const struct scn_row *row, const void *
     }
 }
 
-static void write_rows(struct out *out, const struct scn_table *table, const void *base)
+/* Returns a row's default as it would be written; malloc'd. Quantities have several spellings. */
+static char *default_text(const struct scn_row *row)
 {
-    bool first = true;
+    if (row->type < SCN_SPAN || row->type > SCN_DATE) {
+        return xstrdup(row->fallback);
+    }
+    CAU_OWNED void *base = xcalloc(1, row->offset + row->width);
+    struct out out = {.line = {.out = &out.text, .layout = JSON_SPACED}};
 
-    cau_text_say(&out->text, "{");
-    for (size_t i = 0; i < table->count; i++) {
-        if (!hidden(table, &table->rows[i], base)) {
-            between(out, &first);
-            cau_text_printf(&out->text, "\"%s\": ", table->rows[i].key);
-            write_value(out, &table->rows[i], base);
+    scn_read_defaults(&(struct scn_reader){0}, &(struct scn_table){.rows = row, .count = 1}, NULL,
+                      base);
+    cau_text_init(&out.text);
+    write_value(&out, row, base);
+    return cau_text_take(&out.text);
+}
+
+/* Is `text`, which was written for the row, what its absence means? */
+static bool is_default(const struct scn_row *row, const void *base, const char *text)
+{
+    if (row->required || row->nullable) {
+        return false;
+    }
+    if (row->fallback == NULL) { /* the first site or plug-in */
+        return load(row, (const char *)base + row->offset) == 0;
+    }
+    CAU_OWNED char *expected = default_text(row);
+    const char *at = expected;
+
+    for (; *text != '\0'; text++) {
+        if (strchr(OPEN CLOSE, *text) == NULL && *text != *at++) {
+            return false;
         }
     }
-    cau_text_say(&out->text, first ? "}" : CLOSE "}");
+    return *at == '\0';
+}
+
+static void write_rows(struct out *out, const struct scn_table *table, const void *base)
+{
+    cau_text_say(&out->text, "{");
+    size_t empty = out->text.size;
+
+    for (const struct scn_row *row = table->rows; row < table->rows + table->count; row++) {
+        size_t key = out->text.size;
+
+        if (hidden(table, row, base)) {
+            continue;
+        }
+        cau_text_printf(&out->text, "%s\"%s\": ", key == empty ? OPEN : "," NEXT, row->key);
+        size_t value = out->text.size;
+
+        write_value(out, row, base);
+        if (out->brief && is_default(row, base, out->text.data + value)) {
+            out->text.size = key;
+        }
+    }
+    cau_text_say(&out->text, out->text.size == empty ? "}" : CLOSE "}");
 }
 
 /* ---- lines ------------------------------------------------------------------------------- */
@@ -508,22 +575,25 @@ char *scenario_profile_write(const struct cau_options *options)
     return lay_out(&out.text);
 }
 
-static char *write_scenario(const struct scenario *scenario, bool redact)
+static char *write_scenario(struct out *out)
 {
-    struct out out = {
-        .line = {.out = &out.text, .layout = JSON_SPACED}, .scenario = scenario, .redact = redact};
-
-    cau_text_init(&out.text);
-    write_rows(&out, &scn_root, scenario);
-    return lay_out(&out.text);
+    out->line = (struct json_writer){.out = &out->text, .layout = JSON_SPACED};
+    cau_text_init(&out->text);
+    write_rows(out, &scn_root, out->scenario);
+    return lay_out(&out->text);
 }
 
 char *scenario_write(const struct scenario *scenario)
 {
-    return write_scenario(scenario, false);
+    return write_scenario(&(struct out){.scenario = scenario});
+}
+
+char *scenario_write_brief(const struct scenario *scenario)
+{
+    return write_scenario(&(struct out){.scenario = scenario, .redact = true, .brief = true});
 }
 
 char *scenario_write_redacted(const struct scenario *scenario)
 {
-    return write_scenario(scenario, true);
+    return write_scenario(&(struct out){.scenario = scenario, .redact = true});
 }

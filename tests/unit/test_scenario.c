@@ -2,6 +2,7 @@
 #include "core/driver/turn.h"
 #include "scenarios/format/format.h"
 #include "scenarios/format/plan.h"
+#include "scenarios/format/write.h"
 #include "tests/unit/scenario_text.h"
 
 #include <errno.h>
@@ -69,6 +70,59 @@ static void test_examples_round_trip(void)
     }
     globfree(&found);
     free(pattern);
+}
+
+static void expect_brief_round_trip(struct scenario *scenario)
+{
+    char *brief = scenario_write_brief(scenario), *full = scenario_write_redacted(scenario);
+    struct scenario *again = must_read(brief);
+    char *second = scenario_write_redacted(again);
+
+    CU_ASSERT_STRING_EQUAL(full, second);
+    free(brief);
+    free(full);
+    free(second);
+    scenario_free(again);
+    scenario_free(scenario);
+}
+
+static void test_brief_round_trip(void)
+{
+    char *pattern = in_top("{scenarios,tests,analysis}/{,*/,*/*/,*/*/*/,*/*/*/*/}*.json");
+    size_t count = 0;
+    glob_t found;
+
+    CU_ASSERT_EQUAL_FATAL(glob(pattern, GLOB_BRACE, NULL, &found), 0);
+    for (size_t i = 0; i < found.gl_pathc; i++) {
+        char *why = NULL;
+        struct scenario *scenario = scenario_read_file(found.gl_pathv[i], NULL, &why);
+
+        if (scenario != NULL) {
+            expect_brief_round_trip(scenario);
+            count++;
+        }
+        free(why);
+    }
+    CU_ASSERT(count >= 100);
+    globfree(&found);
+    free(pattern);
+    expect_brief_round_trip(
+        must_read("{" SMALL ", \"policy\": {\"max_failed_nodes\": 0, \"max_lost_nodes\": 1}}"));
+}
+
+static void test_brief_omits_defaults(void)
+{
+    struct scenario *scenario =
+        must_read("{\"caucus\": 1, \"cluster\": {\"name\": \"c\"}, \"nodes\": [{\"name\": \"a\", "
+                  "\"boot\": \"90s\", \"shutdown\": \"1s\"}]}");
+    char *brief = scenario_write_brief(scenario);
+
+    CU_ASSERT_STRING_EQUAL(brief,
+                           "{\n  \"caucus\": 1,\n  \"cluster\": {\"name\": \"c\"},\n"
+                           "  \"nodes\": [{\"name\": \"a\", \"shutdown\": \"1s\"}],\n"
+                           "  \"coordinators\": [{\"name\": \"c1\", \"start\": \"0s\"}]\n}\n");
+    free(brief);
+    scenario_free(scenario);
 }
 
 static void test_examples_have_plans(void)
@@ -426,6 +480,8 @@ int main(int argc, char **argv)
 {
     static const struct unit_test tests[] = {
         {"examples round trip", test_examples_round_trip},
+        {"brief round trip", test_brief_round_trip},
+        {"brief omits defaults", test_brief_omits_defaults},
         {"examples have plans", test_examples_have_plans},
         {"wrong input", test_wrong_input},
         {"byte order mark", test_byte_order_mark},

@@ -1,0 +1,102 @@
+/* What a capture did not ask the cluster about. */
+#include "scenarios/format/scenario.h"
+
+#include "core/util/owned.h"
+#include "core/util/sort.h"
+
+#include <stdlib.h>
+
+static uint32_t count_in_service(const struct scenario *scenario)
+{
+    uint32_t count = 0;
+
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_node *node = &scenario->nodes[i];
+
+        count += node->online && !node->standby && node->kind == CAU_KIND_MEMBER;
+    }
+    return count;
+}
+
+/* A hash of the nodes that are out, in any order. A collision only undercounts the answers. */
+static int64_t hash_out(const struct scenario_move *move)
+{
+    uint64_t sum = 0;
+
+    for (uint32_t i = 0; i < move->out_count; i++) {
+        uint64_t hash = (move->out[i] + 1) * UINT64_C(0x9e3779b97f4a7c15);
+
+        hash = (hash ^ hash >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
+        sum += hash ^ hash >> 27;
+    }
+    return (int64_t)(sum >> 1);
+}
+
+/* Counts the different sets of `size` nodes that have an answer. */
+static uint32_t count_asked_sets(const struct scenario *scenario, uint32_t size)
+{
+    CAU_OWNED int64_t *hashes = xcalloc(scenario->move_count + 1, sizeof *hashes);
+    uint32_t count = 0, different = 0;
+
+    for (uint32_t i = 0; i < scenario->move_count; i++) {
+        if (scenario->moves[i].out_count == size) {
+            hashes[count++] = hash_out(&scenario->moves[i]);
+        }
+    }
+    qsort(hashes, count, sizeof *hashes, compare_int64);
+    for (uint32_t i = 0; i < count; i++) {
+        different += i == 0 || hashes[i] != hashes[i - 1];
+    }
+    return different;
+}
+
+/* Can a guarded role lose all nodes that it may run on? */
+static bool can_lose_all_hosts(const struct scenario *scenario, uint32_t nodes_out)
+{
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        const struct scenario_role *role = &scenario->roles[i];
+
+        if (role->guarded && role->node_count > 0 && role->node_count <= nodes_out) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool needs_answers(const struct scenario *scenario, uint32_t nodes_out)
+{
+    switch ((enum scenario_limits)scenario->placement_limits) {
+    case LIMITS_UNKNOWN:
+        return scenario->captured && scenario->placement_given && scenario->role_count > 0;
+    case LIMITS_DEPENDENCIES: /* every capture asks about the pairs that a role is confined to */
+        return nodes_out > 2 && can_lose_all_hosts(scenario, nodes_out);
+    case LIMITS_CONTENTION:
+        return true;
+    case LIMITS_NONE:
+        break;
+    }
+    return false;
+}
+
+bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nodes_out)
+{
+    uint32_t all = count_in_service(scenario);
+    uint64_t sets = 1;
+
+    if (!needs_answers(scenario, nodes_out)) {
+        return false;
+    }
+    for (uint32_t size = 1; size <= nodes_out && size < all; size++) {
+        sets = sets * (all - size + 1) / size;
+        if (count_asked_sets(scenario, size) < sets) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool scenario_fencing_is_unread(const struct scenario *scenario)
+{
+    return scenario->captured && scenario->place_count > 0 &&
+           scenario->placement_limits == LIMITS_UNKNOWN;
+}
