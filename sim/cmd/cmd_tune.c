@@ -79,9 +79,8 @@ static const struct cau_flag flag_list[] = {
     {"--objective", "p90|p50|p99|mean",
      "what to minimize: a percentile of the duration, or its mean [p90]", CAU_FLAG_CALL,
      .take = set_objective},
-    {"--vary", "NAME=FROM..TO...",
-     "also vary this option, or change its range: reboot_timeout_minutes=5m..40m", CAU_FLAG_CALL,
-     .take = add_knob_flag},
+    {"--vary", "OPTION=VALUES...", "also vary this option, or change its values. " VARY_VALUES_HELP,
+     CAU_FLAG_CALL, .take = add_knob_flag},
     {"--hold", "NAME...", "do not vary this option", CAU_FLAG_CALL, .take = add_knob_flag},
     {"--candidates", "N", "number of policies that the search starts with [48]",
      CAU_FLAG_NUMBER(arguments, candidates, 1, 10000)},
@@ -103,24 +102,9 @@ static const struct cau_flag flag_list[] = {
      .take = refuse_decider},
 };
 
-static void add_site_orders(struct tune_space *space)
-{
-    const char *name = "site_aware_updating_order";
-    struct vary vary = {
-        .command = "tune", .axes = {{cau_option_find(name), "all"}}, .axis_count = 1};
-    uint32_t sites = space->base->site_count;
-    if (sites > 1 && sites <= VARY_ROWS_MAX && vary_expand(&vary, space->base) == 0) {
-        for (uint32_t row = 0; row < vary.row_count; row++) {
-            tune_space_add_choice(space, name, xstrdup(vary_value(&vary, row, 0)));
-        }
-    }
-    vary_done(&vary);
-}
-
 static int set_knobs(struct tune_space *space, const struct arguments *arguments)
 {
     const struct sim_over *over = &arguments->question.over;
-    add_site_orders(space);
     for (size_t i = 0; i < over->count; i++) { /* options on the command line are not varied */
         const char *key = over->settings[i];
         key += strncmp(key, "policy.", strlen("policy.")) == 0 ? strlen("policy.") : 0;

@@ -2,29 +2,28 @@
 #ifndef SIM_CMD_VARY_H
 #define SIM_CMD_VARY_H
 
-#include "core/util/strv.h"
 #include "sim/cmd/question.h"
+#include "sim/study/axis.h"
 
 #define VARY_OPTIONS_MAX 2u
 #define VARY_ROWS_MAX    64u
 
 struct vary {
     const char *command; /* for messages */
-    struct vary_axis {
-        const struct cau_option *option;
-        const char *text; /* VALUES; lent */
-        struct strv values;
-    } axes[VARY_OPTIONS_MAX];
+    struct sim_axis axes[VARY_OPTIONS_MAX];
     uint32_t axis_count, row_count;
 };
+
+#define VARY_VALUES_HELP                                                                           \
+    "VALUES is a range (0..3, 5m..20m), a list (1,2,4), or all (for a choice, a switch or the "    \
+    "order of sites)"
 
 /* `at` is the offset of the struct vary in what the flags are read into. */
 #define VARY_FLAG(at)                                                                              \
     {                                                                                              \
         "--vary", "OPTION=VALUES...",                                                              \
-            "compare values of an option. VALUES is a range (0..3), a list (1,2,4), or all (for "  \
-            "a choice, a switch or the order of sites). Give the flag twice to compare every "     \
-            "combination of two options",                                                          \
+            "compare values of an option. " VARY_VALUES_HELP                                       \
+            ". Give the flag twice to compare every combination of two options",                   \
             CAU_FLAG_CALL, .take = vary_add, .offset = (at)                                        \
     }
 int vary_add(void *into, const struct cau_flag *flag, const char *text);

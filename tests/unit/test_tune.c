@@ -84,9 +84,9 @@ static void test_node_orders(void)
                          "\"node\": \"n3\"}]}");
     const struct tune_knob *order = knob(space, "node_order");
     CU_ASSERT_EQUAL_FATAL(order->to, 3);
-    CU_ASSERT_STRING_EQUAL(order->choices[0], "n2,n3,n4,n1");
-    CU_ASSERT_STRING_EQUAL(order->choices[1], "n4,n3,n2,n1");
-    CU_ASSERT_STRING_EQUAL(order->choices[2], "n3,n2,n4,n1");
+    CU_ASSERT_STRING_EQUAL(order->choices.list[0], "n2,n3,n4,n1");
+    CU_ASSERT_STRING_EQUAL(order->choices.list[1], "n4,n3,n2,n1");
+    CU_ASSERT_STRING_EQUAL(order->choices.list[2], "n3,n2,n4,n1");
     CU_ASSERT_TRUE(isnan(tune_knob_value(order, 0))); /* the present order */
     CU_ASSERT_EQUAL(tune_knob_move(order, NAN, 1, 0.07), 1);
     SPACE(idle, six);
@@ -96,13 +96,13 @@ static void test_node_orders(void)
 static void test_vary_and_hold(void)
 {
     static const char *const wrong[][2] = {
-        {"max_failed_nodes", "must be NAME=FROM..TO"},
-        {"max_failed_nodes=1..3x..", "must be NAME=FROM..TO"},
-        {"luck=1..3", "luck is not an option that takes a number or a duration"},
-        {"node_order=1..3", "node_order is not an option that takes a number or a duration"},
-        {"soak=3..1", "soak: must be two valid values, the smaller one first, is 3..1"},
+        {"max_failed_nodes", "must be OPTION=VALUES"},
+        {"max_failed_nodes=1..3x..", "max_failed_nodes=1..3x..: at least two values"},
+        {"luck=1..3", "luck: unknown option"},
+        {"soak=1..99999999999", "soak: must be two valid values"},
+        {"soak=0,1..99", "soak: more than the limit of 64 values"},
         {"max_retries_per_node=0..65", "max_retries_per_node: must be two valid values"},
-        {"max_retries_per_node=a..b", "max_retries_per_node: must be two valid values"},
+        {"max_retries_per_node=a..b", "max_retries_per_node=a..b: at least two values"},
         {"max_failed_nodes=1..2", "max_failed_nodes is set on the command line or by --hold"},
     };
     SPACE(space, six);

@@ -372,8 +372,12 @@ static void append_candidate(struct cau_text *text, const struct tune *tune, uin
     struct stats_interval duration = tune_duration(sample, tune->quantile);
     double costs[COSTS];
     costs_of(tune, index, costs);
+    CAU_TEXT(settings);
+    append_settings(&settings, tune, index, INT32_MAX);
     cau_text_printf(text, "%" PRIu32 ",\"%s", index, index == 0 ? "as it is" : "");
-    append_settings(text, tune, index, INT32_MAX);
+    for (const char *at = settings.data; *at != '\0'; at++) { /* this field is always quoted */
+        cau_text_printf(text, *at == '"' ? "\"%c" : "%c", *at);
+    }
     cau_text_say(text, "\"");
     append_number(text, trial->parent == UINT32_MAX ? NAN : (double)trial->parent);
     cau_text_printf(text, ",%" PRIu32, sample.runs);

@@ -34,24 +34,10 @@ static struct tune_knob *find(struct tune_space *space, const struct cau_option 
 }
 
 /* Choice 0 is the present policy. */
-void tune_space_add_choice(struct tune_space *space, const char *name, char *text)
+static void add_choice(struct tune_knob *knob, const char *text)
 {
-    struct tune_knob *knob = find(space, cau_option_find(name));
-    if (knob == NULL) {
-        knob = &space->knobs[space->count++];
-        *knob = (struct tune_knob){.option = cau_option_find(name), .free = true};
-    }
-    for (uint32_t i = 0; i < TUNE_CHOICES_MAX; i++) {
-        if (knob->choices[i] == NULL) {
-            knob->choices[i] = text;
-            knob->to++;
-            return;
-        }
-        if (strcmp(knob->choices[i], text) == 0) {
-            break;
-        }
-    }
-    free(text);
+    strv_add_once(&knob->choices, text);
+    knob->to = (double)knob->choices.count;
 }
 
 enum node_order { AS_LISTED, REVERSED, BUSIEST_FIRST, NODE_ORDERS };
@@ -69,9 +55,9 @@ static int64_t rank_of(const struct scenario *scenario, uint32_t node, enum node
     return promoted ? rank - UINT32_MAX : rank;
 }
 
-static void add_node_order(struct tune_space *space, enum node_order order)
+static void add_node_order(struct tune_knob *knob, const struct scenario *scenario,
+                           enum node_order order)
 {
-    const struct scenario *scenario = space->base;
     uint32_t nodes[NODES_IN_ORDER];
     CAU_TEXT(text);
     for (uint32_t node = 0; node < scenario->node_count; node++) {
@@ -85,7 +71,7 @@ static void add_node_order(struct tune_space *space, enum node_order order)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         cau_text_item(&text, ",", "%s", scenario->nodes[nodes[i]].name);
     }
-    tune_space_add_choice(space, "node_order", cau_text_take(&text));
+    add_choice(knob, text.data);
 }
 
 void tune_space_init(struct tune_space *space, const struct scenario *base)
@@ -99,56 +85,39 @@ void tune_space_init(struct tune_space *space, const struct scenario *base)
     add(space, "quorum_wait_minutes", 1 * MINUTE, 60 * MINUTE, true);
     add(space, "max_parallel_nodes", 1, at_once, false);
     add(space, "min_spare_votes", 0, floor(at_once / 2), false);
-    for (enum node_order i = 0; nodes > 1 && nodes <= NODES_IN_ORDER && i < NODE_ORDERS; i++) {
-        add_node_order(space, i);
+    if (nodes > 1 && nodes <= NODES_IN_ORDER) {
+        add(space, "node_order", 0, NODE_ORDERS, false);
+        for (enum node_order i = 0; i < NODE_ORDERS; i++) {
+            add_node_order(&space->knobs[space->count - 1], base, i);
+        }
     }
+    free(tune_space_vary(space, "site_aware_updating_order=all")); /* there may be no sites */
 }
 
 void tune_space_done(struct tune_space *space)
 {
     for (uint32_t i = 0; i < space->count; i++) {
-        for (uint32_t k = 0; k < TUNE_CHOICES_MAX; k++) {
-            free(space->knobs[i].choices[k]);
-        }
+        strv_clear(&space->knobs[i].choices);
     }
     free(space->text);
 }
 
-static bool parse_bound(const struct cau_option *option, const char *text, double *ret)
-{
-    uint64_t number;
-    int64_t ns;
-    if (cau_whole_read(text, 0, UINT32_MAX, &number)) {
-        *ret = option->type == CAU_OPTION_DURATION ? (double)number * MINUTE : (double)number;
-        return true;
-    }
-    if (option->type == CAU_OPTION_DURATION && cau_duration_read(text, false, &ns) == 0) {
-        int64_t ms = ns / NS_PER_MS;
-        *ret = (double)ms;
-        return true;
-    }
-    return false;
-}
-
 char *tune_space_vary(struct tune_space *space, const char *text)
 {
-    char name[64] = "", from[32] = "", to[32] = "", rest = '\0';
-    if (sscanf(text, "%63[^=]=%31[^.]..%31[^.]%c", name, from, to, &rest) != 3) {
-        return xasprintf("must be NAME=FROM..TO, like max_failed_nodes=0..4, is %s; `caucus "
-                         "forecast --vary` compares a list",
-                         text);
+    CAU_AT_END(sim_axis_clear) struct sim_axis axis;
+    char *why = sim_axis_parse(&axis, text);
+    if (why != NULL || (why = sim_axis_expand(&axis, space->base)) != NULL) {
+        return why;
     }
-    const struct cau_option *option = cau_option_find_any(name);
-    struct tune_knob knob = {.option = option, .free = true}, *old = find(space, option);
-    if (option == NULL ||
-        (option->type != CAU_OPTION_COUNT && option->type != CAU_OPTION_DURATION)) {
-        return xasprintf("%s is not an option that takes a number or a duration", name);
+    const struct cau_option *option = axis.option;
+    struct tune_knob *old = find(space, option);
+    double most = option->max != CAU_NEVER ? (double)option->max : SIM_AXIS_END_MAX;
+    if (axis.is_range && (axis.from < (double)option->min || axis.to > most)) {
+        return xasprintf("%s: must be two valid values, is %s; see `caucus help options`",
+                         option->name, axis.text);
     }
-    if (!parse_bound(option, from, &knob.from) || !parse_bound(option, to, &knob.to) ||
-        !(knob.from < knob.to) || knob.from < (double)option->min ||
-        (option->max != CAU_NEVER && knob.to > (double)option->max)) {
-        return xasprintf("%s: must be two valid values, the smaller one first, is %s..%s",
-                         option->name, from, to);
+    if (!axis.is_range && axis.values.count > SIM_AXIS_VALUES_MAX) {
+        return xasprintf("%s: more than the limit of %u values", option->name, SIM_AXIS_VALUES_MAX);
     }
     if (old != NULL && !old->free) {
         return xasprintf("%s is set on the command line or by --hold, so it cannot also be varied",
@@ -157,8 +126,14 @@ char *tune_space_vary(struct tune_space *space, const char *text)
     if (old == NULL && space->count == TUNE_KNOBS_MAX) {
         return xasprintf("at most %u options can be varied", TUNE_KNOBS_MAX);
     }
-    knob.log = option->type == CAU_OPTION_DURATION && knob.from > 0;
-    *(old != NULL ? old : &space->knobs[space->count++]) = knob;
+    struct tune_knob *knob = old != NULL ? old : &space->knobs[space->count++];
+    strv_clear(&knob->choices);
+    *knob = (struct tune_knob){
+        .option = option, .from = axis.is_range ? axis.from : 0, .to = axis.to, .free = true};
+    knob->log = option->type == CAU_OPTION_DURATION && knob->from > 0;
+    for (uint32_t i = 0; !axis.is_range && i < axis.values.count; i++) {
+        add_choice(knob, axis.values.list[i]);
+    }
     return NULL;
 }
 
@@ -211,6 +186,22 @@ static double time_to_cover(const struct scenario *scenario, const struct cau_op
                                                   : 0;
 }
 
+/* Removes the values below `least` ms. */
+static void raise_timeout(struct tune_knob *knob, double least)
+{
+    STRV listed = knob->choices;
+    knob->choices = (struct strv){0};
+    for (uint32_t i = 0; i < listed.count; i++) {
+        double ms;
+        if (!sim_axis_parse_number(knob->option, listed.list[i], &ms) || ms >= least) {
+            add_choice(knob, listed.list[i]);
+        }
+    }
+    knob->from = listed.count > 0 ? 0 : least;
+    knob->too_short = listed.count > 0 ? knob->choices.count == 0 : least >= knob->to;
+    knob->free = !knob->too_short;
+}
+
 char *tune_space_finish(struct tune_space *space)
 {
     char *why = NULL;
@@ -218,14 +209,13 @@ char *tune_space_finish(struct tune_space *space)
         struct tune_knob *knob = &space->knobs[i];
         double least = ceil(time_to_cover(space->base, knob->option) / GRAIN) * GRAIN;
         if (knob->free && least > knob->from) {
-            knob->from = least;
-            knob->too_short = least >= knob->to;
-            knob->free = !knob->too_short;
+            raise_timeout(knob, least);
         }
-        for (int end = 0; end <= 1 && why == NULL && knob->free && knob->choices[0] == NULL;
-             end++) {
+        bool listed = knob->choices.count > 0;
+        for (uint32_t k = 0; k < (listed ? knob->choices.count : 2) && why == NULL && knob->free;
+             k++) {
             struct tune_candidate candidate = tune_candidate_present();
-            candidate.values[i] = tune_knob_value(knob, end);
+            candidate.values[i] = listed ? k + 1 : tune_knob_value(knob, k);
             scenario_free(tune_candidate_scenario(space, &candidate, &why));
         }
     }
@@ -234,7 +224,7 @@ char *tune_space_finish(struct tune_space *space)
 
 static bool is_whole(const struct tune_knob *knob)
 {
-    return knob->option->type != CAU_OPTION_DURATION;
+    return knob->choices.count > 0 || knob->option->type != CAU_OPTION_DURATION;
 }
 
 double tune_knob_value(const struct tune_knob *knob, double place)
@@ -243,7 +233,7 @@ double tune_knob_value(const struct tune_knob *knob, double place)
     place = fmin(fmax(place, 0), 1);
     if (is_whole(knob)) {
         double value = fmin(floor(knob->from + place * (range + 1)), knob->to);
-        return knob->choices[0] != NULL && value < 1 ? NAN : value;
+        return knob->choices.count > 0 && value < 1 ? NAN : value;
     }
     double ms =
         knob->log ? knob->from * pow(knob->to / knob->from, place) : knob->from + place * range;
@@ -254,7 +244,7 @@ double tune_knob_move(const struct tune_knob *knob, double value, int side, doub
 {
     double range = knob->to - knob->from;
     if (is_whole(knob)) {
-        value = !isnan(value) ? value : knob->choices[0] != NULL ? 0 : knob->from + range / 2;
+        value = !isnan(value) ? value : knob->choices.count > 0 ? 0 : knob->from + range / 2;
         double moved = value + side * fmax(1, share * (range + 1));
         return tune_knob_value(knob, (moved - knob->from + 0.5) / (range + 1));
     }
@@ -265,8 +255,8 @@ double tune_knob_move(const struct tune_knob *knob, double value, int side, doub
 
 const char *tune_knob_text(const struct tune_knob *knob, double value, char buf[CAU_UNIT_MAX])
 {
-    if (knob->choices[0] != NULL) {
-        return knob->choices[(uint32_t)value - 1];
+    if (knob->choices.count > 0) {
+        return knob->choices.list[(uint32_t)value - 1];
     }
     if (!is_whole(knob)) {
         return cau_duration_write((int64_t)value * NS_PER_MS, buf);

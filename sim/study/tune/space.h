@@ -4,15 +4,15 @@
 
 #include "core/cli/options.h"
 #include "core/util/units.h"
+#include "sim/study/axis.h"
 #include "sim/study/over.h"
 
-#define TUNE_KNOBS_MAX   18u
-#define TUNE_CHOICES_MAX 64u
+#define TUNE_KNOBS_MAX 18u
 
 struct tune_knob {
     const struct cau_option *option;
-    double from, to;                 /* of a duration in ms; choices are numbered from 1 */
-    char *choices[TUNE_CHOICES_MAX]; /* malloc'd; none: it is a number */
+    double from, to;     /* of a duration in ms; choices are numbered from 1 */
+    struct strv choices; /* none: it is a range */
     bool log;
     bool free;      /* false: it keeps its present value, */
     bool too_short; /* because all its values are shorter than the times that it has to cover */
@@ -34,11 +34,8 @@ struct tune_candidate {
 void tune_space_init(struct tune_space *space, const struct scenario *base);
 void tune_space_done(struct tune_space *space);
 
-/* Adds a value to the knob of an option that is no number. Takes `text` over. */
-void tune_space_add_choice(struct tune_space *space, const char *name, char *text);
-
 /* The next three return NULL, or what is wrong (malloc'd). */
-/* "NAME=FROM..TO" adds a knob or changes its bounds. */
+/* "OPTION=VALUES" adds a knob or changes its values. */
 char *tune_space_vary(struct tune_space *space, const char *text);
 /* The option keeps its present value, whether or not it is a knob. */
 char *tune_space_hold(struct tune_space *space, const char *name);
