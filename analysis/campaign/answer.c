@@ -7,100 +7,26 @@
 #include <inttypes.h>
 #include <math.h>
 
-#define REASONS_MAX 2u
-#define SAMPLE_MIN  30u /* runs of a cell, to put a bound on an event that was not seen */
-
-/* " (2.5 % against 6 %)" */
-static void append_figures(struct cau_text *text, const struct report *report,
-                           const struct report_row *better, const struct report_row *worse,
-                           size_t criterion)
-{
-    char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
-    enum measure like = report->criteria[criterion].like;
-    bool by_means =
-        criterion == REPORT_DURATION && (isinf(worse->figures[criterion]) ||
-                                         better->figures[criterion] >= worse->figures[criterion]);
-    cau_text_printf(
-        text, " (%s against %s%s)",
-        measure_format(like, (by_means ? better->means : better->figures)[criterion], one),
-        measure_format(like, (by_means ? worse->means : worse->figures)[criterion], other),
-        by_means ? ", on average over the runs that finish" : "");
-}
+#define SAMPLE_MIN 30u /* runs of a cell, to put a bound on an event that was not seen */
 
 /* ---- the answer ---- */
 
-/* The first criterion in which each safe candidate is worse than the choice; of several
- * candidates, the worst is named. */
-static void append_reasons(struct cau_text *text, const struct report *report)
-{
-    const struct report_row *rows = report->candidates, *beaten[REPORT_CRITERIA] = {NULL};
-    for (size_t i = 0; i < report->candidate_count; i++) {
-        size_t c = 0;
-        while (c < REPORT_CRITERIA && !report_is_worse(report, &rows[i], rows->best, c)) {
-            c++;
-        }
-        if (c < REPORT_CRITERIA && (beaten[c] == NULL || rows[i].means[c] > beaten[c]->means[c])) {
-            beaten[c] = &rows[i];
-        }
-    }
-    for (size_t c = REPORT_RISK, given = 0; c < REPORT_CRITERIA && given < REASONS_MAX; c++) {
-        const struct report_row *worst = beaten[c];
-        if (worst != NULL) {
-            cau_text_printf(text, "%s%s than with %s", given++ > 0 ? ", and " : ": ",
-                            report->criteria[c].info.better, worst->name);
-            append_figures(text, report, rows->best, worst, c);
-        }
-    }
-}
-
-/* What the choice costs. A candidate that is aborted more often does less work, so only what it
- * saves of quorum, services and nodes counts. One that is unsafe does not count. */
-static void append_price(struct cau_text *text, const struct report *report)
-{
-    const struct report_row *rows = report->candidates, *chosen = rows->best, *last = chosen;
-    for (size_t c = 0, given = 0; c < REPORT_CRITERIA && given < REASONS_MAX; c++) {
-        const struct report_row *best = chosen;
-        for (size_t i = 0; i < report->candidate_count; i++) {
-            if (rows[i].beaten_in != REPORT_VIOLATIONS && rows[i].means[c] < best->means[c] &&
-                (c < REPORT_MEASURE + MEASURE_UNPATCHED ||
-                 !report_is_worse(report, &rows[i], chosen, REPORT_ABORTED)) &&
-                report_is_worse(report, chosen, &rows[i], c)) {
-                best = &rows[i];
-            }
-        }
-        if (best != chosen) {
-            cau_text_say(text, given++ > 0 ? ", and " : " But ");
-            cau_text_printf(text, best != last ? "with %s, " : "", best->name);
-            cau_text_say(text, report->criteria[c].info.better);
-            append_figures(text, report, best, chosen, c);
-            last = best;
-        }
-    }
-    cau_text_say(text, last != chosen ? "." : "");
-}
-
 static void append_choice(struct cau_text *text, const struct report *report)
 {
-    size_t count = report->candidate_count, equal = 0, unsafe = 0;
-    bool any_finishes = false;
+    const struct choice *choice = &report->choice;
+    size_t count = choice->count, unsafe = 0;
     for (size_t i = 0; i < count; i++) {
-        equal += report->candidates[i].beaten_in == REPORT_CRITERIA;
-        unsafe += report->candidates[i].beaten_in == REPORT_VIOLATIONS;
-        any_finishes |= report->candidates[i].means[REPORT_ABORTED] < MEASURE_MOSTLY;
+        unsafe += choice->rows[i]->beaten_in == CHOICE_VIOLATIONS;
     }
-    cau_text_say(text, any_finishes ? "" : "Most runs are aborted in every row. ");
-    if (equal == count) {
+    cau_text_say(text, choice_all_abort(choice) ? "Most runs are aborted in every row. " : "");
+    if (choice_remaining(choice) == count) {
         cau_text_say(text, "The choice makes no difference here: the rows differ by too little to "
                            "matter, or by chance.");
-        return;
+    } else {
+        cau_text_say(text, "Choose ");
+        choice_append_explanation(text, choice, NULL);
     }
-    cau_text_printf(text, "Choose %s", report->candidates->best->name);
-    append_reasons(text, report);
-    if (equal > 1) {
-        cau_text_printf(text, "; %zu other row%s as good", equal - 1, equal == 2 ? " is" : "s are");
-    }
-    cau_text_say(text, ".");
-    append_price(text, report);
+    choice_append_worst_case(text, choice);
     if (unsafe > 0) {
         cau_text_printf(text, " Safety violations rule out %zu of the %zu rows.", unsafe, count);
     }
@@ -109,7 +35,7 @@ static void append_choice(struct cau_text *text, const struct report *report)
 static void append_one_cell(struct cau_text *text, const struct report *report)
 {
     const struct summary *summary = &report->cells->summary;
-    double duration = report->cells->row.figures[REPORT_DURATION];
+    double duration = report->cells->row.figures[MEASURE_DURATION];
     char buf[MEASURE_TEXT_MAX];
     if (isfinite(duration)) {
         cau_text_printf(text, "90 %% of the runs finish within %s. ",
@@ -131,7 +57,7 @@ static void append_sweep(struct cau_text *text, const struct report *report)
     double low = INFINITY, high = 0;
     char buf[2][MEASURE_TEXT_MAX];
     for (size_t i = 0; i < report->cell_count; i++) {
-        double duration = report->cells[i].row.figures[REPORT_DURATION];
+        double duration = report->cells[i].row.figures[MEASURE_DURATION];
         hit += report->cells[i].summary.hits[report->risk] > 0;
         endless += isinf(duration) ? 1 : 0;
         low = fmin(low, duration);
@@ -208,19 +134,19 @@ static void append_runs(struct cau_text *text, const struct report *report)
 /* What it means that a candidate's figures are averages. */
 static void append_conditions(struct cau_text *text, const struct report *report)
 {
-    const struct report_row *chosen = report->candidates->best;
-    const struct report_row *example = NULL;
+    const struct choice_row *chosen = report->candidates->best;
+    const struct choice_row *example = NULL;
     size_t beaten = 0;
-    for (size_t k = 0; k < chosen->count; k++) {
-        const struct report_row *cell = &chosen->cells[k]->row;
-        beaten += cell->beaten_in < REPORT_CRITERIA;
-        example = example == NULL && cell->beaten_in < REPORT_CRITERIA ? cell->best : example;
+    for (size_t k = 0; k < chosen->case_count; k++) {
+        const struct choice_row *cell = chosen->cases[k];
+        beaten += cell->beaten_in < CHOICE_CRITERIA;
+        example = example == NULL && cell->beaten_in < CHOICE_CRITERIA ? cell->best : example;
     }
-    if (chosen->count > 1) {
+    if (chosen->case_count > 1) {
         cau_text_printf(text,
                         "The plan tries %zu cases and does not say how likely each is, so a share "
                         "of the cases, or an average over them, is not a probability.\n",
-                        chosen->count);
+                        chosen->case_count);
     }
     if (example != NULL) {
         cau_text_printf(text,
@@ -251,12 +177,12 @@ static void append_effects(struct cau_text *text, const struct report *report)
     }
 }
 
-static void append_violations(struct cau_text *text, const struct report_row *candidate)
+static void append_violations(struct cau_text *text, const struct choice_row *candidate)
 {
     const struct summary *first = NULL;
     uint64_t broken = 0, runs = 0;
-    for (size_t k = 0; k < candidate->count; k++) {
-        const struct summary *cell = &candidate->cells[k]->summary;
+    for (size_t k = 0; k < candidate->case_count; k++) {
+        const struct summary *cell = &report_cell_of(candidate, k)->summary;
         broken += cell->broken;
         runs += cell->runs;
         first = first == NULL && cell->broken > 0 ? cell : first;
@@ -272,7 +198,7 @@ static void append_violations(struct cau_text *text, const struct report_row *ca
 void report_append_findings(struct cau_text *text, const struct report *report)
 {
     cau_text_say(text, report->notes);
-    if (isnan(report->cells->row.means[REPORT_MEASURE + MEASURE_UNPATCHED])) {
+    if (isnan(report->cells->row.means[MEASURE_UNPATCHED])) {
         cau_text_printf(text,
                         "An earlier version made these runs. It did not count unpatched and lost "
                         "nodes%s.\n",

@@ -52,9 +52,9 @@ static void print_name(FILE *to, size_t index, const char *name)
     fputc('\n', to);
 }
 
-static double minutes_of(const struct report_row *row)
+static double minutes_of(const struct choice_row *row)
 {
-    return row->figures[REPORT_DURATION] / RESULT_MINUTE;
+    return row->figures[MEASURE_DURATION] / RESULT_MINUTE;
 }
 
 /* ---- length and outcomes: a row for each cell ---- */
@@ -108,34 +108,35 @@ static bool has_failures(const struct report *report)
 
 /* The picture shows two criteria. A candidate that another one has ruled out is not among the best
  * trade-offs, however good it looks in these two. */
-static bool is_contender(const struct report *report, const struct report_row *row)
+static bool is_contender(const struct report *report, const struct choice_row *row)
 {
-    size_t risk = report->criteria[REPORT_RISK].shown ? REPORT_RISK : REPORT_QUORUM;
-    bool good = row->figures[REPORT_VIOLATIONS] == 0;
-    for (size_t c = 0; good && c < REPORT_CRITERIA; c++) {
-        good = c == risk || c == REPORT_DURATION || !report_is_worse(report, row, row->best, c);
+    size_t risk = report->choice.shown[CHOICE_RISK] ? CHOICE_RISK : MEASURE_QUORUM_LOST;
+    bool good = row->figures[CHOICE_VIOLATIONS] == 0;
+    for (size_t c = 0; good && c < CHOICE_CRITERIA; c++) {
+        good = c == risk || c == MEASURE_DURATION ||
+               !choice_is_worse(&report->choice, row, row->best, c);
     }
     return good;
 }
 
-static void print_mark(FILE *to, const char *kind, size_t candidate, const struct report_row *row,
+static void print_mark(FILE *to, const char *kind, size_t candidate, const struct choice_row *row,
                        const struct report *report)
 {
-    const struct stats_interval *risk = &row->cells[0]->summary.events[report->risk];
+    const struct stats_interval *risk = &report_cell_of(row, 0)->summary.events[report->risk];
     fprintf(to, "%s,%zu", kind, candidate);
     report_print_number(to, minutes_of(row), NONE);
-    report_print_number(to, row->figures[REPORT_RISK], NONE);
+    report_print_number(to, row->figures[CHOICE_RISK], NONE);
     bool options = report->candidate_count > report->policy_count;
-    print_text(to, options ? report->candidates[candidate].name : row->cells[0]->policy);
-    report_print_number(to, row->count == 1 ? risk->low : NAN, NONE);
-    report_print_number(to, row->count == 1 ? risk->high : NAN, NONE);
+    print_text(to, options ? report->candidates[candidate].name : report_cell_of(row, 0)->policy);
+    report_print_number(to, row->case_count == 1 ? risk->low : NAN, NONE);
+    report_print_number(to, row->case_count == 1 ? risk->high : NAN, NONE);
     fputc('\n', to);
 }
 
 /* The candidates, the cells, and the best trade-offs from the fastest to the safest. */
 static void risk_data(FILE *to, const struct report *report)
 {
-    const struct report_row *rows = report->candidates;
+    const struct choice_row *rows = report->candidates;
     fputs("kind,index,p90_min,risk,policy,risk_low,risk_high\n", to);
     for (size_t i = 0; i < report->candidate_count; i++) {
         print_mark(to, "policy", i, &rows[i], report);
@@ -144,18 +145,18 @@ static void risk_data(FILE *to, const struct report *report)
         print_mark(to, "cell", report->cells[i].candidate, &report->cells[i].row, report);
     }
     for (double limit = INFINITY;;) {
-        const struct report_row *next = NULL;
-        for (const struct report_row *row = rows; row < rows + report->candidate_count; row++) {
-            double risk = row->figures[REPORT_RISK];
+        const struct choice_row *next = NULL;
+        for (const struct choice_row *row = rows; row < rows + report->candidate_count; row++) {
+            double risk = row->figures[CHOICE_RISK];
             bool better =
                 next == NULL || minutes_of(row) < minutes_of(next) ||
-                (minutes_of(row) == minutes_of(next) && risk < next->figures[REPORT_RISK]);
+                (minutes_of(row) == minutes_of(next) && risk < next->figures[CHOICE_RISK]);
             next = risk < limit && better && is_contender(report, row) ? row : next;
         }
         if (next == NULL) {
             return;
         }
-        limit = next->figures[REPORT_RISK];
+        limit = next->figures[CHOICE_RISK];
         print_mark(to, "front", (size_t)(next - rows), next, report);
     }
 }
@@ -164,12 +165,12 @@ static void risk_settings(FILE *to, const struct report *report)
 {
     size_t count = report->candidate_count, width = 0;
     fprintf(to, "risk_name = '%s'\ncases = %zu\narray names[%zu]\narray filled[%zu]\n",
-            summary_event_phrases[report->risk], report->candidates->count, count, count);
+            summary_event_phrases[report->risk], report->candidates->case_count, count, count);
     for (size_t i = 0; i < count; i++) {
-        const struct report_row *row = &report->candidates[i];
+        const struct choice_row *row = &report->candidates[i];
         bool contender = count == 1 || is_contender(report, row);
         const char *remark = count == 1                            ? ""
-                             : row->figures[REPORT_VIOLATIONS] > 0 ? " (safety violations)"
+                             : row->figures[CHOICE_VIOLATIONS] > 0 ? " (safety violations)"
                              : row == row->best                    ? " (the choice)"
                              : contender                           ? ""
                                                                    : " (worse in other ways)";
@@ -224,7 +225,7 @@ static bool has_heat(const struct report *report)
 {
     double low = INFINITY, high = 0;
     for (size_t i = 0; i < report->cell_count && report->cells[i].point < ROWS_MAX; i++) {
-        double duration = report->cells[i].row.figures[REPORT_DURATION];
+        double duration = report->cells[i].row.figures[MEASURE_DURATION];
         low = fmin(low, duration);
         high = isinf(duration) ? high : fmax(high, duration);
     }

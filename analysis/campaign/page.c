@@ -9,20 +9,11 @@
 
 #define TEXT_ROWS_MAX 24u
 
-/* clang-format off */
-#define M(name) (REPORT_MEASURE + MEASURE_##name)
-static const size_t columns[] = {
-    M(DURATION), M(ABORTED), M(OVERRUN), M(UNPATCHED), M(NODES_LOST), M(DOWNTIME),
-    M(TOTAL_DOWNTIME), M(SERVICE_LOST), M(QUORUM_LOST), M(NO_SPARE_VOTE), REPORT_RISK,
-    REPORT_VIOLATIONS};
-/* clang-format on */
-_Static_assert(ARRAY_SIZE(columns) == REPORT_CRITERIA, "each has a column");
-
 /* The candidates, or the cells, with the columns that are shown. */
 struct table {
     const struct report *report;
     bool of_cells;
-    size_t rows, width, columns[REPORT_CRITERIA];
+    size_t rows, width, columns[CHOICE_CRITERIA];
 };
 
 /* The cells of a single candidate are never merged into one row. */
@@ -30,19 +21,16 @@ static struct table table_of(const struct report *report, bool of_cells)
 {
     struct table table = {.report = report, .of_cells = of_cells || report->candidate_count == 1};
     table.rows = table.of_cells ? report->cell_count : report->candidate_count;
-    for (size_t i = 0; i < REPORT_CRITERIA; i++) {
-        table.columns[table.width] = columns[i];
-        table.width += report->criteria[columns[i]].shown;
-    }
+    table.width = choice_columns(&report->choice, table.columns);
     return table;
 }
 
-static const struct report_row *row_of(const struct table *table, size_t row)
+static const struct choice_row *row_of(const struct table *table, size_t row)
 {
     return table->of_cells ? &table->report->cells[row].row : &table->report->candidates[row];
 }
 
-static bool is_chosen(const struct table *table, const struct report_row *row)
+static bool is_chosen(const struct table *table, const struct choice_row *row)
 {
     return table->report->candidate_count > 1 && row == row->best;
 }
@@ -52,9 +40,8 @@ static const char *entry(const struct table *table, size_t line, size_t column,
                          char buf[MEASURE_TEXT_MAX])
 {
     size_t c = table->columns[column];
-    const struct report_criterion *criterion = &table->report->criteria[c];
-    return line < 2 ? criterion->info.title[line]
-                    : measure_format(criterion->like, row_of(table, line - 2)->figures[c], buf);
+    return line < 2 ? choice_info(&table->report->choice, c)->title[line]
+                    : choice_format(c, row_of(table, line - 2)->figures[c], buf);
 }
 
 /* ---- text ---- */
@@ -62,7 +49,7 @@ static const char *entry(const struct table *table, size_t line, size_t column,
 static void print_text_table(FILE *to, const struct table *table)
 {
     size_t lines = 2 + (table->rows < TEXT_ROWS_MAX ? table->rows : TEXT_ROWS_MAX);
-    size_t names = 0, widths[REPORT_CRITERIA] = {0};
+    size_t names = 0, widths[CHOICE_CRITERIA] = {0};
     char buf[MEASURE_TEXT_MAX];
     for (size_t line = 0; line < lines; line++) {
         size_t length = line < 2 ? 0 : plot_length(row_of(table, line - 2)->name);
@@ -110,14 +97,14 @@ static void print_table(FILE *to, const struct table *table, const char *heading
     }
     markup_begin_table(to, heading, titles.data);
     for (size_t i = 0; i < table->rows; i++) {
-        const struct report_row *row = row_of(table, i);
+        const struct choice_row *row = row_of(table, i);
         markup_say(to, "<tr><th scope=\"row\">%s", row->name);
         fputs(is_chosen(table, row) ? " <span class=\"Succeeded\">&#10003;</span></th>" : "</th>",
               to);
         for (size_t c = 0; c < table->width; c++) {
             size_t k = table->columns[c];
             bool worse = (isinf(row->figures[k]) && isfinite(row->best->figures[k])) ||
-                         report_is_worse(table->report, row, row->best, k);
+                         choice_is_worse(&table->report->choice, row, row->best, k);
             markup_say(to, worse ? "<td class=\"n Failed\">! %s</td>" : "<td class=\"n\">%s</td>",
                        entry(table, i + 2, c, buf));
         }
@@ -129,7 +116,7 @@ static void print_table(FILE *to, const struct table *table, const char *heading
                    "<p class=\"soft\">&#10003; marks the choice%s. ! marks a figure that is worse "
                    "than that of the choice, by enough to matter and not by chance.%s</p>\n",
                    table->of_cells ? " in each case" : "",
-                   row_of(table, 0)->count > 1
+                   row_of(table, 0)->case_count > 1
                        ? " Figures are averages over the cases; the duration is their median."
                        : "");
     }
@@ -163,7 +150,7 @@ void report_write_page(FILE *to, const struct report *report)
     }
     fputs("<h2>What the columns mean</h2>\n<dl>\n", to);
     for (size_t c = 0; c < table.width; c++) {
-        const struct measure_info *info = &report->criteria[table.columns[c]].info;
+        const struct measure_info *info = choice_info(&report->choice, table.columns[c]);
         markup_say(to, "<dt>%s %s</dt><dd>%s</dd>\n", info->title[0], info->title[1],
                    info->meaning);
     }

@@ -54,8 +54,8 @@ static const struct timeline {
 static const struct report_cell *cell_of(const struct report *report, const struct timeline *which,
                                          uint64_t *ret_run)
 {
-    const struct report_row *first = report->candidates;
-    const struct report_cell *cell = (which->chosen ? first->best : first)->cells[0];
+    const struct choice_row *first = report->candidates;
+    const struct report_cell *cell = report_cell_of(which->chosen ? first->best : first, 0);
     *ret_run = which->longest ? cell->summary.worst_run : cell->summary.median_run;
     return which->chosen && first->best == first ? NULL : cell;
 }

@@ -8,45 +8,20 @@
 
 #include "analysis/campaign/summary.h"
 #include "core/util/text.h"
-#include "sim/study/stats/measures.h"
-
-/* What decides between rows, in this order: safety violations, the event of --risk, and the
- * measures that all commands share. */
-enum {
-    REPORT_VIOLATIONS,
-    REPORT_RISK,
-    REPORT_MEASURE,
-    REPORT_CRITERIA = REPORT_MEASURE + MEASURES
-};
-#define REPORT_DURATION (REPORT_MEASURE + MEASURE_DURATION)
-#define REPORT_ABORTED  (REPORT_MEASURE + MEASURE_ABORTED)
-#define REPORT_QUORUM   (REPORT_MEASURE + MEASURE_QUORUM_LOST)
-
-struct report_criterion {
-    struct measure_info info;
-    enum measure like; /* is formatted like it, and has its thresholds */
-    bool shown;
-};
-
-/* A row of a table: a candidate with all its cells, or one cell. */
-struct report_row {
-    const char *name;
-    struct report_cell **cells;
-    size_t count;
-    double means[REPORT_CRITERIA];   /* of the duration: over the runs that finish */
-    double figures[REPORT_CRITERIA]; /* as they are shown; NAN: not measured */
-    const struct report_row *best;   /* the choice among the rows that it competes with */
-    size_t beaten_in;                /* the criterion that ruled it out, or REPORT_CRITERIA */
-};
+#include "sim/study/stats/choice.h"
 
 struct report_cell {
+    struct choice_row row; /* must be first; its only case is itself */
     const char *policy, **values;
     struct summary summary;
     struct comparison comparison; /* with the first policy of the same point; of itself nothing */
     size_t policy_index, point, candidate;
-    float *runs[REPORT_CRITERIA]; /* by run */
-    struct report_row row;
 };
+
+static inline const struct report_cell *report_cell_of(const struct choice_row *row, size_t index)
+{
+    return (const struct report_cell *)row->cases[index];
+}
 
 /* A level of a factor: a value, a policy, or a third of a factor's values. */
 struct report_level {
@@ -73,8 +48,8 @@ struct report {
     struct report_effect *effects; /* by factor, and one more for the policy */
     size_t factor_count, policy_count, cell_count, candidate_count;
     struct report_cell *cells;
-    struct report_row *candidates;
-    struct report_criterion criteria[REPORT_CRITERIA];
+    struct choice_row *candidates;
+    struct choice choice; /* among the candidates */
     enum summary_event risk;
     bool roles_only;     /* an early version measured the downtime of roles, not of services */
     const char *notes;   /* lines about the plan */
@@ -92,10 +67,6 @@ void *report_alloc(const struct report *report, size_t count, size_t size); /* z
 void report_measure(struct report *report, struct report_cell *cell,
                     const struct result_cell *results);
 void report_choose(struct report *report);
-
-/* Is `a` worse than `b` by enough to matter, and not by chance? */
-bool report_is_worse(const struct report *report, const struct report_row *a,
-                     const struct report_row *b, size_t criterion);
 
 /* effects.c */
 void report_find_effects(struct report *report);

@@ -17,19 +17,19 @@ static const char style[] =
 
 /* A bar starts at 0 and is as long as its figure. Rows that hardly differ, or by chance, get none.
  */
-static void write_cell(FILE *to, const struct vary_table *table, uint32_t row, enum measure measure)
+static void write_cell(FILE *to, const struct vary_table *table, uint32_t row, size_t measure)
 {
     const struct sim_variant *chosen = &table->rows[table->choice];
     char buf[MEASURE_TEXT_MAX];
-    double value = table->rows[row].figures[measure], most = 0;
+    double value = table->rows[row].row.figures[measure], most = 0;
     bool differ = false;
     for (uint32_t i = 0; i < table->vary->row_count; i++) {
-        double other = table->rows[i].figures[measure];
-        differ |= sim_variant_is_worse(&table->rows[i], chosen, measure) ||
-                  sim_variant_is_worse(chosen, &table->rows[i], measure);
+        double other = table->rows[i].row.figures[measure];
+        differ |= choice_is_worse(&table->rule, &table->rows[i].row, &chosen->row, measure) ||
+                  choice_is_worse(&table->rule, &chosen->row, &table->rows[i].row, measure);
         most = isfinite(other) ? fmax(most, other) : most;
     }
-    markup_say(to, "<td class=\"n\">%s", measure_format(measure, value, buf));
+    markup_say(to, "<td class=\"n\">%s", choice_format(measure, value, buf));
     if (isfinite(value) && differ) {
         fprintf(to, "<div class=\"bar\" style=\"width:%.0f%%\"></div>",
                 100 * (measures[measure].inverted ? 1 - value : value / most));
@@ -40,8 +40,8 @@ static void write_cell(FILE *to, const struct vary_table *table, uint32_t row, e
 static void write_table(FILE *to, const struct vary_table *table)
 {
     const struct vary *vary = table->vary;
-    enum measure shown[MEASURES];
-    uint32_t count = vary_table_columns(table, shown);
+    size_t shown[CHOICE_CRITERIA];
+    size_t count = choice_columns(&table->rule, shown);
     CAU_TEXT(titles);
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         cau_text_printf(&titles, "%s|", vary->axes[i].option->name);

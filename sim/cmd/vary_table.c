@@ -7,13 +7,7 @@
 #include <inttypes.h>
 #include <math.h>
 
-#define PRICES_MAX 2u
-#define FEW_RUNS   1000u
-
-static const enum measure columns[MEASURES] = {
-    MEASURE_DURATION,    MEASURE_ABORTED,      MEASURE_OVERRUN,        MEASURE_UNPATCHED,
-    MEASURE_NODES_LOST,  MEASURE_DOWNTIME,     MEASURE_TOTAL_DOWNTIME, MEASURE_SERVICE_LOST,
-    MEASURE_QUORUM_LOST, MEASURE_NO_SPARE_VOTE};
+#define FEW_RUNS 1000u
 
 int vary_table_init(struct vary_table *table)
 {
@@ -23,9 +17,9 @@ int vary_table_init(struct vary_table *table)
     for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
         struct sim_variant *row = &table->rows[i];
         code = vary_scenario(vary, i, base, &row->scenario);
-        row->preferred = code == 0; /* among equals, the policy stays as it is */
-        for (uint32_t k = 0; row->preferred && k < vary->axis_count; k++) {
-            row->preferred =
+        row->row.preferred = code == 0; /* among equals, the policy stays as it is */
+        for (uint32_t k = 0; row->row.preferred && k < vary->axis_count; k++) {
+            row->row.preferred =
                 cau_option_equal(&row->scenario->options, &base->options, vary->axes[k].option);
         }
     }
@@ -37,24 +31,7 @@ void vary_table_clear(struct vary_table *table)
     for (uint32_t i = 0; i < VARY_ROWS_MAX; i++) {
         sim_variant_done(&table->rows[i]);
     }
-}
-
-uint32_t vary_table_columns(const struct vary_table *table, enum measure ret[MEASURES])
-{
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < MEASURES; i++) {
-        bool shown = false;
-        for (uint32_t row = 0; row < table->vary->row_count; row++) {
-            const double *figures = table->rows[row].figures;
-            double trivial = columns[i] == MEASURE_SERVICE_LOST     ? 0
-                             : columns[i] == MEASURE_TOTAL_DOWNTIME ? figures[MEASURE_DOWNTIME]
-                                                                    : -1;
-            shown |= figures[columns[i]] > trivial; /* never NAN */
-        }
-        ret[count] = columns[i];
-        count += shown;
-    }
-    return count;
+    strv_clear(&table->names);
 }
 
 /* Are the rows samples of runs? Otherwise they are the worst cases of `verify`. */
@@ -63,7 +40,7 @@ static bool is_sampled(const struct vary_table *table)
     return table->rows[0].estimate.runs > 0;
 }
 
-const char *vary_table_title(const struct vary_table *table, enum measure measure, int line)
+const char *vary_table_title(const struct vary_table *table, size_t measure, int line)
 {
     bool plain = measure == MEASURE_DURATION && line == 1 && !is_sampled(table);
     return plain ? "no fault" : measures[measure].title[line];
@@ -71,95 +48,38 @@ const char *vary_table_title(const struct vary_table *table, enum measure measur
 
 /* ---- the answer ---- */
 
-/* The values of a row in which it differs from the choice; of the choice itself, all. */
-static void append_label(struct cau_text *text, const struct vary_table *table, uint32_t row)
+/* Names a row by the values in which it differs from the choice, and the choice by all of them. */
+static void name_row(struct vary_table *table, uint32_t row)
 {
     const struct vary *vary = table->vary;
-    const char *joint = "";
+    CAU_TEXT(name);
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         const char *value = vary_value(vary, row, i);
         if (row == table->choice || value != vary_value(vary, table->choice, i)) {
-            cau_text_printf(text, "%s%s=%s", joint, vary->axes[i].option->name, value);
-            joint = " and ";
+            cau_text_item(&name, " and ", "%s=%s", vary->axes[i].option->name, value);
         }
     }
+    strv_add(&table->names, name.data);
+    table->rows[row].row.name = table->names.list[row];
 }
 
-/* The best row that the measure ruled out, or the number of rows. */
-static uint32_t beaten_row(const struct vary_table *table, enum measure measure)
+static void choose(struct vary_table *table)
 {
-    const struct sim_variant *rows = table->rows;
-    uint32_t count = table->vary->row_count, found = count;
+    uint32_t count = table->vary->row_count;
+    enum sim_verdict best = SIM_FAIL;
+    table->rule = (struct choice){.rows = table->choice_rows, .count = count};
     for (uint32_t i = 0; i < count; i++) {
-        if (rows[i].beaten_in == measure &&
-            sim_variant_is_worse(&rows[i], &rows[table->choice], measure) &&
-            (found == count || rows[i].means[measure] < rows[found].means[measure])) {
-            found = i;
-        }
+        best = table->rows[i].verdict < best ? table->rows[i].verdict : best;
     }
-    return found;
-}
-
-static void append_figures(struct cau_text *text, const struct sim_variant *better,
-                           const struct sim_variant *worse, enum measure measure)
-{
-    char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
-    bool by_means = isinf(better->figures[measure]) || isinf(worse->figures[measure]);
-    cau_text_printf(
-        text, " (%s against %s%s)",
-        measure_format(measure, (by_means ? better->means : better->figures)[measure], one),
-        measure_format(measure, (by_means ? worse->means : worse->figures)[measure], other),
-        by_means ? ", on average over the runs that finish" : "");
-}
-
-/* The first measure that ruled a row out, and the last, which decided against the runner-up. */
-static void append_reasons(struct cau_text *text, const struct vary_table *table, uint32_t given)
-{
-    enum measure last = 0;
-    for (enum measure measure = 0; measure < MEASURES; measure++) {
-        last = beaten_row(table, measure) < table->vary->row_count ? measure : last;
+    for (uint32_t i = 0; i < count; i++) {
+        table->choice_rows[i] = &table->rows[i].row;
+        table->choice_rows[i]->excluded = table->rows[i].verdict != best;
+        choice_show_columns(&table->rule, table->choice_rows[i]);
     }
-    for (enum measure measure = 0; measure < MEASURES; measure++) {
-        uint32_t other = beaten_row(table, measure);
-        if (other < table->vary->row_count && (given == 0 || measure == last)) {
-            cau_text_printf(text, "%s%s than with ", given++ > 0 ? ", and " : ": ",
-                            measures[measure].better);
-            append_label(text, table, other);
-            append_figures(text, &table->rows[table->choice], &table->rows[other], measure);
-        }
+    table->choice = (uint32_t)choice_make(&table->rule);
+    for (uint32_t i = 0; i < count; i++) {
+        name_row(table, i);
     }
-}
-
-/* What the choice costs: the first measures in which another row is better. A row that is aborted
- * more often does less work, so only what it saves of quorum, services and nodes counts. */
-static void append_price(struct cau_text *text, const struct vary_table *table)
-{
-    const struct sim_variant *rows = table->rows, *chosen = &rows[table->choice];
-    uint32_t given = 0, last = table->choice;
-    for (enum measure measure = 0; measure < MEASURES && given < PRICES_MAX; measure++) {
-        uint32_t best = table->choice;
-        for (uint32_t i = 0; i < table->vary->row_count; i++) {
-            bool counts = measure < MEASURE_UNPATCHED ||
-                          !sim_variant_is_worse(&rows[i], chosen, MEASURE_ABORTED);
-            if (counts && rows[i].means[measure] < rows[best].means[measure] &&
-                sim_variant_is_worse(chosen, &rows[i], measure)) {
-                best = i;
-            }
-        }
-        if (best == table->choice) {
-            continue;
-        }
-        cau_text_say(text, given++ > 0 ? ", and " : " But ");
-        if (best != last) {
-            cau_text_say(text, "with ");
-            append_label(text, table, best);
-            cau_text_say(text, ", ");
-        }
-        cau_text_say(text, measures[measure].better);
-        append_figures(text, &rows[best], chosen, measure);
-        last = best;
-    }
-    cau_text_say(text, given > 0 ? "." : "");
 }
 
 static void append_indifference(struct cau_text *text, const struct vary_table *table)
@@ -176,12 +96,10 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
     cau_text_printf(text, "%sthe rows differ by too little to matter%s.",
                     sampled && !any_failure ? "no node fails in any run, and " : "",
                     sampled ? ", or by chance" : "");
-    if (table->rows[table->choice].preferred) {
-        cau_text_say(text, " Keep ");
-        append_label(text, table, table->choice);
-        cau_text_say(text, ".");
-    } else {
-        cau_text_say(text, " Any row will do.");
+    const struct sim_variant *chosen = &table->rows[table->choice];
+    if (!choice_append_worst_case(text, &table->rule) && chosen->verdict == SIM_PASS) {
+        cau_text_printf(text, chosen->row.preferred ? " Keep %s." : " Any row will do.",
+                        chosen->row.name);
     }
     if (any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may show a difference.");
@@ -195,38 +113,28 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
 static void append_answer(struct cau_text *text, const struct vary_table *table)
 {
     const struct vary *vary = table->vary;
-    uint32_t eligible = 0, equal = 0;
-    bool any_finishes = false;
+    uint32_t eligible = 0;
     for (uint32_t i = 0; i < vary->row_count; i++) {
-        any_finishes |= table->rows[i].means[MEASURE_ABORTED] < MEASURE_MOSTLY;
-        eligible += table->rows[i].eligible;
-        equal += table->rows[i].eligible && table->rows[i].beaten_in == MEASURES;
+        eligible += !table->rows[i].row.excluded;
     }
     enum sim_verdict verdict = table->rows[table->choice].verdict;
     if (verdict != SIM_PASS) {
         cau_text_printf(text, "No row meets the requirements%s. ",
                         verdict == SIM_FAIL ? "" : " for certain; more --runs may decide it");
     }
-    if (!any_finishes && is_sampled(table)) {
+    if (choice_all_abort(&table->rule) && is_sampled(table)) {
         cau_text_say(text, "Most runs are aborted in every row; `caucus simulate` shows why. ");
     }
-    if (equal == vary->row_count) {
+    if (choice_remaining(&table->rule) == vary->row_count) {
         append_indifference(text, table);
         return;
     }
     cau_text_say(text, verdict == SIM_PASS ? "Choose " : "Otherwise the best is ");
-    append_label(text, table, table->choice);
-    bool narrowed = verdict == SIM_PASS && eligible < vary->row_count;
-    if (narrowed) {
-        cau_text_printf(text, ": %s meets the requirements", eligible == 1 ? "only this" : "it");
-    }
-    append_reasons(text, table, narrowed);
-    if (equal > 1) {
-        cau_text_printf(text, "; %" PRIu32 " other row%s as good", equal - 1,
-                        equal == 2 ? " is" : "s are");
-    }
-    cau_text_say(text, ".");
-    append_price(text, table);
+    const char *reason = verdict != SIM_PASS ? "it fails no requirement"
+                         : eligible == 1     ? "only this meets the requirements"
+                                             : "it meets the requirements";
+    choice_append_explanation(text, &table->rule, eligible < vary->row_count ? reason : NULL);
+    choice_append_worst_case(text, &table->rule);
     if (is_sampled(table) && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may change the choice.");
     }
@@ -236,11 +144,11 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
 /* ---- the table ---- */
 
 /* Lines -2 and -1 are the titles. */
-static const char *cell(const struct vary_table *table, int line, enum measure measure,
+static const char *cell(const struct vary_table *table, int line, size_t measure,
                         char buf[MEASURE_TEXT_MAX])
 {
     return line < 0 ? vary_table_title(table, measure, line + 2)
-                    : measure_format(measure, table->rows[line].figures[measure], buf);
+                    : choice_format(measure, table->rows[line].row.figures[measure], buf);
 }
 
 static int label_width(const struct vary *vary, uint32_t axis)
@@ -253,7 +161,7 @@ static int label_width(const struct vary *vary, uint32_t axis)
     return (int)width;
 }
 
-static int column_width(const struct vary_table *table, enum measure measure)
+static int column_width(const struct vary_table *table, size_t measure)
 {
     size_t width = 0;
     for (int line = -2; line < (int)table->vary->row_count; line++) {
@@ -267,8 +175,8 @@ static int column_width(const struct vary_table *table, enum measure measure)
 static void append_line(struct cau_text *text, const struct vary_table *table, int line)
 {
     const struct vary *vary = table->vary;
-    enum measure shown[MEASURES];
-    uint32_t count = vary_table_columns(table, shown);
+    size_t shown[CHOICE_CRITERIA];
+    size_t count = choice_columns(&table->rule, shown);
     cau_text_say(text, line == (int)table->choice ? "*" : " ");
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         const char *title = line == -1 ? vary->axes[i].option->name : "";
@@ -328,8 +236,8 @@ static void append_details(struct cau_text *text, const struct vary_table *table
             "           The durations of operations that were never measured are estimates.\n");
     }
     cau_text_say(text, extras->details);
-    enum measure shown[MEASURES];
-    for (uint32_t i = 0; is_sampled(table) && i < vary_table_columns(table, shown); i++) {
+    size_t shown[CHOICE_CRITERIA];
+    for (uint32_t i = 0; is_sampled(table) && i < choice_columns(&table->rule, shown); i++) {
         const struct measure_info *info = &measures[shown[i]];
         cau_text_printf(text, "%-11s%s %s: %s\n", i == 0 ? "Columns" : "", info->title[0],
                         info->title[1], info->meaning);
@@ -352,8 +260,8 @@ static void put_row(struct json_writer *json, const struct vary_table *table, ui
     vary_append_flags(&flags, table->vary, index, table->question);
     json_put_string(json, "Flags", flags.data);
     for (uint32_t i = 0; i < MEASURES; i++) {
-        const struct measure_info *measure = &measures[columns[i]];
-        double value = row->figures[columns[i]] / (measure->unit == MEASURE_MS ? RESULT_SECOND : 1);
+        const struct measure_info *measure = &measures[i];
+        double value = row->row.figures[i] / (measure->unit == MEASURE_MS ? RESULT_SECOND : 1);
         json_put_raw(json, measure->key, isfinite(value) ? "%.10g" : "null",
                      measure->inverted ? 1 - value : value);
     }
@@ -368,7 +276,7 @@ int vary_table_answer(struct vary_table *table, const struct vary_extras *extras
 {
     CAU_TEXT(lead);
     CAU_TEXT(details);
-    table->choice = sim_variants_choose(table->rows, table->vary->row_count);
+    choose(table);
     append_answer(&lead, table);
     append_details(&details, table, extras);
     json_put_uint(extras->json, "Choice", table->choice);

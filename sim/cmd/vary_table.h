@@ -11,6 +11,9 @@ struct vary_table {
     struct vary *vary;
     struct sim_variant rows[VARY_ROWS_MAX];
     bool has_requirements;
+    struct choice_row *choice_rows[VARY_ROWS_MAX];
+    struct choice rule;
+    struct strv names; /* of the rows */
     uint32_t choice;
 };
 
@@ -29,9 +32,7 @@ struct vary_extras {
 /* When the rows have their figures: chooses one and prints the answer. Returns the exit code. */
 int vary_table_answer(struct vary_table *table, const struct vary_extras *extras);
 
-/* The columns that are shown, from left to right. Returns how many. */
-uint32_t vary_table_columns(const struct vary_table *table, enum measure ret[MEASURES]);
-const char *vary_table_title(const struct vary_table *table, enum measure measure, int line);
+const char *vary_table_title(const struct vary_table *table, size_t measure, int line);
 void vary_table_append(struct cau_text *text, const struct vary_table *table);
 
 #endif

@@ -33,6 +33,10 @@ struct meter {
         uint32_t node;  /* where it runs, or ran last */
     } * roles;
     struct service_meter services;
+    struct spare_meter {
+        sim_nsec total, since; /* time without a spare copy, summed up to `since` */
+        bool exposed, had_spare;
+    } * spares; /* by service */
     const struct sim_play *play;
     struct sim_turn *turns; /* by node */
     cau_msec window;        /* the end of the last one that was used */
@@ -82,6 +86,22 @@ static void role_started(struct meter *m, uint32_t role, uint32_t node, sim_nsec
     *r = (struct role_meter){SIM_NEVER, node};
 }
 
+static sim_nsec time_without_spare(const struct spare_meter *spare, sim_nsec now)
+{
+    return spare->total + (spare->exposed ? now - spare->since : 0);
+}
+
+static void poll_spare(struct meter *m, const struct sim_world *world, uint32_t service)
+{
+    struct spare_meter *spare = &m->spares[service];
+    struct sim_service_truth state;
+    sim_world_service(world, service, &state);
+    spare->total = time_without_spare(spare, m->at);
+    spare->since = m->at;
+    spare->exposed = state.available && !state.spare;
+    spare->had_spare |= state.spare && m->scenario->services[service].guarded;
+}
+
 /* How things stood when the first of them changed. */
 static void look(struct meter *m, const struct sim_world *world)
 {
@@ -129,6 +149,11 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     service_meter_event(&m->services, world, what);
     if (what->kind == SIM_COORDINATOR_STARTED && m->begin == SIM_NEVER) {
         m->begin = what->at;
+        for (uint32_t i = 0; i < m->scenario->service_count; i++) {
+            poll_spare(m, world, i);
+        }
+    } else if (what->kind == SIM_SERVICE_CHANGED && m->begin != SIM_NEVER) {
+        poll_spare(m, world, what->value);
     } else if (what->kind == SIM_SUSPENDED || what->kind == SIM_RESUMED) {
         set_out(m, what->node, what->kind == SIM_SUSPENDED);
     } else if (what->kind == SIM_ROLE_STOPPED) {
@@ -196,6 +221,7 @@ static struct meter *meter_new(const struct sim_measure_options *options)
     m->patched = xcalloc(scenario->node_count, sizeof *m->patched);
     m->roles = xcalloc(scenario->role_count, sizeof *m->roles);
     m->turns = xcalloc(scenario->node_count, sizeof *m->turns);
+    m->spares = xcalloc(scenario->service_count, sizeof *m->spares);
     service_meter_init(&m->services, scenario);
     return m;
 }
@@ -207,6 +233,7 @@ static void meter_free(struct meter *m)
     free(m->patched);
     free(m->roles);
     free(m->turns);
+    free(m->spares);
     service_meter_clear(&m->services);
     free(m);
 }
@@ -266,6 +293,10 @@ static uint32_t count_lost(const struct meter *m, const struct sim_world *world)
 static void add_service(const struct meter *m, uint32_t index, struct result *ret)
 {
     const struct service_downtime *service = &m->services.services[index];
+    int64_t exposed = time_without_spare(&m->spares[index], m->at) / MSEC;
+    if (m->spares[index].had_spare && exposed > ret->of[RESULT_NO_SPARE_COPY]) {
+        ret->of[RESULT_NO_SPARE_COPY] = exposed;
+    }
     ret->of[RESULT_SERVICE_DOWN] += service->total / MSEC;
     ret->of[RESULT_SERVICES_LOST] += service->down;
     if (m->options->service_down != NULL) {

@@ -35,7 +35,7 @@ jq -n --arg scenario "$scenario" '{campaign: 1, scenario: $scenario, runs: 70,
     factors: [{name: "nodes_lost", path: "policy.max_lost_nodes", values: [1, 2]}]}' >plan.json
 ends 0 campaign plan.json --out new --jobs 1
 want "the factor keeps its name, and the column gets another" \
-    grep -q '^cell,policy,nodes_lost,seed,.*,services_lost,worst_service_down_ms,nodes_unpatched,nodes_lost.result$' new/results.csv
+    grep -q '^cell,policy,nodes_lost,seed,.*,services_lost,worst_service_down_ms,nodes_unpatched,nodes_lost.result,no_spare_copy_ms$' new/results.csv
 old_columns new >expected.csv
 report() { PATH=$tmp "$CAUCUS" campaign report "$1" >out 2>err; } # without gnuplot
 want "a report" report new

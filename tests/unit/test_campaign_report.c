@@ -196,7 +196,7 @@ static void test_answer(void)
 {
     POLICIES({"one", 100, 10, 0}, {"rash", 20, 50, 0}, {"two", 60, 10, 0}, {"three", 40, 10, 0});
     answers("Choose three: quorum is lost less often than with rash (10 % against 50 %), and it is "
-            "faster than with one (40m against 1h40m). But with rash, it is faster (20m against "
+            "faster than with two (40m against 1h). But with rash, it is faster (20m against "
             "40m).\n");
     POLICIES({"one", 100, 10, 0}, {"chance", 100, 12, 0}, {"seconds", 101, 10, 0});
     answers("The choice makes no difference here");
@@ -209,7 +209,7 @@ static void test_answer(void)
 static void test_reasons_are_about_the_choice(void)
 {
     POLICIES({"safe", 100, 10, 0}, {"middle", 200, 18, 0}, {"fast", 50, 14, 0});
-    answers("Choose fast: it is faster than with middle (50m against 3h20m).\n");
+    answers("Choose fast: it is faster than with safe (50m against 1h40m).\n");
 }
 
 static void test_aborting_is_no_merit(void)

@@ -11,7 +11,7 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
                         const struct verify_space *space)
 {
     const struct verify_measures *planned = &space->judge.planned;
-    double *figures = row->figures;
+    double *figures = row->row.figures;
     sim_nsec longest = 0;
     row->worst = CAU_NO_NODE;
     for (uint32_t i = 0; i < costs->count; i++) {
@@ -32,11 +32,11 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
     bool finishes =
         planned->status == CAU_STATUS_SUCCEEDED || planned->status == CAU_STATUS_PARTIALLY_FAILED;
     figures[MEASURE_DOWNTIME] = (double)longest / 1e6;
-    figures[MEASURE_TOTAL_DOWNTIME] = figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] =
-        NAN;
+    figures[MEASURE_NO_SPARE_COPY] = figures[MEASURE_TOTAL_DOWNTIME] =
+        figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] = NAN;
     figures[MEASURE_DURATION] =
         finishes ? (double)(planned->end - row->scenario->coordinators[0].start) / 1e6 : INFINITY;
-    memcpy(row->means, figures, sizeof row->means);
+    memcpy(row->row.means, figures, sizeof row->row.means);
 }
 
 static int search_row(struct vary_table *table, uint32_t index, struct verify_search search,

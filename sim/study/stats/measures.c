@@ -32,6 +32,10 @@ const struct measure_info measures[MEASURES] = {
         "there is less time without a spare vote",
         "mean time in which one more lost vote would cost quorum",
         MEASURE_MS, false, RESULT_MINUTE, 0.2},
+    [MEASURE_NO_SPARE_COPY] = {"NoSpareCopySeconds", {"No spare", "copy"},
+        "there is less time without a spare copy",
+        "mean time in which a replicated service has no second instance to take over",
+        MEASURE_MS, false, RESULT_MINUTE, 0.2},
     [MEASURE_OVERRUN] = {"FitsWindow", {"Fits one", "window"}, "more runs fit into one window",
         "share of the runs that finish within their first window",
         MEASURE_SHARE, true, 0.01, 0.1},
@@ -67,6 +71,8 @@ double measure_of(enum measure measure, const struct result *result)
         return known(of[RESULT_SERVICE_DOWN]);
     case MEASURE_NO_SPARE_VOTE:
         return known(of[RESULT_EXPOSED]);
+    case MEASURE_NO_SPARE_COPY:
+        return known(of[RESULT_NO_SPARE_COPY]);
     case MEASURE_OVERRUN:
         return aborted || of[RESULT_WINDOWS] > 1 || of[RESULT_LATE] > 0;
     case MEASURE_DURATION:
