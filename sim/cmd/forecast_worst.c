@@ -5,6 +5,7 @@
 #include "sim/cmd/forecast_text.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/verify/describe.h"
+#include "sim/study/verify/worst.h"
 
 #include <inttypes.h>
 
@@ -12,14 +13,11 @@
 #define BUDGET    30000u
 #define NAMES_MAX 8u
 
-#define KINDS                                                                                      \
-    (1u << VERIFY_CRASH | 1u << VERIFY_HANG | 1u << VERIFY_ISOLATE | 1u << VERIFY_SITE_POWER |     \
-     1u << VERIFY_SITE_LINK | 1u << VERIFY_WITNESS)
-
 struct collector {
     const struct scenario *scenario;
     struct forecast_worst *worst;
     bool *costs_quorum; /* by node, then by site, then the witness */
+    uint64_t tried;
 };
 
 static bool is_worse(const struct scenario *scenario, const struct forecast_loss *a,
@@ -40,7 +38,7 @@ static bool is_worse(const struct scenario *scenario, const struct forecast_loss
 
 static void collect(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
 {
-    const struct collector *collector = ctx;
+    struct collector *collector = ctx;
     const struct scenario *scenario = collector->scenario;
     (void)done;
     (void)total;
@@ -59,7 +57,8 @@ static void collect(void *ctx, const struct verify_row *row, uint64_t done, uint
                                        .at = fault->when.at,
                                        .quorum_lost = row->result.with_run.no_quorum > 0};
     collector->costs_quorum[first + fault->target] |= loss.quorum_lost;
-    if (fault->kind == VERIFY_CRASH &&
+    collector->tried++;
+    if (fault->kind == VERIFY_CRASH && sim_timing_is_realistic(row->result.timing) &&
         is_worse(scenario, &loss, &collector->worst->losses[fault->target])) {
         collector->worst->losses[fault->target] = loss;
     }
@@ -114,21 +113,24 @@ static void append_cases(struct cau_text *text, const struct scenario *scenario,
     }
 }
 
-static int search_and_describe(struct forecast_worst *ret, struct verify_space *space,
-                               uint32_t jobs, char **reterr_why)
+static int search_and_describe(struct forecast_worst *ret,
+                               const struct sim_estimate_options *options, char **reterr_why)
 {
-    const struct scenario *scenario = &space->base.scenario;
+    const struct scenario *scenario = options->scenario;
     struct collector collector = {
-        scenario, ret, xcalloc(scenario->node_count + scenario->site_count + 1, sizeof(bool))};
+        scenario, ret, xcalloc(scenario->node_count + scenario->site_count + 1, sizeof(bool)), 0};
+    const struct verify_space_options space = {.seed = options->seed,
+                                               .kinds = verify_kinds_without_run(),
+                                               .permanent = true,
+                                               .singles_max = BUDGET / scenario->node_count};
     const struct verify_search search = {
-        .space = space, .faults = 1, .jobs = jobs, .ctx = &collector, .report = collect};
-    CAU_OWNED struct verify_findings *findings = verify_findings_new(space);
-    struct verify_cases cases = {0};
-    int rc = verify_search_run(&search, findings, reterr_why);
-    rc = rc != 0 ? rc : verify_cases_make(&search, findings, &cases, reterr_why);
+        .faults = 1, .jobs = options->jobs, .ctx = &collector, .report = collect};
+    struct verify_worst worst;
+    int rc =
+        verify_worst_search(&worst, scenario, &space, &search, (struct sim_subject){0}, reterr_why);
     if (rc == 0) {
         CAU_TEXT(text);
-        append_cases(&text, scenario, &cases);
+        append_cases(&text, scenario, &worst.cases);
         append_quorum(&text, &collector);
         cau_text_printf(
             &text,
@@ -136,10 +138,10 @@ static int search_and_describe(struct forecast_worst *ret, struct verify_space *
             "%" PRIu64
             " permanent faults of nodes and of any sites or witness were tried;\n" FORECAST_INDENT
             "`caucus verify` also tries bad updates, short faults and pairs\n",
-            verify_findings_tried(findings, 1));
+            collector.tried);
         ret->text = xstrdup(text.data);
     }
-    free(cases.list);
+    verify_worst_done(&worst);
     free(collector.costs_quorum);
     return rc;
 }
@@ -148,24 +150,16 @@ int forecast_worst_make(struct forecast_worst *ret, const struct sim_estimate_op
                         const struct forecast *forecast, char **reterr_why)
 {
     uint32_t nodes = options->scenario->node_count;
-    const struct verify_space_options search = {
-        .seed = options->seed, .kinds = KINDS, .permanent = true, .singles_max = BUDGET / nodes};
-    struct verify_space space;
     *ret = (struct forecast_worst){0};
     if (forecast->order_count == 0 || nodes == 1 || nodes > FORECAST_WORST_NODES_MAX) {
         return 0;
-    }
-    if (!verify_space_init(&space, options->scenario, &search, reterr_why)) {
-        return -1;
     }
     ret->losses = xcalloc(nodes, sizeof *ret->losses);
     ret->loss_count = nodes;
     for (uint32_t node = 0; node < nodes; node++) {
         ret->losses[node].out = CAU_NO_NODE;
     }
-    int rc = search_and_describe(ret, &space, options->jobs, reterr_why);
-    verify_space_done(&space);
-    return rc;
+    return search_and_describe(ret, options, reterr_why);
 }
 
 void forecast_worst_done(struct forecast_worst *worst)

@@ -39,17 +39,21 @@ static void list_unmeasured(struct cau_text *list, const struct scenario *scenar
     if (scenario->captured && scenario->measured.restarts == 0) {
         cau_text_item(list, ", ", "restarts");
     }
+    if (scenario->fencing_unknown > 0) {
+        cau_text_item(list, ", ", "fencing");
+    }
 }
 
 struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *detail,
-                                        enum sim_missing missing, const struct scenario *scenario,
-                                        struct sim_subject subject)
+                                        enum sim_missing missing, uint32_t nodes_out,
+                                        const struct scenario *scenario, struct sim_subject subject)
 {
     CAU_OWNED char *what = NULL;
     CAU_OWNED char *command = NULL;
     CAU_TEXT(name);
     CAU_TEXT(unmeasured);
     cau_text_word(&name, subject.name != NULL ? subject.name : "SCENARIO");
+    const char *cluster = subject.live ? name.data : "CLUSTER";
     switch (missing) {
     case SIM_MISSING_RUN:
         what = xstrdup("a run that takes a node out of service; this one takes none");
@@ -60,16 +64,22 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         command = xasprintf("caucus forecast %s --assume typical", name.data);
         break;
     case SIM_MISSING_PLACEMENTS:
-        what = xstrdup("the scheduler's placement of services with several nodes out");
-        command = xasprintf("caucus capture %s --questions N --out asked.json",
-                            subject.live ? name.data : "CLUSTER");
+        what = xasprintf("where the scheduler puts services with %" PRIu32 " node%s out", nodes_out,
+                         nodes_out == 1 ? "" : "s");
+        command = xasprintf("caucus capture %s --nodes-out %" PRIu32 " --out new.json", cluster,
+                            nodes_out);
+        break;
+    case SIM_MISSING_FENCING:
+        what = xstrdup("the cluster's fencing settings, which earlier versions did not capture");
+        command = xasprintf("caucus capture %s --out new.json", cluster);
         break;
     case SIM_MISSING_DURATIONS:
         list_unmeasured(&unmeasured, scenario);
-        what = xasprintf("durations from a real run (%s); at their timeouts the requirement fails",
+        what = xasprintf("the duration of %s. The requirement fails at their timeouts, and a "
+                         "capture learns from real runs",
                          unmeasured.data);
-        command = xasprintf("caucus calibrate RUN... --on %s --out calibrated.json",
-                            subject.live ? "CAPTURE" : name.data);
+        command = xasprintf("caucus capture %s%s --out new.json", cluster,
+                            scenario->fencing_unknown > 0 ? " --fencing-time DURATION" : "");
         break;
     case SIM_MISSING_NOTHING:
         break;

@@ -10,6 +10,7 @@ enum sim_missing {
     SIM_MISSING_RUN,        /* no node was taken out of service */
     SIM_MISSING_RATES,      /* see sim_lacks_rates */
     SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
+    SIM_MISSING_FENCING,    /* see scenario_fencing_is_unread */
     SIM_MISSING_DURATIONS,  /* the verdict is different with SIM_TIMING_UNMEASURED */
 };
 
@@ -22,9 +23,10 @@ struct sim_subject {
 /* Is it a captured cluster in which no node, link or witness ever fails at random? */
 bool sim_lacks_rates(const struct scenario *scenario);
 
-/* As sim_judge, with the texts for what is missing. */
+/* As sim_judge, with the texts for what is missing. `nodes_out` is for SIM_MISSING_PLACEMENTS. */
 struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *detail,
-                                        enum sim_missing missing, const struct scenario *scenario,
+                                        enum sim_missing missing, uint32_t nodes_out,
+                                        const struct scenario *scenario,
                                         struct sim_subject subject);
 
 #endif

@@ -247,7 +247,8 @@ static bool apply_unmeasured(struct scenario *s)
     for (uint32_t i = 0; installs && i < s->update_count; i++) {
         s->updates[i].install = fixed(install_limit(s) / s->update_count);
     }
-    return forecast_assume_timeouts(s) || restarts || installs;
+    s->fencing_delay = MAX(s->fencing_delay, s->fencing_unknown);
+    return forecast_assume_timeouts(s) || restarts || installs || s->fencing_unknown > 0;
 }
 
 static void remove_deadlines(struct cau_options *options)

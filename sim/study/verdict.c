@@ -40,17 +40,22 @@ void sim_judgement_clear(struct sim_judgement *judgement)
     *judgement = (struct sim_judgement){0};
 }
 
-void sim_judgement_append(struct cau_text *text, const char *requirement,
-                          const struct sim_judgement *judgement)
+void sim_judgement_append_reason(struct cau_text *text, const struct sim_judgement *judgement)
 {
-    cau_text_printf(text, "%s: %s: %s", requirement, sim_verdict_words[judgement->verdict],
-                    judgement->detail);
+    cau_text_say(text, judgement->detail);
     if (judgement->missing != NULL) {
         cau_text_printf(text, ". Missing: %s", judgement->missing);
     }
     if (judgement->command != NULL) {
         cau_text_printf(text, "; run `%s`", judgement->command);
     }
+}
+
+void sim_judgement_append(struct cau_text *text, const char *requirement,
+                          const struct sim_judgement *judgement)
+{
+    cau_text_printf(text, "%s: %s: ", requirement, sim_verdict_words[judgement->verdict]);
+    sim_judgement_append_reason(text, judgement);
     cau_text_say(text, "\n");
 }
 

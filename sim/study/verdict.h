@@ -37,6 +37,9 @@ void sim_judgement_clear(struct sim_judgement *judgement);
 void sim_judgement_append(struct cau_text *text, const char *requirement,
                           const struct sim_judgement *judgement);
 
+/* The same from DETAIL on, without a newline. */
+void sim_judgement_append_reason(struct cau_text *text, const struct sim_judgement *judgement);
+
 /* Writes the members "Verdict" and "Detail", and "Missing" and "Command" if there are any. */
 void sim_judgement_put_json(struct json_writer *json, const struct sim_judgement *judgement);
 

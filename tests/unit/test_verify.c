@@ -18,20 +18,20 @@ static const char two_sites[] =
     " \"install\": {\"uniform\": {\"min\": \"1m\", \"max\": \"2m\"}}}]}";
 
 static struct scenario *scenario;
-static struct verify_space space;
+static struct verify_pass pass;
 
 static void open_space(uint32_t kinds, bool permanent, uint64_t singles_max)
 {
-    const struct verify_space_options options = {7, kinds, permanent, singles_max};
+    const struct verify_space_options options = {7, kinds, permanent, singles_max, {0}};
     char *why = NULL;
     scenario = scenario_read(two_sites, strlen(two_sites), NULL, &why);
     CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
-    CU_ASSERT_TRUE_FATAL(verify_space_init(&space, scenario, &options, &why));
+    CU_ASSERT_TRUE_FATAL(verify_space_init(&pass.space, scenario, &options, &why));
 }
 
 static void close_space(void)
 {
-    verify_space_done(&space);
+    verify_space_done(&pass.space);
     scenario_free(scenario);
 }
 
@@ -41,11 +41,11 @@ static bool compare_with_replay(struct verify_id id)
     struct verify_placement placement;
     struct verify_measures fast, whole;
     uint64_t size = 0;
-    if (!verify_space_find(&space, id, &placement)) {
+    if (!verify_space_find(&pass.space, id, &placement)) {
         return false;
     }
-    verify_space_run(&space, &placement, &fast, &size);
-    verify_space_replay(&space, &placement, &whole);
+    verify_space_run(&pass.space, &placement, &fast, &size);
+    verify_space_replay(&pass.space, &placement, &whole);
     CU_ASSERT_EQUAL(placement.count, id.faults);
     CU_ASSERT_EQUAL(fast.end, whole.end);
     CU_ASSERT_EQUAL(fast.no_quorum, whole.no_quorum);
@@ -62,7 +62,7 @@ static void test_a_snapshot_gives_what_a_run_from_the_start_gives(void)
 {
     uint32_t compared = 0;
     open_space(VERIFY_ALL_KINDS, false, 0);
-    for (uint64_t number = 0; number < space.plain.size; number += number % 23 == 0 ? 93 : 1) {
+    for (uint64_t number = 0; number < pass.space.plain.size; number += number % 23 == 0 ? 93 : 1) {
         compared +=
             compare_with_replay((struct verify_id){number, 1}); /* in a row, so they branch */
     }
@@ -78,9 +78,9 @@ static void test_a_snapshot_gives_what_a_run_from_the_start_gives(void)
 
 static struct verify_findings *search_with(struct verify_search search)
 {
-    struct verify_findings *findings = verify_findings_new(&space);
+    struct verify_findings *findings = verify_findings_new(&pass.space);
     char *why = NULL;
-    search.space = &space;
+    search.space = &pass.space;
     CU_ASSERT_EQUAL_FATAL(verify_search_run(&search, findings, &why), 0);
     return findings;
 }
@@ -88,7 +88,8 @@ static struct verify_findings *search_with(struct verify_search search)
 static void test_draws_reach_each_pair_once(void)
 {
     open_space(KIND(STOP) | KIND(NO_RETURN), true, 8);
-    const struct verify_search search = {.space = &space, .faults = 2, .budget = 9999, .jobs = 1};
+    const struct verify_search search = {
+        .space = &pass.space, .faults = 2, .budget = 9999, .jobs = 1};
     struct verify_findings *findings = search_with(search);
     struct verify_placement *seen = calloc(search.budget, sizeof *seen);
     uint32_t count = 0, repeated = 0;
@@ -96,7 +97,7 @@ static void test_draws_reach_each_pair_once(void)
     CU_ASSERT_TRUE(verify_search_has_all_pairs(&search, findings));
     for (uint64_t number = 0; number < search.budget; number++) {
         const struct verify_fault *a = seen[count].faults;
-        if (!verify_space_find(&space, (struct verify_id){number, 2}, &seen[count])) {
+        if (!verify_space_find(&pass.space, (struct verify_id){number, 2}, &seen[count])) {
             continue;
         }
         for (uint32_t i = 0; i < count; i++) {
@@ -119,7 +120,7 @@ static void test_parts_add_up_to_the_whole(void)
 {
     open_space(KIND(CRASH) | KIND(WITNESS), false, 0);
     struct verify_search search = {.faults = 2, .budget = 600, .jobs = 2};
-    struct verify_findings *whole = search_with(search), *sum = verify_findings_new(&space);
+    struct verify_findings *whole = search_with(search), *sum = verify_findings_new(&pass.space);
     search.shards = 3;
     for (search.shard = search.shards; search.shard-- > 0;) {
         struct verify_findings *part = search_with(search);
@@ -128,7 +129,8 @@ static void test_parts_add_up_to_the_whole(void)
         free(part);
     }
     CU_ASSERT_EQUAL(memcmp(sum->by_harm, whole->by_harm, sizeof sum->by_harm), 0);
-    CU_ASSERT_EQUAL(memcmp(sum->harms, whole->harms, sum->moment_count * sizeof sum->harms[0]), 0);
+    CU_ASSERT_EQUAL(
+        memcmp(sum->moments, whole->moments, sum->moment_count * sizeof sum->moments[0]), 0);
     CU_ASSERT_EQUAL(sum->pairs, whole->pairs);
     for (uint32_t faults = 0; faults < 2; faults++) {
         const struct verify_group *a = &sum->groups[faults][VERIFY_QUORUM][0];
@@ -144,9 +146,9 @@ static void test_parts_add_up_to_the_whole(void)
 static void test_a_budget_keeps_the_moments_when_nodes_are_out(void)
 {
     open_space(KIND(CRASH), true, 8);
-    CU_ASSERT_EQUAL(space.plain.size, 8);
-    for (uint32_t i = 0; i < space.plain.moments.count; i++) {
-        CU_ASSERT_TRUE(verify_is_out(&space.plain.moments.list[i].when));
+    CU_ASSERT_EQUAL(pass.space.plain.size, 8);
+    for (uint32_t i = 0; i < pass.space.plain.moments.count; i++) {
+        CU_ASSERT_TRUE(verify_is_out(&pass.space.plain.moments.list[i].when));
     }
     close_space();
 }
@@ -157,12 +159,14 @@ static void test_a_crash_costs_one_placement(void)
     struct verify_cases cases;
     char *why = NULL;
     open_space(KIND(STOP) | KIND(NO_RETURN), true, 0);
-    const struct verify_search search = {.space = &space, .faults = 1, .jobs = 2};
-    space.plain.moments.list[5].when.at = -VERIFY_SECOND;
+    const struct verify_search search = {.space = &pass.space, .faults = 1, .jobs = 2};
+    pass.space.plain.moments.list[5].when.at = -VERIFY_SECOND;
     struct verify_findings *findings = search_with(search);
     CU_ASSERT_EQUAL(findings->by_harm[1][VERIFY_DEFECT], 1);
-    CU_ASSERT_EQUAL(verify_findings_tried(findings, 1), space.plain.size);
-    CU_ASSERT_EQUAL_FATAL(verify_cases_make(&search, findings, &cases, &why), 0);
+    CU_ASSERT_EQUAL(verify_findings_tried(findings, 1), pass.space.plain.size);
+    pass.findings = findings;
+    const struct verify_timings timings = {search, &pass, 1};
+    CU_ASSERT_EQUAL_FATAL(verify_cases_make(&timings, &cases, &why), 0);
     CU_ASSERT_TRUE(cases.list[0].crashed);
     CU_ASSERT_EQUAL(cases.list[0].result.placement.faults[0].when.at, -VERIFY_SECOND);
     free(cases.list);
@@ -207,7 +211,7 @@ static void test_each_kind_of_successor(void)
                                                            .kind = VERIFY_COORDINATOR_DEATH}},
                                                .count = 1};
         struct verify_variant variant;
-        verify_variant_init(&variant, &space.base, &death, VERIFY_BY_TIME);
+        verify_variant_init(&variant, &pass.space.base, &death, VERIFY_BY_TIME);
         CU_ASSERT_EQUAL(variant.scenario.coordinator_count, 2);
         CU_ASSERT_EQUAL(variant.coordinators[1].start, 6 * VERIFY_SECOND);
         CU_ASSERT_EQUAL(variant.coordinators[1].resumes, cases[i].resumes);
@@ -221,20 +225,25 @@ static void test_each_kind_of_successor(void)
 static void test_a_case_keeps_only_the_faults_that_it_needs(void)
 {
     const struct sim_requirement none_out = {.quantity = SIM_NODES_OUT};
-    const struct verify_search search = {
-        .space = &space, .faults = 2, .jobs = 1, .requirements = &none_out, .requirement_count = 1};
+    const struct verify_search search = {.space = &pass.space,
+                                         .faults = 2,
+                                         .jobs = 1,
+                                         .requirements = &none_out,
+                                         .requirement_count = 1};
     struct verify_placement pair = {0};
     struct verify_id id = {0, 2};
     struct verify_cases cases;
     char *why = NULL;
     open_space(KIND(STOP) | KIND(NO_RETURN), true, 0);
-    while (!verify_space_find(&space, id, &pair) || pair.faults[0].kind != VERIFY_NO_RETURN ||
+    while (!verify_space_find(&pass.space, id, &pair) || pair.faults[0].kind != VERIFY_NO_RETURN ||
            pair.faults[1].kind != VERIFY_STOP) {
         CU_ASSERT_TRUE_FATAL(++id.number < 9999);
     }
-    struct verify_findings *findings = verify_findings_new(&space);
+    struct verify_findings *findings = verify_findings_new(&pass.space);
     findings->extremes[0] = (struct verify_extreme){1, id};
-    CU_ASSERT_EQUAL_FATAL(verify_cases_make(&search, findings, &cases, &why), 0);
+    pass.findings = findings;
+    const struct verify_timings timings = {search, &pass, 1};
+    CU_ASSERT_EQUAL_FATAL(verify_cases_make(&timings, &cases, &why), 0);
     CU_ASSERT_EQUAL_FATAL(cases.count, 1);
     CU_ASSERT_EQUAL(cases.list[0].result.placement.count, 1);
     CU_ASSERT_EQUAL(cases.list[0].result.placement.faults[0].kind, VERIFY_NO_RETURN);

@@ -3,21 +3,22 @@
 #define VERIFY_ANSWER_H
 
 #include "sim/cmd/vary_table.h"
-#include "sim/study/verify/cases.h"
+#include "sim/study/verify/worst.h"
 
 #include <stdio.h>
 
 struct verify_answer {
-    const struct verify_search *search;
+    const struct verify_worst *worst;
+    const struct verify_search *search; /* these two are of the typical timing */
     const struct verify_findings *findings;
     const struct verify_cases *cases;
     const char *out; /* the directory of the files, or NULL */
 };
 
 /* cmd.c; both return 0, or an exit code after a message. */
-int verify_open_space(struct verify_space *ret, const struct scenario *scenario,
-                      const struct verify_space_options *options);
-int verify_search_with_progress(struct verify_search search, struct verify_findings *findings);
+int verify_open(struct verify_timings *ret, const struct scenario *scenario,
+                const struct verify_space_options *options, const struct verify_search *search);
+int verify_search_with_progress(const struct verify_timings *timings);
 
 /* vary.c; returns the command's exit code. */
 int verify_compare_values(struct vary_table *table, const struct verify_search *search,
@@ -25,8 +26,14 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
 
 /* text.c */
 void verify_print(FILE *to, const struct verify_answer *answer);
-/* The first line of that, malloc'd. */
+/* Parts of that, malloc'd: the worst case, the run without a fault, and what the result rests on.
+ */
 char *verify_headline(const struct verify_answer *answer);
+char *verify_no_fault_text(const struct verify_answer *answer);
+char *verify_basis_text(const struct verify_answer *answer);
+
+/* table.c */
+void verify_print_table(FILE *to, const struct verify_cases *cases);
 
 /* json.c; malloc'd. */
 char *verify_json(const struct verify_answer *answer);

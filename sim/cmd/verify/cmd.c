@@ -6,6 +6,7 @@
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
 #include "sim/study/campaign/parts.h"
+#include "sim/study/verify/remedy.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -160,31 +161,20 @@ static void show_progress(void *ctx, const struct verify_row *row, uint64_t done
     progress->shown = true;
 }
 
-int verify_search_with_progress(struct verify_search search, struct verify_findings *findings)
+int verify_search_with_progress(const struct verify_timings *timings)
 {
+    struct verify_timings watched = *timings;
     int64_t now = cau_clock_real.now(NULL);
-    struct progress progress = {search, now, now + VERIFY_SECOND, isatty(STDERR_FILENO) == 1,
-                                false};
+    struct progress progress = {timings->search, now, now + VERIFY_SECOND,
+                                isatty(STDERR_FILENO) == 1, false};
     char *why = NULL;
-    search.ctx = &progress;
-    search.report = show_progress;
-    int rc = verify_search_run(&search, findings, &why);
+    watched.search.ctx = &progress;
+    watched.search.report = show_progress;
+    int rc = verify_timings_run(&watched, &why);
     if (progress.shown && progress.terminal) {
         dprintf(STDERR_FILENO, "\r\033[K");
     }
     return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
-}
-
-static int verdict(const struct verify_cases *cases)
-{
-    int code = 0;
-    for (uint32_t i = 0; i < cases->count; i++) {
-        if (cases->list[i].result.harm == VERIFY_DEFECT) {
-            return CAU_EXIT_INTERNAL;
-        }
-        code = cases->list[i].requirement != UINT32_MAX ? CAU_EXIT_FAILED : code;
-    }
-    return code;
 }
 
 static int keep_captured(const struct question *question)
@@ -193,14 +183,15 @@ static int keep_captured(const struct question *question)
     return wanted ? verify_out_scenario(question, VERIFY_CAPTURED_FILE) : 0;
 }
 
-static int give_answer(const struct question *question, const struct verify_search *search,
-                       const struct verify_findings *findings)
+static int give_answer(const struct question *question, struct verify_worst *worst)
 {
-    struct verify_cases cases;
-    const struct verify_answer answer = {search, findings, &cases, question->out};
+    const struct verify_timings *timings = &worst->timings;
+    const struct verify_answer answer = {worst, &timings->search, timings->passes[0].findings,
+                                         &worst->cases, question->out};
+    const struct sim_subject subject = {question->subject, question_is_live(question)};
     char *why = NULL;
-    if (verify_cases_make(search, findings, &cases, &why) != 0) {
-        free(cases.list);
+    if (verify_worst_conclude(worst, subject, &why) != 0 ||
+        verify_remedies_find(timings, &worst->cases, &why) != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
     if (question->json) {
@@ -211,47 +202,48 @@ static int give_answer(const struct question *question, const struct verify_sear
     }
     int code = question->out != NULL ? verify_out_write(question, &answer) : 0;
     code = code == 0 ? keep_captured(question) : code;
-    code = code == 0 ? verdict(&cases) : code;
-    free(cases.list);
-    return code;
+    if (code != 0) {
+        return code;
+    }
+    return worst->defect ? CAU_EXIT_INTERNAL : sim_verdict_exit_code(worst->verdict);
 }
 
 /* Only all single faults together tell where the pairs end, so a part would work through the whole
  * of a far too large budget. Where they cost little beside its share, it runs them first. */
-static int trim_budget(struct verify_search *search)
+static int trim_budget(struct verify_timings *timings)
 {
+    struct verify_search *search = &timings->search;
     if (search->faults != 2 || search->budget / search->shards / 10 < search->space->plain.size) {
         return 0;
     }
-    CAU_OWNED struct verify_findings *singles = verify_findings_new(search->space);
-    struct verify_search probe = *search;
-    probe.faults = 1;
-    probe.shard = probe.shards = 0;
-    int code = verify_search_with_progress(probe, singles);
-    while (code == 0 && probe.budget > 0 && verify_search_has_all_pairs(&probe, singles)) {
-        search->budget = probe.budget;
-        probe.budget = probe.budget * 7 / 8;
+    struct verify_timings probe = *timings;
+    probe.search.faults = 1;
+    probe.search.shard = probe.search.shards = 0;
+    int code = verify_search_with_progress(&probe);
+    probe.search.faults = search->faults;
+    while (code == 0 && probe.search.budget > 0 && verify_timings_have_all_pairs(&probe)) {
+        search->budget = probe.search.budget;
+        probe.search.budget = probe.search.budget * 7 / 8;
     }
     return code;
 }
 
 static int make_part(const struct request *request, const struct verify_origin *origin,
-                     struct verify_search search, struct verify_findings *findings)
+                     struct verify_timings *timings)
 {
-    search.shard = request->parts.shard - 1;
-    search.shards = request->parts.shards;
-    bool exists = verify_part_exists(request->question.out, origin, &search);
+    timings->search.shard = request->parts.shard - 1;
+    timings->search.shards = request->parts.shards;
+    bool exists = verify_part_exists(request->question.out, origin, timings);
     int code = 0;
     if (!exists) {
-        code = trim_budget(&search);
-        code = code == 0 ? verify_search_with_progress(search, findings) : code;
-        code =
-            code == 0 ? verify_part_write(request->question.out, origin, &search, findings) : code;
+        code = trim_budget(timings);
+        code = code == 0 ? verify_search_with_progress(timings) : code;
+        code = code == 0 ? verify_part_write(request->question.out, origin, timings) : code;
     }
     if (code == 0) {
         fprintf(request->question.json ? stderr : stdout,
-                "Part %" PRIu32 "/%" PRIu32 " is in %s%s\n", request->parts.shard, search.shards,
-                request->question.out, exists ? " already" : "");
+                "Part %" PRIu32 "/%" PRIu32 " is in %s%s\n", request->parts.shard,
+                request->parts.shards, request->question.out, exists ? " already" : "");
     }
     return code;
 }
@@ -290,25 +282,26 @@ static int schedule(const struct request *request, const struct verify_search *s
 
 /* Fills in the findings: here, from parts, or by Slurm. */
 static int find(const struct request *request, const struct scenario *scenario,
-                const struct verify_search *search, struct verify_findings *findings)
+                struct verify_timings *timings)
 {
+    const struct verify_search *search = &timings->search;
     struct verify_origin origin;
     if (!request->parts.sharded && !request->parts.scheduled && request->merged.count == 0) {
-        return verify_search_with_progress(*search, findings);
+        return verify_search_with_progress(timings);
     }
     int code = verify_origin_init(&origin, scenario, search);
     if (code != 0) {
         return code;
     }
     if (request->parts.sharded) {
-        return make_part(request, &origin, *search, findings);
+        return make_part(request, &origin, timings);
     }
     if (request->merged.count > 0) {
-        return verify_parts_merge(request->merged.list, &origin, search, findings);
+        return verify_parts_merge(request->merged.list, &origin, timings);
     }
     char **dirs = NULL;
     code = schedule(request, search, &dirs);
-    code = code == 0 ? verify_parts_merge(dirs, &origin, search, findings) : code;
+    code = code == 0 ? verify_parts_merge(dirs, &origin, timings) : code;
     sim_parts_free(dirs);
     return code;
 }
@@ -329,16 +322,16 @@ static int parse_requirements(const struct request *request, const struct scenar
     return 0;
 }
 
-int verify_open_space(struct verify_space *ret, const struct scenario *scenario,
-                      const struct verify_space_options *options)
+int verify_open(struct verify_timings *ret, const struct scenario *scenario,
+                const struct verify_space_options *options, const struct verify_search *search)
 {
     char *why = NULL;
-    if (!verify_space_init(ret, scenario, options, &why)) {
+    if (!verify_timings_init(ret, scenario, options, search, &why)) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    if (ret->catalog.count == 0) {
+    if (ret->search.space->catalog.count == 0) {
         cau_say(COMMAND, "--fault-kinds: none of these faults can happen in this cluster");
-        verify_space_done(ret);
+        verify_timings_done(ret);
         return CAU_EXIT_USAGE;
     }
     return 0;
@@ -347,22 +340,20 @@ int verify_open_space(struct verify_space *ret, const struct scenario *scenario,
 static int verify_one(const struct request *request, const struct scenario *scenario,
                       struct verify_search search, const struct verify_space_options *options)
 {
-    struct verify_space space;
-    int code = verify_open_space(&space, scenario, options);
+    struct verify_worst worst = {0};
+    int code = verify_open(&worst.timings, scenario, options, &search);
     if (code != 0) {
         return code;
     }
-    CAU_OWNED struct verify_findings *findings = verify_findings_new(&space);
-    search.space = &space;
     code = question_create_out(&request->question, NULL);
     if (code == 0) {
         cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-        code = find(request, scenario, &search, findings);
+        code = find(request, scenario, &worst.timings);
     }
     if (code == 0 && !request->parts.sharded) {
-        code = give_answer(&request->question, &search, findings);
+        code = give_answer(&request->question, &worst);
     }
-    verify_space_done(&space);
+    verify_worst_done(&worst);
     return code;
 }
 
@@ -454,7 +445,8 @@ static const struct cau_command command = {
              "verify SCENARIO [OPTION]... --merge DIR...\n"
              "verify report DIR",
     .about =
-        "Simulates the next run with every single fault at every moment, and then with a sample of "
+        "Simulates the next run with every single fault at every moment, in several timings, and "
+        "then with a sample of "
         "pairs of faults. It prints the worst cases, what the same faults would do without a run, "
         "and what was covered. It needs no failure rates. With --vary, it compares values of an "
         "option by their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
@@ -464,9 +456,10 @@ static const struct cau_command command = {
     .print_flags = print_flags,
     .notes =
         QUESTION_OPTIONS_HELP "\n\nExample: caucus verify shop.json --faults 1 --require quorum",
-    .exit_codes = "0 all requirements are met; 1 a requirement is not met; 64 usage error; 65 "
-                  "invalid scenario, profile, directory or part; 69 cluster unreachable; 70 a bug "
-                  "in Caucus was found.",
+    .exit_codes =
+        "0 all requirements are met; 1 a requirement fails or is inconclusive; 64 usage error; 65 "
+        "invalid scenario, profile, directory or part; 69 cluster unreachable; 70 a bug "
+        "in Caucus was found.",
     .word = parse_subject,
     .option = sim_over_option,
     .run = execute,

@@ -17,7 +17,7 @@ const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX])
 
 char *verify_case_scenario(const struct verify_answer *answer, uint32_t index)
 {
-    const struct verify_space *space = answer->search->space;
+    const struct verify_space *space = &answer->cases->list[index].pass->space;
     const char *why = NULL;
     char name[VERIFY_FILE_MAX];
     CAU_TEXT(note);
@@ -28,7 +28,7 @@ char *verify_case_scenario(const struct verify_answer *answer, uint32_t index)
     cau_text_say(&note, scenario_contended(&space->base.scenario, &why)
                             ? ". Transfers share a link: simulate it with --engine heap."
                             : ".");
-    return verify_case_write(space, &answer->cases->list[index], name, note.data);
+    return verify_case_write(&answer->cases->list[index], name, note.data);
 }
 
 int verify_out_scenario(const struct question *question, const char *name)

@@ -78,6 +78,39 @@ static void add_cost(cJSON *object, const struct verify_cost *cost)
     add_count(object, "NodesOut", cost->out);
 }
 
+static void add_timing(cJSON *object, const struct verify_space *space)
+{
+    struct sim_timing timing = space->base.timing;
+    add_text(object, "Timing", sim_timing_names[timing.kind]);
+    if (timing.kind == SIM_TIMING_STRAGGLER) {
+        add_text(object, "Straggler", space->base.scenario.nodes[timing.node].name);
+    }
+}
+
+static void add_cells(cJSON *object, const struct verify_case *one)
+{
+    struct verify_cells cells;
+    verify_cells_init(&cells, one);
+    add_text(object, "Fault", cells.fault);
+    add_text(object, "Effect", cells.effect);
+    add_text(object, "WithoutRun", cells.without_run);
+    add_text(object, "Possible", cells.exposure);
+    verify_cells_done(&cells);
+}
+
+static cJSON *add_judgement(cJSON *list, const char *requirement,
+                            const struct sim_judgement *judgement)
+{
+    cJSON *object = add_element(list);
+    add_text(object, "Requirement", requirement);
+    cJSON_AddBoolToObject(object, "Holds", judgement->verdict == SIM_PASS);
+    add_text(object, "Verdict", sim_verdict_words[judgement->verdict]);
+    add_text(object, "Detail", judgement->detail);
+    add_text(object, "Missing", judgement->missing);
+    add_text(object, "Command", judgement->command);
+    return object;
+}
+
 static void add_case(cJSON *object, const struct verify_answer *answer, uint32_t index)
 {
     const struct scenario *scenario = &answer->search->space->base.scenario;
@@ -100,7 +133,9 @@ static void add_case(cJSON *object, const struct verify_answer *answer, uint32_t
     verify_describe_cost_without_run(&text, scenario, result);
     add_text(object, "WithoutRunText", text.data);
     add_status(object, result->status, result->why);
-    add_text(object, "Remedy", verify_remedy(scenario, result));
+    add_text(object, "Remedy", one->remedy[0] != '\0' ? one->remedy : NULL);
+    cJSON_AddBoolToObject(object, "RemedySimulated", one->remedy_simulated);
+    add_timing(object, &one->pass->space);
     cJSON_AddBoolToObject(object, "Guessed", result->guessed);
     add_text(object, "Violation", one->violation[0] != '\0' ? one->violation : NULL);
     add_text(object, "File", answer->out != NULL ? verify_case_file(index, file) : NULL);
@@ -108,6 +143,8 @@ static void add_case(cJSON *object, const struct verify_answer *answer, uint32_t
         add_count(object, "Placements", one->count);
         add_kinds(object, one->kinds);
         add_seconds(object, "DangerSeconds", one->danger > 0 ? one->danger : SIM_NEVER);
+        add_seconds(object, "ExposureSeconds", verify_case_exposure(one));
+        add_cells(cJSON_AddObjectToObject(object, "Row"), one);
     }
     if (answer->out == NULL && (one->requirement != UINT32_MAX || result->harm == VERIFY_DEFECT)) {
         CAU_OWNED char *written = verify_case_scenario(answer, index);
@@ -132,20 +169,19 @@ static void add_requirements(cJSON *root, const struct verify_answer *answer)
     cJSON *list = cJSON_AddArrayToObject(root, "Requirements");
     for (uint32_t r = 0; r < answer->search->requirement_count; r++) {
         const struct sim_requirement *requirement = &answer->search->requirements[r];
-        int64_t worst = answer->findings->extremes[r].value;
-        cJSON *object = add_element(list);
-        add_text(object, "Requirement", requirement->text);
+        const struct verify_case *violation = verify_violation(answer->cases, r);
+        int64_t worst =
+            verify_timings_worst_value(&answer->worst->timings, r)->findings->extremes[r].value;
+        cJSON *object = add_judgement(list, requirement->text, &answer->worst->judgements[r]);
         add_count(object, "Faults", verify_required_faults(answer->search, r));
-        cJSON_AddBoolToObject(object, "Holds", worst <= requirement->limit);
         if (requirement->quantity == SIM_NODES_OUT) {
             add_count(object, "WorstNodes", worst > 0 ? (uint64_t)worst : 0);
         } else {
             add_seconds(object, "WorstSeconds", worst);
         }
-        for (uint32_t i = 0; i < answer->cases->count; i++) {
-            if (answer->cases->list[i].requirement == r) {
-                add_case(cJSON_AddObjectToObject(object, "Case"), answer, i);
-            }
+        if (violation != NULL) {
+            add_case(cJSON_AddObjectToObject(object, "Case"), answer,
+                     (uint32_t)(violation - answer->cases->list));
         }
     }
 }
@@ -178,11 +214,26 @@ static void add_covered(cJSON *object, const struct verify_answer *answer)
             add_count(by_harm, verify_harm_words[harm], answer->findings->by_harm[faults][harm]);
         }
     }
+    cJSON *timings = cJSON_AddArrayToObject(object, "Timings");
+    for (uint32_t i = 0; i < answer->worst->timings.count; i++) {
+        const struct verify_pass *pass = &answer->worst->timings.passes[i];
+        cJSON *timing = add_element(timings);
+        add_timing(timing, &pass->space);
+        add_count(timing, "Singles", verify_findings_tried(pass->findings, 1));
+    }
+    CAU_OWNED char *basis = verify_basis_text(answer);
+    add_text(object, "Text", basis);
     add_count(object, "Guessed", answer->findings->guessed);
     cJSON_AddBoolToObject(object, "ScenarioFaultsLeftOut", space->base.removed_faults);
 }
 
-/* For each kind of fault the worst harm at each moment, as an index into "Harms". */
+static cJSON *worst_harm(uint32_t harms)
+{
+    return cJSON_CreateNumber(31 - __builtin_clz(harms | 1));
+}
+
+/* For each kind of fault the worst harm at each moment, and the worst that is permanent, as indexes
+ * into "Harms". */
 static void add_worst_harms(cJSON *list, const struct verify_answer *answer)
 {
     const struct verify_findings *findings = answer->findings;
@@ -196,9 +247,12 @@ static void add_worst_harms(cJSON *list, const struct verify_answer *answer)
         add_text(object, "Label", verify_kinds[kind].noun);
         cJSON_AddBoolToObject(object, "Timeless", timeless);
         cJSON *worst = cJSON_AddArrayToObject(object, "Worst");
+        cJSON *permanent = cJSON_AddArrayToObject(object, "Permanent");
         for (uint32_t i = 0; i < (timeless ? 1 : findings->moment_count); i++) {
-            uint32_t harms = findings->harms[timeless ? findings->moment_count : i][kind];
-            cJSON_AddItemToArray(worst, cJSON_CreateNumber(31 - __builtin_clz(harms | 1)));
+            const struct verify_effects *effects =
+                &findings->moments[timeless ? findings->moment_count : i];
+            cJSON_AddItemToArray(worst, worst_harm(effects->harms[kind]));
+            cJSON_AddItemToArray(permanent, worst_harm(effects->permanent[kind]));
         }
     }
 }
@@ -225,10 +279,13 @@ static void add_timeline(cJSON *object, const struct verify_answer *answer)
     add_worst_harms(cJSON_AddArrayToObject(object, "Faults"), answer);
 }
 
-static void add_plan(cJSON *object, const struct verify_space *space)
+static void add_plan(cJSON *object, const struct verify_answer *answer)
 {
+    const struct verify_space *space = answer->search->space;
     const struct scenario *scenario = &space->base.scenario;
     const struct verify_measures *planned = &space->judge.planned;
+    CAU_OWNED char *text = verify_no_fault_text(answer);
+    add_text(object, "Text", text);
     add_seconds(object, "DurationSeconds", planned->end - scenario->coordinators[0].start);
     add_status(object, planned->status, planned->why);
     cJSON *down = cJSON_AddObjectToObject(object, "DownSeconds");
@@ -248,7 +305,7 @@ char *verify_json(const struct verify_answer *answer)
     add_text(root, "Cluster", space->base.scenario.cluster);
     add_text(root, "Seed", seed);
     add_text(root, "WorstCase", headline);
-    add_plan(cJSON_AddObjectToObject(root, "NoFault"), space);
+    add_plan(cJSON_AddObjectToObject(root, "NoFault"), answer);
     add_cases(root, answer);
     add_requirements(root, answer);
     add_covered(cJSON_AddObjectToObject(root, "Covered"), answer);

@@ -56,14 +56,28 @@ int verify_origin_init(struct verify_origin *ret, const struct scenario *scenari
     return 0;
 }
 
-int verify_part_write(const char *dir, const struct verify_origin *origin,
-                      const struct verify_search *search, const struct verify_findings *findings)
+/* Where the findings of a pass begin in the file; with timings->count, its size. */
+static size_t offset_of(const struct verify_timings *timings, uint32_t pass)
 {
-    const size_t size = sizeof(struct header) + verify_findings_size(search->space);
+    size_t offset = sizeof(struct header);
+    for (uint32_t i = 0; i < pass; i++) {
+        offset += verify_findings_size(&timings->passes[i].space);
+    }
+    return offset;
+}
+
+int verify_part_write(const char *dir, const struct verify_origin *origin,
+                      const struct verify_timings *timings)
+{
+    const size_t size = offset_of(timings, timings->count);
     CAU_OWNED char *path = xasprintf("%s/" VERIFY_PART_FILE, dir);
     CAU_OWNED struct header *header = xmalloc(size);
-    *header = (struct header){MAGIC, 0, *origin, search->shard, search->shards};
-    memcpy(header + 1, findings, size - sizeof *header);
+    *header = (struct header){MAGIC, 0, *origin, timings->search.shard, timings->search.shards};
+    for (uint32_t i = 0; i < timings->count; i++) {
+        const struct verify_pass *pass = &timings->passes[i];
+        memcpy((char *)header + offset_of(timings, i), pass->findings,
+               verify_findings_size(&pass->space));
+    }
     header->checksum =
         hash_bytes(SCENARIO_HASH, (char *)header + CHECKED_FROM, size - CHECKED_FROM);
     int rc = cau_file_replace(path, 0644, (const char *)header, size);
@@ -75,7 +89,8 @@ int verify_part_write(const char *dir, const struct verify_origin *origin,
 
 /* Why the file is no part of this search, or NULL. */
 static const char *check_part(const struct header *header, size_t size,
-                              const struct verify_origin *origin, const struct verify_space *space)
+                              const struct verify_origin *origin,
+                              const struct verify_timings *timings)
 {
     static const char damaged[] = "is damaged; run this part again";
     if (size < sizeof *header || memcmp(header->magic, MAGIC, sizeof MAGIC) != 0 ||
@@ -95,19 +110,19 @@ static const char *check_part(const struct header *header, size_t size,
     if (header->origin.requirements != origin->requirements) {
         return "was made with other requirements";
     }
-    bool fits = size == sizeof *header + verify_findings_size(space) &&
-                header->shard < header->shards && header->shards <= SIM_PARTS_MAX;
+    bool fits = size == offset_of(timings, timings->count) && header->shard < header->shards &&
+                header->shards <= SIM_PARTS_MAX;
     return fits ? NULL : damaged;
 }
 
 /* The findings follow the header. Both results are malloc'd; NULL with a message. */
 static struct header *read_part(const char *dir, const struct verify_origin *origin,
-                                const struct verify_space *space, char **reterr_why)
+                                const struct verify_timings *timings, char **reterr_why)
 {
     CAU_OWNED char *path = xasprintf("%s/" VERIFY_PART_FILE, dir);
     size_t size = 0;
     struct header *header = (void *)cau_read_file(path, &size, reterr_why);
-    const char *problem = header != NULL ? check_part(header, size, origin, space) : NULL;
+    const char *problem = header != NULL ? check_part(header, size, origin, timings) : NULL;
     if (problem != NULL) {
         *reterr_why = xasprintf("%s: %s", path, problem);
         free(header);
@@ -117,11 +132,12 @@ static struct header *read_part(const char *dir, const struct verify_origin *ori
 }
 
 bool verify_part_exists(const char *dir, const struct verify_origin *origin,
-                        const struct verify_search *search)
+                        const struct verify_timings *timings)
 {
     CAU_OWNED char *why = NULL;
-    CAU_OWNED struct header *header = read_part(dir, origin, search->space, &why);
-    return header != NULL && header->shard == search->shard && header->shards == search->shards;
+    CAU_OWNED struct header *header = read_part(dir, origin, timings, &why);
+    return header != NULL && header->shard == timings->search.shard &&
+           header->shards == timings->search.shards;
 }
 
 /* The first part decides how many there are. */
@@ -175,17 +191,18 @@ static int check_complete(const struct collection *all)
 }
 
 int verify_parts_merge(char *const *dirs, const struct verify_origin *origin,
-                       const struct verify_search *search, struct verify_findings *findings)
+                       struct verify_timings *timings)
 {
     struct collection all = {0};
     int code = 0;
     for (; *dirs != NULL; dirs++) {
         char *why = NULL;
-        CAU_OWNED struct header *header = read_part(*dirs, origin, search->space, &why);
+        CAU_OWNED struct header *header = read_part(*dirs, origin, timings, &why);
         int rc = header != NULL ? collect(&all, *dirs, header)
                                 : cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
-        if (header != NULL && rc == 0) {
-            verify_findings_merge(findings, (const void *)(header + 1));
+        for (uint32_t i = 0; header != NULL && rc == 0 && i < timings->count; i++) {
+            verify_findings_merge(timings->passes[i].findings,
+                                  (const void *)((const char *)header + offset_of(timings, i)));
         }
         code = rc != 0 ? rc : code;
     }

@@ -4,7 +4,7 @@
 #ifndef VERIFY_PART_H
 #define VERIFY_PART_H
 
-#include "sim/study/verify/search.h"
+#include "sim/study/verify/timings.h"
 
 #define VERIFY_PART_FILE "verify.part"
 
@@ -16,17 +16,17 @@ struct verify_origin {
 int verify_origin_init(struct verify_origin *ret, const struct scenario *scenario,
                        const struct verify_search *search);
 
-/* Of part search->shard. */
+/* Of part timings->search.shard. */
 int verify_part_write(const char *dir, const struct verify_origin *origin,
-                      const struct verify_search *search, const struct verify_findings *findings);
+                      const struct verify_timings *timings);
 
 /* Does the directory hold that part already, undamaged? Prints nothing. */
 bool verify_part_exists(const char *dir, const struct verify_origin *origin,
-                        const struct verify_search *search);
+                        const struct verify_timings *timings);
 
-/* Adds the parts in `dirs` (NULL-terminated) to `findings`. Names every part that is damaged,
+/* Adds the parts in `dirs` (NULL-terminated) to the findings. Names every part that is damaged,
  * foreign, repeated or missing. */
 int verify_parts_merge(char *const *dirs, const struct verify_origin *origin,
-                       const struct verify_search *search, struct verify_findings *findings);
+                       struct verify_timings *timings);
 
 #endif

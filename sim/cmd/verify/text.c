@@ -1,4 +1,4 @@
-/* The answer on one screen: the worst case, the groups, the requirements, and what was covered. */
+/* The answer as text: the verdicts, the worst case, the table, and what was covered. */
 #include "core/driver/words.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
@@ -8,8 +8,7 @@
 
 #include <inttypes.h>
 
-#define INDENT    12
-#define SHOWN_MAX 5u /* groups; the others are counted */
+#define INDENT 13
 
 struct printer {
     FILE *to;
@@ -17,8 +16,6 @@ struct printer {
     const struct verify_space *space;
     const struct scenario *scenario;
     struct cau_text line;
-    const char *remedies[SHOWN_MAX]; /* that have been printed */
-    uint32_t remedy_count;
 };
 
 /* Prints the line that has been put together, behind a label. */
@@ -50,31 +47,6 @@ static const char *list_joint(uint32_t index, uint32_t count)
     return index == 0 ? "" : index + 1 == count ? " or " : ", ";
 }
 
-static void append_kinds(struct cau_text *text, uint32_t kinds)
-{
-    uint32_t count = (uint32_t)__builtin_popcount(kinds), index = 0;
-    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
-        if (kinds >> kind & 1) {
-            cau_text_printf(text, "%s%s", list_joint(index++, count), verify_kinds[kind].noun);
-        }
-    }
-}
-
-static bool is_group(const struct verify_case *one)
-{
-    return one->requirement == UINT32_MAX && one->result.harm != VERIFY_DEFECT;
-}
-
-static bool takes_a_node_out(const struct verify_moments *moments)
-{
-    for (uint32_t i = 0; i < moments->count; i++) {
-        if (verify_is_out(&moments->list[i].when)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Faults are judged against the run without any, so what is wrong with that run comes first. */
 static void append_own_harm(struct cau_text *text, const struct verify_space *space)
 {
@@ -86,29 +58,32 @@ static void append_own_harm(struct cau_text *text, const struct verify_space *sp
                         scenario->services[longest].name);
     } else if (planned->status != CAU_STATUS_SUCCEEDED) {
         cau_text_say(text, "even without a fault, the run does not succeed; beyond that, ");
-    } else if (!takes_a_node_out(&space->plain.moments)) {
-        cau_text_say(text, "the run has nothing to update; ");
+    } else if (!planned->took_node_out) {
+        cau_text_say(text, scenario->update_count == 0 ? "the run has nothing to update; "
+                                                       : "the run takes no node out of service; ");
     }
 }
 
-/* Of all groups of so many faults, the one that costs quorum longest, and then a service. */
-static const struct verify_result *costliest(const struct verify_findings *findings,
-                                             uint32_t faults)
+/* Of the rows with so many faults, the one that costs quorum longest, and then a service. */
+static const struct verify_result *costliest(const struct verify_cases *cases, uint32_t faults)
 {
-    const struct verify_result *worst = &findings->groups[faults - 1][0][0].worst;
-    for (uint32_t i = 0; i < VERIFY_DEFECT * VERIFY_CAUSES; i++) {
-        const struct verify_result *one =
-            &findings->groups[faults - 1][i / VERIFY_CAUSES][i % VERIFY_CAUSES].worst;
+    static const struct verify_result harmless;
+    const struct verify_result *worst = &harmless;
+    for (uint32_t i = 0; i < cases->count; i++) {
+        const struct verify_result *one = &cases->list[i].result;
         sim_nsec more = one->with_run.no_quorum - worst->with_run.no_quorum;
-        worst = more > 0 || (more == 0 && one->with_run.down > worst->with_run.down) ? one : worst;
+        if (verify_is_row(&cases->list[i]) && one->placement.count == faults &&
+            (more > 0 || (more == 0 && one->with_run.down > worst->with_run.down))) {
+            worst = one;
+        }
     }
     return worst;
 }
 
 static void append_worst_pair(struct cau_text *text, const struct verify_answer *answer)
 {
-    const struct verify_result *pair = costliest(answer->findings, 2);
-    const struct verify_cost *single = &costliest(answer->findings, 1)->with_run;
+    const struct verify_result *pair = costliest(answer->cases, 2);
+    const struct verify_cost *single = &costliest(answer->cases, 1)->with_run;
     if (pair->with_run.no_quorum / 2 > single->no_quorum ||
         pair->with_run.down / 2 > single->down) {
         cau_text_printf(text, "; after two faults, %s",
@@ -136,9 +111,8 @@ char *verify_headline(const struct verify_answer *answer)
                                 ? "after one fault, with or without a run, "
                                 : "after one fault, ");
         verify_describe_cost(&text, &answer->search->space->base.scenario, &worst[0]->result);
-        const uint64_t *by_harm = answer->findings->by_harm[1];
         if (worst[0]->result.with_run.no_quorum == 0 &&
-            by_harm[VERIFY_QUORUM] + by_harm[VERIFY_QUORUM_ANYWAY] > 0) {
+            costliest(answer->cases, 1)->with_run.no_quorum > 0) {
             cau_text_say(&text, "; a different fault can cost quorum");
         }
     }
@@ -146,62 +120,31 @@ char *verify_headline(const struct verify_answer *answer)
     return cau_text_take(&text);
 }
 
-static void print_plan(struct printer *printer)
+char *verify_no_fault_text(const struct verify_answer *answer)
 {
-    const struct verify_measures *planned = &printer->space->judge.planned;
-    uint32_t longest = verify_longest_down(printer->scenario, planned);
+    const struct scenario *scenario = &answer->search->space->base.scenario;
+    const struct verify_measures *planned = &answer->search->space->judge.planned;
+    uint32_t longest = verify_longest_down(scenario, planned);
     char span[CAU_UNIT_MAX];
-    cau_text_printf(&printer->line, "the run on cluster %s ends after %s",
-                    printer->scenario->cluster,
-                    forecast_span(planned->end - printer->scenario->coordinators[0].start, span));
+    struct cau_text text;
+    cau_text_init(&text);
+    cau_text_printf(&text, "the run on cluster %s ends after %s", scenario->cluster,
+                    forecast_span(planned->end - scenario->coordinators[0].start, span));
     if (planned->status == CAU_STATUS_NONE) {
-        cau_text_clear(&printer->line);
-        cau_text_printf(&printer->line, "the run on cluster %s does not end by itself",
-                        printer->scenario->cluster);
+        cau_text_clear(&text);
+        cau_text_printf(&text, "the run on cluster %s does not end by itself", scenario->cluster);
     } else if (planned->status != CAU_STATUS_SUCCEEDED) {
-        cau_text_printf(&printer->line, " as %s%s%s", cau_word_status(planned->status),
+        cau_text_printf(&text, " as %s%s%s", cau_word_status(planned->status),
                         planned->why != CAU_WHY_NONE ? ": " : "",
                         cau_sentence_reason(planned->why));
     }
-    if (printer->scenario->service_count > 0 && planned->down[longest] >= VERIFY_SECOND) {
-        cau_text_printf(&printer->line, "; %s is down longest, for %s",
-                        printer->scenario->services[longest].name,
+    if (scenario->service_count > 0 && planned->down[longest] >= VERIFY_SECOND) {
+        cau_text_printf(&text, "; %s is down longest, for %s", scenario->services[longest].name,
                         planned->down[longest] == SIM_NEVER
                             ? "an unlimited time"
                             : forecast_span(planned->down[longest], span));
     }
-    flush(printer, "No fault");
-}
-
-static void append_danger(struct printer *printer, const struct verify_case *one)
-{
-    const struct verify_moments *moments = &printer->space->plain.moments;
-    char span[CAU_UNIT_MAX], all[CAU_UNIT_MAX];
-    sim_nsec working = 0;
-    for (uint32_t i = 0; i < moments->count; i++) {
-        working += moments->list[i].width;
-    }
-    if (one->danger > 0) {
-        cau_text_printf(&printer->line,
-                        " For %s of the run's %s, harm of this kind, or less, can result from: ",
-                        one->danger < VERIFY_SECOND ? "less than 1s"
-                                                    : forecast_span(one->danger, span),
-                        forecast_span(working, all));
-        append_kinds(&printer->line, one->kinds);
-        cau_text_say(&printer->line, ".");
-    }
-}
-
-static void append_remedy(struct printer *printer, const struct verify_case *one)
-{
-    const char *remedy = verify_remedy(printer->scenario, &one->result);
-    for (uint32_t i = 0; remedy != NULL && i < printer->remedy_count; i++) {
-        remedy = printer->remedies[i] == remedy ? NULL : remedy;
-    }
-    if (remedy != NULL) {
-        printer->remedies[printer->remedy_count++] = remedy;
-        cau_text_printf(&printer->line, " May help: %s.", remedy);
-    }
+    return cau_text_take(&text);
 }
 
 static void append_case(struct printer *printer, uint32_t index)
@@ -212,42 +155,6 @@ static void append_case(struct printer *printer, uint32_t index)
     cau_text_say(&printer->line, one->result.guessed ? " (resource placement guessed)" : "");
     if (printer->answer->out != NULL) {
         cau_text_printf(&printer->line, " [%s]", verify_case_file(index, file));
-    }
-}
-
-static void print_group(struct printer *printer, uint32_t index)
-{
-    static const char *const labels[VERIFY_FAULTS_MAX + 1] = {"", "1 fault", "2 faults",
-                                                              "3 faults"};
-    const struct verify_case *one = &printer->answer->cases->list[index];
-    append_case(printer, index);
-    flush(printer, labels[one->result.placement.count]);
-    if (verify_happens_anyway(&one->result)) {
-        cau_text_say(&printer->line, "The same happens outside a run.");
-    } else {
-        cau_text_say(&printer->line, "The same fault outside a run: ");
-        verify_describe_cost_without_run(&printer->line, printer->scenario, &one->result);
-        cau_text_say(&printer->line, ".");
-        append_danger(printer, one);
-    }
-    append_remedy(printer, one);
-    flush(printer, "");
-}
-
-static void print_groups(struct printer *printer)
-{
-    const struct verify_cases *cases = printer->answer->cases;
-    uint32_t groups = 0;
-    for (uint32_t i = 0; i < cases->count; i++) {
-        if (is_group(&cases->list[i]) && groups++ < SHOWN_MAX) {
-            print_group(printer, i);
-        }
-    }
-    if (groups > SHOWN_MAX) {
-        cau_text_printf(&printer->line, "%" PRIu32 " more %s in %s.", groups - SHOWN_MAX,
-                        groups - SHOWN_MAX == 1 ? "case is" : "cases are",
-                        printer->answer->out != NULL ? "the files" : "--format json and --out DIR");
-        flush(printer, "");
     }
 }
 
@@ -269,29 +176,21 @@ static void print_defects(struct printer *printer)
 
 static void print_requirements(struct printer *printer)
 {
-    const struct verify_search *search = printer->answer->search;
-    const struct verify_cases *cases = printer->answer->cases;
-    bool failed = false;
-    for (uint32_t r = 0; r < search->requirement_count; r++) {
-        uint32_t i = 0;
-        while (i < cases->count && cases->list[i].requirement != r) {
-            i++;
-        }
-        cau_text_printf(&printer->line, "%s: ", search->requirements[r].text);
-        if (i < cases->count) {
-            append_case(printer, i);
+    const struct verify_answer *answer = printer->answer;
+    for (uint32_t r = 0; r < answer->search->requirement_count; r++) {
+        const struct sim_judgement *judgement = &answer->worst->judgements[r];
+        const struct verify_case *violation = verify_violation(answer->cases, r);
+        cau_text_printf(&printer->line, "%s: ", answer->search->requirements[r].text);
+        if (violation != NULL) {
+            append_case(printer, (uint32_t)(violation - answer->cases->list));
         } else {
-            cau_text_say(&printer->line, verify_required_faults(search, r) > 1
-                                             ? "holds in every run that was tried"
-                                             : "holds for every single fault that was tried");
+            sim_judgement_append_reason(&printer->line, judgement);
         }
         cau_text_say(&printer->line, ".");
-        flush(printer, i < cases->count ? "FAIL" : "PASS");
-        failed |= i < cases->count;
+        flush(printer, sim_verdict_words[judgement->verdict]);
     }
-    if (failed && printer->answer->out == NULL) {
-        cau_text_say(&printer->line, "--out DIR writes the scenario of each failure.");
-        flush(printer, "");
+    if (answer->search->requirement_count > 0) {
+        fputc('\n', printer->to);
     }
 }
 
@@ -314,8 +213,7 @@ static void print_singles(struct printer *printer)
     }
     append_number(&printer->line, ". In ",
                   by_harm[VERIFY_HARMLESS] + by_harm[VERIFY_INCOMPLETE] + by_harm[VERIFY_LEFT_OUT],
-                  " of them, the fault causes no more downtime than a failover.");
-    flush(printer, "Covered");
+                  " of them, the fault causes no more downtime than a failover. ");
 }
 
 static void print_combinations(struct printer *printer)
@@ -334,19 +232,57 @@ static void print_combinations(struct printer *printer)
         append_number(&printer->line, ", and a sample of ", verify_findings_tried(findings, 3),
                       " triples");
     }
-    cau_text_printf(
-        &printer->line,
-        ". This holds only for the simulated cluster, with one random choice of durations "
-        "(--seed %" PRIu64 ")%s.",
-        printer->space->judge.seed,
-        printer->space->base.removed_faults
-            ? ", and without the scenario's own faults and failure rates"
-            : "");
-    if (findings->guessed > 0) {
-        append_number(&printer->line, " In ", findings->guessed,
-                      " runs the placement of resources was guessed, because the "
-                      "capture had not asked the scheduler about that state.");
+    cau_text_say(&printer->line, ".");
+    flush(printer, "Covered");
+}
+
+static void append_timings(struct cau_text *text, const struct verify_timings *timings)
+{
+    static const char *const meanings[SIM_TIMING_KINDS] = {
+        [SIM_TIMING_SLOW] = "random durations at their 99.9th percentile",
+        [SIM_TIMING_OVERLAP] = "long restarts, for quorum only",
+        [SIM_TIMING_STRAGGLER] = "one long restart, for quorum only",
+        [SIM_TIMING_UNMEASURED] = "unknown durations at their timeouts"};
+    cau_text_printf(text, "typical (--seed %" PRIu64 ")", timings->search.space->judge.seed);
+    for (uint32_t i = 1; i < timings->count; i++) {
+        enum sim_timing_kind kind = timings->passes[i].space.base.timing.kind;
+        if (kind != timings->passes[i - 1].space.base.timing.kind) {
+            cau_text_printf(text, ", %s (%s)", sim_timing_names[kind], meanings[kind]);
+        }
     }
+}
+
+char *verify_basis_text(const struct verify_answer *answer)
+{
+    const struct verify_base *base = &answer->search->space->base;
+    struct cau_text text;
+    cau_text_init(&text);
+    cau_text_printf(&text, "This holds only for the simulated cluster%s, in these timings: ",
+                    base->removed_faults ? ", without the scenario's own faults and failure rates"
+                                         : "");
+    append_timings(&text, &answer->worst->timings);
+    for (uint32_t i = 0; i < base->scenario.ignored_option_count; i++) {
+        cau_text_printf(&text, "%s%s", i == 0 ? ". The model ignores the cluster's " : ", ",
+                        base->scenario.ignored_options[i]);
+    }
+    cau_text_say(&text, ".");
+    return cau_text_take(&text);
+}
+
+static void print_basis(struct printer *printer)
+{
+    CAU_OWNED char *basis = verify_basis_text(printer->answer);
+    cau_text_say(&printer->line, basis);
+    if (printer->answer->findings->guessed > 0) {
+        append_number(&printer->line, " In ", printer->answer->findings->guessed,
+                      " runs the placement of resources was guessed, because the capture had not "
+                      "asked the scheduler about that state.");
+    }
+    flush(printer, "");
+    cau_text_say(&printer->line,
+                 printer->answer->out != NULL
+                     ? "`caucus simulate` replays case N from case-NN.json in the output directory."
+                     : "--out DIR writes a chart, and each case as a scenario.");
     flush(printer, "");
 }
 
@@ -357,16 +293,19 @@ void verify_print(FILE *to, const struct verify_answer *answer)
                               .space = answer->search->space,
                               .scenario = &answer->search->space->base.scenario};
     CAU_OWNED char *headline = verify_headline(answer);
+    CAU_OWNED char *no_fault = verify_no_fault_text(answer);
     cau_text_init(&printer.line);
+    print_requirements(&printer);
     cau_text_say(&printer.line, headline);
     flush(&printer, "Worst case");
-    print_plan(&printer);
+    cau_text_say(&printer.line, no_fault);
+    flush(&printer, "No fault");
     fputc('\n', to);
     print_defects(&printer);
-    print_groups(&printer);
+    verify_print_table(to, answer->cases);
     fputc('\n', to);
-    print_requirements(&printer);
     print_singles(&printer);
     print_combinations(&printer);
+    print_basis(&printer);
     cau_text_done(&printer.line);
 }

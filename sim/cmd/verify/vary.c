@@ -43,32 +43,33 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
                       const struct verify_space_options *options, uint32_t *ret_faults)
 {
     struct sim_variant *row = &table->rows[index];
-    struct verify_space space;
+    const struct sim_subject subject = {table->question->subject,
+                                        question_is_live(table->question)};
+    struct verify_worst worst = {0};
     struct verify_costs costs;
-    int code = verify_open_space(&space, row->scenario, options);
+    char *why = NULL;
+    search.report = verify_costs_add;
+    search.ctx = &costs;
+    int code = verify_open(&worst.timings, row->scenario, options, &search);
     if (code != 0) {
         return code;
     }
-    CAU_OWNED struct verify_findings *findings = verify_findings_new(&space);
-    verify_costs_init(&costs, &space.catalog);
-    search.space = &space;
-    search.report = verify_costs_add;
-    search.ctx = &costs;
-    code = verify_search_with_progress(search, findings);
-    if (code == 0 && findings->defect_count > 0) {
+    verify_costs_init(&costs, &worst.timings.search.space->catalog);
+    code = verify_search_with_progress(&worst.timings);
+    if (code == 0 && verify_worst_conclude(&worst, subject, &why) != 0) {
+        code = cau_say_why("verify", why, CAU_EXIT_INTERNAL);
+    }
+    if (code == 0 && worst.defect) {
         CAU_TEXT(flags);
         vary_append_flags(&flags, table->vary, index, table->question);
         cau_say("verify", "a bug in Caucus was found; to see it, replace --vary by %s", flags.data);
         code = CAU_EXIT_INTERNAL;
     }
-    for (uint32_t i = 0; i < search.requirement_count; i++) {
-        row->verdict =
-            findings->extremes[i].value > search.requirements[i].limit ? SIM_FAIL : row->verdict;
-    }
-    set_figures(row, &costs, &space);
+    row->verdict = worst.verdict;
+    set_figures(row, &costs, worst.timings.search.space);
     *ret_faults = costs.count;
     free(costs.list);
-    verify_space_done(&space);
+    verify_worst_done(&worst);
     return code;
 }
 

@@ -16,11 +16,12 @@
 #define THOROUGH 400000u
 #define SHARES   4u
 
-#define OTHER_TIMINGS 16u
 #define QUICK_KINDS                                                                                \
     (1u << VERIFY_CRASH | 1u << VERIFY_SITE_POWER | 1u << VERIFY_SITE_LINK |                       \
      1u << VERIFY_WITNESS | 1u << VERIFY_UPDATE_FAILS | 1u << VERIFY_UPDATE_KILLS |                \
      1u << VERIFY_UPDATE_BREAKS)
+
+static const struct verify_search singles = {.faults = 1};
 
 enum loss { NO_LOSS, FOR_A_WHILE, FOR_GOOD };
 
@@ -29,20 +30,19 @@ bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, u
 {
     const struct verify_space_options options = {.seed = seed, .kinds = VERIFY_ALL_KINDS};
     *ret = (struct tune_faults){0};
-    if (!verify_space_init(&ret->space, present, &options, reterr_why)) {
+    if (!verify_timings_init(&ret->present, present, &options, &singles, reterr_why)) {
         return false;
     }
-    verify_costs_init(&ret->index, &ret->space.catalog);
-    ret->next = xcalloc(ret->index.count, sizeof *ret->next);
-    ret->losses = xcalloc(ret->index.count, present->service_count + 1);
+    verify_costs_init(&ret->index, &ret->present.search.space->catalog);
+    size_t count = (size_t)ret->index.count * ret->present.count;
+    ret->next = xcalloc(count, sizeof *ret->next);
+    ret->losses = xcalloc(count, present->service_count + 1);
     return true;
 }
 
 void tune_faults_done(struct tune_faults *faults)
 {
-    if (faults->next != NULL) {
-        verify_space_done(&faults->space);
-    }
+    verify_timings_done(&faults->present);
     free(faults->index.list);
     free(faults->next);
     free(faults->losses);
@@ -57,7 +57,8 @@ static bool run(struct verify_space *space, const struct verify_placement *place
     struct verify_measures measures;
     uint64_t extensions;
     verify_space_run(space, placement, &measures, &extensions);
-    for (uint32_t i = 0; i <= services; i++) {
+    for (uint32_t i = sim_timing_is_for_quorum(space->base.timing) ? services : 0; i <= services;
+         i++) {
         sim_nsec down = i < services ? measures.down[i] : measures.no_quorum;
         bool is_outage =
             i < services ? down - judge->planned.down[i] > judge->failover[i] + slack : down > 0;
@@ -96,11 +97,12 @@ static const struct verify_fault *fault_of(const struct verify_space *space, uin
 }
 
 /* Does this fault cause that loss with the present policy too, at some moment? */
-static bool is_known(struct tune_faults *faults, const struct verify_fault *fault, uint32_t what,
-                     uint8_t loss)
+static bool is_known_in(struct tune_faults *faults, uint32_t pass, const struct verify_fault *fault,
+                        uint32_t what, uint8_t loss)
 {
-    struct verify_space *space = &faults->space;
-    size_t index = (size_t)(verify_costs_find(&faults->index, fault) - faults->index.list);
+    struct verify_space *space = &faults->present.passes[pass].space;
+    size_t index = (size_t)pass * faults->index.count +
+                   (size_t)(verify_costs_find(&faults->index, fault) - faults->index.list);
     uint8_t *known = &faults->losses[index * (space->base.scenario.service_count + 1)];
     uint64_t stride = stride_for(space, space->catalog.duration_count, THOROUGH);
     while (known[what] < loss && faults->next[index] < space->plain.size) {
@@ -112,6 +114,19 @@ static bool is_known(struct tune_faults *faults, const struct verify_fault *faul
         }
     }
     return known[what] >= loss;
+}
+
+/* A loss in the typical timing is not excused by one that needs another timing. */
+static bool is_known(struct tune_faults *faults, struct sim_timing timing,
+                     const struct verify_fault *fault, uint32_t what, uint8_t loss)
+{
+    uint32_t passes = timing.kind == SIM_TIMING_TYPICAL ? 1 : faults->present.count;
+    for (uint32_t pass = 0; pass < passes; pass++) {
+        if (is_known_in(faults, pass, fault, what, loss)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static char *check_placement(struct tune_faults *faults, struct verify_space *space,
@@ -126,7 +141,8 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
         cau_text_say(&text, "`caucus verify` finds a bug in Caucus");
     }
     for (uint32_t what = quorum + 1; text.size == 0 && what-- > 0;) {
-        if (losses[what] > NO_LOSS && !is_known(faults, placement->faults, what, losses[what])) {
+        if (losses[what] > NO_LOSS &&
+            !is_known(faults, space->base.timing, placement->faults, what, losses[what])) {
             cau_text_printf(&text, "%s is %s%s",
                             what == quorum ? "quorum" : scenario->services[what].name,
                             what == quorum ? "lost" : "down",
@@ -140,33 +156,29 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     }
     faults->about_quorum = losses[quorum] > NO_LOSS && !faults->defect;
     cau_text_say(&text, " if ");
-    verify_describe_faults(&text, scenario, &(struct verify_result){.placement = *placement});
+    verify_describe_faults(
+        &text, scenario,
+        &(struct verify_result){.placement = *placement, .timing = space->base.timing});
     return cau_text_take(&text);
 }
 
-static char *check_timing(struct tune_faults *faults, const struct scenario *candidate,
-                          const struct verify_space_options *options, uint64_t budget)
+static char *check_timing(struct tune_faults *faults, struct verify_space *space, uint64_t budget)
 {
-    struct verify_space space;
     uint64_t by_cause[VERIFY_CAUSES] = {0}, tried = 0;
     char *why = NULL;
-    if (!verify_space_init(&space, candidate, options, &why)) {
-        return why;
+    for (uint32_t i = space->catalog.timeless; i < space->catalog.count; i++) {
+        by_cause[verify_kinds[space->catalog.faults[i].kind].cause]++;
     }
-    for (uint32_t i = space.catalog.timeless; i < space.catalog.count; i++) {
-        by_cause[verify_kinds[space.catalog.faults[i].kind].cause]++;
-    }
-    for (uint64_t number = 0; why == NULL && number < space.plain.size; number++) {
-        uint64_t alike = by_cause[verify_kinds[fault_of(&space, number)->kind].cause];
+    for (uint64_t number = 0; why == NULL && number < space->plain.size; number++) {
+        uint64_t alike = by_cause[verify_kinds[fault_of(space, number)->kind].cause];
         struct verify_placement placement;
-        if (find(&space, number, stride_for(&space, alike, budget), &placement)) {
-            why = check_placement(faults, &space, &placement);
+        if (find(space, number, stride_for(space, alike, budget), &placement)) {
+            why = check_placement(faults, space, &placement);
             tried++;
         }
     }
     faults->tried = tried;
-    faults->total = space.plain.size;
-    verify_space_done(&space);
+    faults->total = space->plain.size;
     return why;
 }
 
@@ -174,16 +186,20 @@ char *tune_faults_check(struct tune_faults *faults, const struct scenario *candi
                         enum tune_check check)
 {
     bool thorough = check == TUNE_THOROUGH;
-    struct verify_space_options options = {.seed = faults->space.judge.seed,
+    struct verify_space_options options = {.seed = faults->present.search.space->judge.seed,
                                            .kinds = thorough ? VERIFY_ALL_KINDS : QUICK_KINDS,
                                            .permanent = !thorough};
-    if (check != TUNE_RETIMED) {
-        return check_timing(faults, candidate, &options, thorough ? THOROUGH : QUICK);
-    }
+    struct verify_timings timings;
     char *why = NULL;
-    for (uint32_t i = 0; i < OTHER_TIMINGS && why == NULL; i++) {
-        options.seed++;
-        why = check_timing(faults, candidate, &options, QUICK / 2);
+    if (!verify_timings_init(&timings, candidate, &options, &singles, &why)) {
+        return why;
     }
+    if (check != TUNE_RETIMED) {
+        why = check_timing(faults, timings.search.space, thorough ? THOROUGH : QUICK);
+    }
+    for (uint32_t i = 1; check == TUNE_RETIMED && i < timings.count && why == NULL; i++) {
+        why = check_timing(faults, &timings.passes[i].space, THOROUGH);
+    }
+    verify_timings_done(&timings);
     return why;
 }

@@ -7,16 +7,16 @@
 #define TUNE_FAULTS_H
 
 #include "sim/study/verify/costs.h"
+#include "sim/study/verify/timings.h"
 
-/* Points into itself: do not move it. */
 struct tune_faults {
-    struct verify_space space; /* of the present policy, which is searched on demand */
-    struct verify_costs index; /* numbers the faults, whatever their moment and duration */
-    uint64_t *next;            /* by fault: the number at which its search continues */
-    uint8_t *losses;           /* by fault: the worst so far for each service, then for quorum */
-    uint64_t tried, total;     /* placements of the last check */
-    bool about_quorum;         /* the latest finding is a loss of quorum */
-    bool defect;               /* some placement has broken an invariant */
+    struct verify_timings present; /* of the present policy, which is searched on demand */
+    struct verify_costs index;     /* numbers the faults, whatever their moment and duration */
+    uint64_t *next;  /* by timing and fault: the number at which its search continues */
+    uint8_t *losses; /* by timing and fault: the worst so far for each service, then for quorum */
+    uint64_t tried, total; /* placements of the last check */
+    bool about_quorum;     /* the latest finding is a loss of quorum */
+    bool defect;           /* some placement has broken an invariant */
 };
 
 /* Returns false with a message (malloc'd). */
@@ -27,7 +27,8 @@ void tune_faults_done(struct tune_faults *faults);
 enum tune_check {
     TUNE_QUICK,    /* a sample of the likeliest culprits, in about half a second */
     TUNE_THOROUGH, /* every placement on up to eight nodes, and a sample on more */
-    TUNE_RETIMED   /* quick, under other seeds: the timing decides whether two restarts overlap */
+    TUNE_RETIMED   /* quick, in the other timings of `verify`, which decide whether two restarts
+                      overlap */
 };
 
 /* Returns NULL, or the first new loss (malloc'd): "quorum is lost if n1 hangs while n2 restarts" */

@@ -33,7 +33,11 @@ void verify_costs_add(void *ctx, const struct verify_row *row, uint64_t done, ui
     }
     const struct verify_result *result = &row->result;
     struct verify_fault_cost *cost = verify_costs_find(ctx, &result->placement.faults[0]);
-    cost->quorum_lost |= result->with_run.no_quorum > 0;
+    cost->quorum_lost |=
+        result->with_run.no_quorum > 0 && result->timing.kind != SIM_TIMING_UNMEASURED;
+    if (!sim_timing_is_realistic(result->timing)) {
+        return;
+    }
     cost->tried++;
     cost->aborted +=
         result->status != CAU_STATUS_SUCCEEDED && result->status != CAU_STATUS_PARTIALLY_FAILED;

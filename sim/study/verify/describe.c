@@ -5,6 +5,7 @@
 #include "sim/study/forecast.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 static void append_duration(struct cau_text *text, sim_nsec duration)
 {
@@ -110,6 +111,11 @@ void verify_describe_faults(struct cau_text *text, const struct scenario *scenar
         append_fault(text, scenario, &placement->faults[i], verify_happens_anyway(result));
     }
     cau_text_say(text, placement->count == 0 ? "nothing fails" : "");
+    if (result->timing.kind == SIM_TIMING_STRAGGLER) {
+        cau_text_printf(text, " (%s as straggler)", scenario->nodes[result->timing.node].name);
+    } else if (result->timing.kind != SIM_TIMING_TYPICAL) {
+        cau_text_printf(text, " (%s timing)", sim_timing_names[result->timing.kind]);
+    }
 }
 
 /* Before the next of `*left` clauses. */
@@ -135,6 +141,11 @@ static void append_quorum(struct cau_text *text, sim_nsec no_quorum)
     }
 }
 
+static bool has_unrealistic_length(const struct verify_result *result)
+{
+    return sim_timing_is_for_quorum(result->timing) && result->with_run.no_quorum != SIM_NEVER;
+}
+
 /* Nodes that the fault itself takes away are not worth a clause. */
 static bool mentions_nodes(const struct verify_result *result)
 {
@@ -143,7 +154,8 @@ static bool mentions_nodes(const struct verify_result *result)
 
 static bool mentions_service(const struct verify_result *result)
 {
-    return result->with_run.down > 0 && result->harm != VERIFY_LEFT_OUT;
+    return result->with_run.down > 0 && result->harm != VERIFY_LEFT_OUT &&
+           !has_unrealistic_length(result);
 }
 
 void verify_describe_cost(struct cau_text *text, const struct scenario *scenario,
@@ -153,7 +165,10 @@ void verify_describe_cost(struct cau_text *text, const struct scenario *scenario
     uint32_t all =
         (uint32_t)(cost->no_quorum > 0) + mentions_service(result) + mentions_nodes(result);
     uint32_t left = all;
-    if (cost->no_quorum > 0) {
+    if (cost->no_quorum > 0 && has_unrealistic_length(result)) {
+        append_joint(text, all, &left);
+        cau_text_say(text, "quorum is lost");
+    } else if (cost->no_quorum > 0) {
         append_joint(text, all, &left);
         append_quorum(text, cost->no_quorum);
     }
@@ -205,6 +220,9 @@ void verify_describe_case(struct cau_text *text, const struct scenario *scenario
         cau_text_say(text, "the simulation crashes");
     } else if (one->result.harm == VERIFY_DEFECT && one->requirement == UINT32_MAX) {
         cau_text_printf(text, "invariant %s is broken", one->result.rule);
+    } else if (one->measure != NULL && one->measure->quantity == SIM_DURATION) {
+        char span[CAU_UNIT_MAX];
+        cau_text_printf(text, "the run takes %s", forecast_span(one->measured, span));
     } else {
         struct verify_result shown = one->result;
         shown.harm = one->requirement != UINT32_MAX ? VERIFY_OUTAGE : shown.harm;
@@ -214,58 +232,72 @@ void verify_describe_case(struct cau_text *text, const struct scenario *scenario
     verify_describe_faults(text, scenario, &one->result);
 }
 
-static const char *quorum_remedy(const struct scenario *scenario,
-                                 const struct verify_result *result, enum verify_cause cause)
+/* `cost` is one of the result's two. */
+static char *effect_cell(const struct scenario *scenario, const struct verify_result *result,
+                         const struct verify_cost *cost)
 {
-    bool witness = scenario->quorum.device != CAU_QUORUM_DEVICE_NONE;
-    if (cause == VERIFY_BY_WITNESS && scenario->quorum.device == CAU_QUORUM_DEVICE_LMS &&
-        scenario->node_count >= 4) {
-        return "the witness algorithm ffsplit; with lms, quorum needs every node while the witness "
-               "is down";
+    struct cau_text text;
+    bool with_run = cost == &result->with_run;
+    cau_text_init(&text);
+    if (cost->no_quorum > 0) {
+        cau_text_say(&text, "quorum lost");
+        if (!has_unrealistic_length(result)) {
+            append_duration(&text, cost->no_quorum);
+        }
+    } else if (result->with_run.no_quorum > 0) {
+        cau_text_say(&text, "quorum holds");
     }
-    if (result->harm == VERIFY_QUORUM && scenario->options.policy.max_parallel_nodes > 1) {
-        return "update fewer nodes in parallel (--max-parallel-nodes)";
+    if (mentions_service(result) && cost->down > 0) {
+        cau_text_item(&text, "; ", "%s", scenario->services[result->service].name);
+        if (with_run && cost->down == SIM_NEVER && result->lost_services > 1) {
+            cau_text_printf(&text, " and %" PRIu32 " more", result->lost_services - 1);
+        }
+        cau_text_say(&text, " down");
+        append_duration(&text, cost->down);
     }
-    if (cause == VERIFY_BY_SITE && (!witness || scenario->witness_site != CAU_NO_NODE)) {
-        return "a witness (quorum device) at a site of its own";
+    if (mentions_nodes(result) && cost->out > 0) {
+        cau_text_item(&text, "; ", "%" PRIu32 " node%s left out", cost->out,
+                      cost->out == 1 ? "" : "s");
     }
-    if (cause == VERIFY_BY_SITE) {
-        return "more votes outside each site: additional nodes, or the witness algorithm lms";
-    }
-    return "at least five votes, from nodes and a witness, so that one is left to spare while a "
-           "node restarts";
+    cau_text_say(&text, text.size == 0 ? "no outage" : "");
+    return cau_text_take(&text);
 }
 
-const char *verify_remedy(const struct scenario *scenario, const struct verify_result *result)
+static char *exposure_cell(const struct verify_case *one)
 {
-    if (result->placement.count != 1) {
-        return NULL;
+    const struct verify_moments *moments = &one->pass->space.plain.moments;
+    sim_nsec exposure = verify_case_exposure(one), all = 0;
+    char spans[2][CAU_UNIT_MAX];
+    if (exposure == SIM_NEVER) {
+        return xstrdup(sim_timing_is_for_quorum(one->result.timing) ? "during restarts" : "-");
     }
-    const struct verify_fault *fault = &result->placement.faults[0];
-    enum verify_cause cause = verify_kinds[fault->kind].cause;
-    if (result->harm < VERIFY_LEFT_OUT || result->harm == VERIFY_DEFECT) {
-        return NULL;
+    for (uint32_t i = 0; i < moments->count; i++) {
+        all += moments->list[i].width;
     }
-    if (cause == VERIFY_BY_COORDINATOR) {
-        bool abandoned = result->status == CAU_STATUS_NONE || result->why == CAU_WHY_LOCK_LOST;
-        return abandoned ? "continue the run with `caucus run --take-over`" : NULL;
-    }
-    if (fault->kind == VERIFY_UPDATE_KILLS && scenario->options.policy.max_lost_nodes > 0 &&
-        result->with_run.out > 1) {
-        return "stop at the first node that does not come back (--max-lost-nodes 0)";
-    }
-    if (result->harm == VERIFY_QUORUM || result->harm == VERIFY_QUORUM_ANYWAY) {
-        return quorum_remedy(scenario, result, cause);
-    }
-    if (result->harm == VERIFY_OUTAGE && cause != VERIFY_BY_UPDATE &&
-        result->with_run.down == SIM_NEVER) {
-        return scenario->services[result->service].promotable
-                   ? "an additional replica that stays in sync while the others are updated"
-                   : "let the service run on another node or site";
-    }
-    if (result->harm == VERIFY_OUTAGE_ANYWAY) {
-        return scenario->fencing ? "let the service run on another node or site"
-                                 : "fencing, and another node on which the service can run";
-    }
-    return NULL;
+    return exposure == all
+               ? xstrdup("whole run")
+               : xasprintf("%s of %s",
+                           exposure < VERIFY_SECOND ? "<1s" : forecast_span(exposure, spans[0]),
+                           forecast_span(all, spans[1]));
+}
+
+void verify_cells_init(struct verify_cells *ret, const struct verify_case *one)
+{
+    const struct scenario *scenario = &one->pass->space.base.scenario;
+    const struct verify_result *result = &one->result;
+    struct cau_text fault;
+    cau_text_init(&fault);
+    verify_describe_faults(&fault, scenario, result);
+    cau_text_say(&fault, result->guessed ? " (placement guessed)" : "");
+    *ret = (struct verify_cells){
+        cau_text_take(&fault), effect_cell(scenario, result, &result->with_run),
+        effect_cell(scenario, result, &result->without_run), exposure_cell(one)};
+}
+
+void verify_cells_done(struct verify_cells *cells)
+{
+    free(cells->fault);
+    free(cells->effect);
+    free(cells->without_run);
+    free(cells->exposure);
 }

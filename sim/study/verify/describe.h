@@ -21,7 +21,11 @@ void verify_describe_cost_without_run(struct cau_text *text, const struct scenar
 void verify_describe_case(struct cau_text *text, const struct scenario *scenario,
                           const struct verify_case *one);
 
-/* What would avoid the harm; NULL: nothing is known to. */
-const char *verify_remedy(const struct scenario *scenario, const struct verify_result *result);
+/* A case as a row of the table, for the terminal and the page. */
+struct verify_cells {
+    char *fault, *effect, *without_run, *exposure;
+};
+void verify_cells_init(struct verify_cells *ret, const struct verify_case *one);
+void verify_cells_done(struct verify_cells *cells);
 
 #endif

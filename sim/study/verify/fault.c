@@ -35,6 +35,15 @@ const struct verify_kind_info verify_kinds[VERIFY_KINDS] = {
     [VERIFY_STOP] = {"stop", "stop request", VERIFY_BY_COORDINATOR, false, true},
 };
 
+uint32_t verify_kinds_without_run(void)
+{
+    uint32_t kinds = 0;
+    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
+        kinds |= (uint32_t)!verify_kinds[kind].needs_run << kind;
+    }
+    return kinds;
+}
+
 struct builder {
     struct verify_catalog *catalog;
     const struct scenario *scenario;
@@ -158,7 +167,8 @@ static void add_timed(const struct builder *builder)
     sim_nsec unnoticed = scenario->detection / 2;
     for (uint32_t node = 0; node < scenario->node_count; node++) {
         add_each_duration(builder, VERIFY_CRASH, node);
-        if (scenario->fencing) { /* which ends a hang */
+        if (scenario->fencing && scenario->fencing_action == FENCING_REBOOT &&
+            scenario->nodes[node].fencing_delay != SIM_NEVER) { /* which ends a hang */
             add_short_and_permanent(builder, VERIFY_HANG, node, unnoticed);
         } else {
             add_each_duration(builder, VERIFY_HANG, node);

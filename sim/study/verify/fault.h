@@ -55,6 +55,9 @@ struct verify_kind_info {
 };
 extern const struct verify_kind_info verify_kinds[VERIFY_KINDS];
 
+/* The bits of the kinds that also harm a cluster that is not being updated. */
+uint32_t verify_kinds_without_run(void);
+
 /* A point in a run, and the node state that describes it best. */
 struct verify_when {
     sim_nsec at;

@@ -4,10 +4,12 @@
 #include "core/util/alloc.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 size_t verify_findings_size(const struct verify_space *space)
 {
-    return sizeof(struct verify_findings) + ((size_t)space->plain.moments.count + 1) * VERIFY_KINDS;
+    return sizeof(struct verify_findings) +
+           ((size_t)space->plain.moments.count + 1) * sizeof(struct verify_effects);
 }
 
 struct verify_findings *verify_findings_new(const struct verify_space *space)
@@ -64,6 +66,62 @@ static void merge_extreme(struct verify_extreme *into, struct verify_extreme fro
     }
 }
 
+static void merge_longest(struct verify_longest *into, int64_t value,
+                          const struct verify_group *from)
+{
+    if (value > into->value ||
+        (value == into->value && value > 0 && precedes(from->id, into->group.id))) {
+        *into = (struct verify_longest){value, *from};
+    }
+}
+
+static void merge_effect(struct verify_effect *into, struct verify_effect from)
+{
+    sim_nsec seconds = from.most.down / VERIFY_SECOND, known = into->most.down / VERIFY_SECOND;
+    into->services =
+        (seconds >= known ? from.services : 0) | (known >= seconds ? into->services : 0);
+    into->most.down = MAX(into->most.down, from.most.down);
+    into->most.no_quorum = MAX(into->most.no_quorum, from.most.no_quorum);
+    into->most.out = MAX(into->most.out, from.most.out);
+}
+
+static void add_effect(struct verify_effects *effects, enum verify_kind kind,
+                       const struct verify_result *result)
+{
+    uint8_t harm = (uint8_t)(1u << result->harm);
+    effects->harms[kind] |= harm;
+    if (result->with_run.down == SIM_NEVER || result->with_run.no_quorum == SIM_NEVER) {
+        effects->permanent[kind] |= harm;
+    }
+    if (result->harm != VERIFY_DEFECT) {
+        merge_effect(&effects->by_group[result->harm][verify_kinds[kind].cause],
+                     (struct verify_effect){result->with_run, result->services});
+    }
+}
+
+static void merge_effects(struct verify_effects *into, const struct verify_effects *from)
+{
+    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
+        into->harms[kind] |= from->harms[kind];
+        into->permanent[kind] |= from->permanent[kind];
+    }
+    for (uint32_t harm = 0; harm < VERIFY_DEFECT; harm++) {
+        for (uint32_t cause = 0; cause < VERIFY_CAUSES; cause++) {
+            merge_effect(&into->by_group[harm][cause], from->by_group[harm][cause]);
+        }
+    }
+}
+
+static void add_longest(struct verify_findings *findings, const struct verify_row *row,
+                        struct verify_group one)
+{
+    struct verify_longest *longest = findings->longest[one.id.faults - 1];
+    merge_longest(&longest[SIM_NO_QUORUM], one.worst.with_run.no_quorum, &one);
+    one.worst.service = row->longest_service;
+    one.worst.with_run.down = row->longest;
+    merge_longest(&longest[SIM_DOWNTIME], row->longest, &one);
+}
+
 void verify_findings_add(struct verify_findings *findings, const struct verify_space *space,
                          struct verify_id id, const struct verify_row *row, uint32_t requirements)
 {
@@ -78,8 +136,7 @@ void verify_findings_add(struct verify_findings *findings, const struct verify_s
         uint32_t fault = 0, moment = 0;
         verify_space_split(space, id.number, &fault, &moment);
         uint8_t kind = space->catalog.faults[fault].kind;
-        findings->harms[moment != UINT32_MAX ? moment : findings->moment_count][kind] |=
-            (uint8_t)(1u << result->harm);
+        add_effect(&findings->moments[MIN(moment, findings->moment_count)], kind, result);
         cause = verify_kinds[kind].cause;
         one.kinds = 1u << kind;
     }
@@ -87,7 +144,8 @@ void verify_findings_add(struct verify_findings *findings, const struct verify_s
     findings->guessed += result->guessed;
     if (result->harm == VERIFY_DEFECT) {
         merge_defect(findings, &one);
-    } else if (id.faults > 0) {
+    } else if (row != NULL && id.faults > 0) {
+        add_longest(findings, row, one);
         merge_group(&findings->groups[id.faults - 1][result->harm][cause], &one);
     }
     if (id.faults == 1 && result->harm <= VERIFY_LEFT_OUT) {
@@ -101,6 +159,9 @@ void verify_findings_add(struct verify_findings *findings, const struct verify_s
     }
     for (uint32_t i = 0; row != NULL && i < requirements; i++) {
         merge_extreme(&findings->extremes[i], (struct verify_extreme){row->measured[i], id});
+        if (row->measured[i] >= 0) {
+            findings->guessed_out[i] = MAX(findings->guessed_out[i], row->guessed_out);
+        }
     }
 }
 
@@ -115,6 +176,12 @@ void verify_findings_merge(struct verify_findings *into, const struct verify_fin
         }
     }
     merge_group(&into->failovers, &from->failovers);
+    for (uint32_t i = 0; i < VERIFY_FAULTS_MAX; i++) {
+        for (uint32_t quantity = 0; quantity <= SIM_NO_QUORUM; quantity++) {
+            const struct verify_longest *longest = &from->longest[i][quantity];
+            merge_longest(&into->longest[i][quantity], longest->value, &longest->group);
+        }
+    }
     into->guessed += from->guessed;
     into->pairs += from->pairs;
     into->largest = from->largest > into->largest ? from->largest : into->largest;
@@ -123,11 +190,10 @@ void verify_findings_merge(struct verify_findings *into, const struct verify_fin
     }
     for (uint32_t i = 0; i < SIM_REQUIREMENTS_MAX; i++) {
         merge_extreme(&into->extremes[i], from->extremes[i]);
+        into->guessed_out[i] = MAX(into->guessed_out[i], from->guessed_out[i]);
     }
     for (uint32_t moment = 0; moment <= into->moment_count; moment++) {
-        for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
-            into->harms[moment][kind] |= from->harms[moment][kind];
-        }
+        merge_effects(&into->moments[moment], &from->moments[moment]);
     }
 }
 
@@ -148,9 +214,42 @@ sim_nsec verify_findings_danger(const struct verify_findings *findings,
     for (uint32_t moment = 0; moment < findings->moment_count; moment++) {
         uint32_t harms = 0;
         for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
-            harms |= verify_kinds[kind].cause == cause ? findings->harms[moment][kind] : 0;
+            harms |= verify_kinds[kind].cause == cause ? findings->moments[moment].harms[kind] : 0;
         }
         danger += harms >> harm & 1 ? space->plain.moments.list[moment].width : 0;
     }
     return danger;
+}
+
+static bool has_effect(const struct verify_effect *effect, const struct verify_result *result)
+{
+    const struct verify_cost *cost = &result->with_run, *most = &effect->most;
+    bool as_long = verify_is_about_as_long(most->down, cost->down) &&
+                   (cost->down == 0 || effect->services >> result->service % 64 & 1);
+    if (result->harm == VERIFY_LEFT_OUT) {
+        return most->out >= cost->out;
+    }
+    if (cost->no_quorum == 0) {
+        return as_long;
+    }
+    return (cost->no_quorum == SIM_NEVER ? most->no_quorum == SIM_NEVER : most->no_quorum > 0) &&
+           (cost->down != SIM_NEVER || as_long);
+}
+
+sim_nsec verify_findings_exposure(const struct verify_findings *findings,
+                                  const struct verify_space *space,
+                                  const struct verify_result *result)
+{
+    enum verify_cause cause = verify_kinds[result->placement.faults[0].kind].cause;
+    uint32_t first = result->harm < VERIFY_LEFT_OUT ? VERIFY_HARMLESS : result->harm;
+    sim_nsec exposure = 0;
+    for (uint32_t moment = 0; moment < findings->moment_count; moment++) {
+        bool possible = false;
+        for (uint32_t harm = first; harm < VERIFY_DEFECT; harm++) {
+            possible |= (result->harm != VERIFY_LEFT_OUT || harm == VERIFY_LEFT_OUT) &&
+                        has_effect(&findings->moments[moment].by_group[harm][cause], result);
+        }
+        exposure += possible ? space->plain.moments.list[moment].width : 0;
+    }
+    return exposure;
 }

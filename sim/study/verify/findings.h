@@ -13,6 +13,7 @@ struct verify_row {
     uint64_t extensions;         /* ways to add one more fault */
     sim_nsec longest;            /* the downtime of the service that is down longest */
     uint32_t longest_service, unpatched;
+    uint32_t guessed_out;                   /* see struct verify_measures */
     int64_t measured[SIM_REQUIREMENTS_MAX]; /* by requirement; -1: it does not apply */
 };
 
@@ -29,6 +30,23 @@ struct verify_extreme {
     struct verify_id id;
 };
 
+/* The longest downtime or loss of quorum, whoever is to blame. */
+struct verify_longest {
+    int64_t value;
+    struct verify_group group;
+};
+
+/* What the single faults that begin at one moment can do. */
+struct verify_effects {
+    uint8_t harms[VERIFY_KINDS];     /* a bit for each harm */
+    uint8_t permanent[VERIFY_KINDS]; /* the same, of faults after which quorum or a service stays
+                                        lost */
+    struct verify_effect {
+        struct verify_cost most;
+        uint64_t services; /* as in struct verify_result, of the faults with the longest downtime */
+    } by_group[VERIFY_DEFECT][VERIFY_CAUSES];
+};
+
 /* One block without pointers. */
 struct verify_findings {
     uint64_t by_harm[VERIFY_FAULTS_MAX + 1][VERIFY_HARMS]; /* placements, by number of faults */
@@ -39,9 +57,9 @@ struct verify_findings {
     struct verify_group defects[VERIFY_DEFECTS_MAX]; /* one for each rule, sorted by it */
     uint32_t defect_count, moment_count;
     struct verify_extreme extremes[SIM_REQUIREMENTS_MAX]; /* by requirement */
-    /* Of single faults: a bit for each harm that they did. A row for each moment, and a last one
-     * for the timeless faults. */
-    uint8_t harms[][VERIFY_KINDS];
+    struct verify_longest longest[VERIFY_FAULTS_MAX][SIM_NO_QUORUM + 1];
+    uint32_t guessed_out[SIM_REQUIREMENTS_MAX]; /* the most in a run to which each applies */
+    struct verify_effects moments[];            /* and a last element for the timeless faults */
 };
 
 size_t verify_findings_size(const struct verify_space *space);
@@ -60,5 +78,10 @@ uint64_t verify_findings_tried(const struct verify_findings *findings, uint32_t 
 sim_nsec verify_findings_danger(const struct verify_findings *findings,
                                 const struct verify_space *space, enum verify_harm harm,
                                 enum verify_cause cause);
+
+/* For how long of the run a fault with the same cause as this single one has the same effect. */
+sim_nsec verify_findings_exposure(const struct verify_findings *findings,
+                                  const struct verify_space *space,
+                                  const struct verify_result *result);
 
 #endif

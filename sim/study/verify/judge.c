@@ -166,12 +166,31 @@ static struct verify_cost cost_of(const struct scenario *scenario,
                                 measures->no_quorum, measures->out};
 }
 
+void verify_result_set_service(const struct scenario *scenario,
+                               const struct verify_measures *measures,
+                               const struct verify_measures *idle, uint32_t service,
+                               struct verify_result *result)
+{
+    result->service = service;
+    result->with_run = cost_of(scenario, measures, service);
+    if (idle->down != NULL) {
+        result->without_run = cost_of(scenario, idle, service);
+    }
+    result->services = result->lost_services = 0;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        result->services |=
+            (uint64_t)verify_is_about_as_long(measures->down[i], result->with_run.down) << i % 64;
+        result->lost_services += measures->down[i] == SIM_NEVER;
+    }
+}
+
 void verify_judge(const struct verify_judge *judge, const struct verify_placement *placement,
                   const struct verify_measures *measures, struct verify_measures *idle,
                   struct verify_result *ret)
 {
     const struct scenario *scenario = &judge->base->scenario;
     *ret = (struct verify_result){.placement = *placement,
+                                  .timing = judge->base->timing,
                                   .service = verify_longest_down(scenario, measures),
                                   .out_node = measures->out_node,
                                   .status = measures->status,
@@ -190,18 +209,29 @@ void verify_judge(const struct verify_judge *judge, const struct verify_placemen
         ret->harm = VERIFY_DEFECT;
         parse_rule(measures->violation, ret);
     }
-    ret->with_run = cost_of(scenario, measures, ret->service);
-    if (idle->down != NULL) {
-        ret->without_run = cost_of(scenario, idle, ret->service);
-    }
+    verify_result_set_service(scenario, measures, idle, ret->service, ret);
     if (ret->without_run.down > 0) {
         ret->unavoidable = excess(ret->without_run.down, judge->failover[ret->service]);
     }
 }
 
+bool verify_timing_applies(struct sim_timing timing, const struct sim_requirement *requirement)
+{
+    if (sim_timing_is_for_quorum(timing)) {
+        return requirement->quantity == SIM_NO_QUORUM;
+    }
+    if (requirement->quantity == SIM_DURATION) {
+        return !timing.no_deadlines;
+    }
+    return requirement->quantity == SIM_DOWNTIME || sim_timing_is_realistic(timing);
+}
+
 int64_t verify_measured(const struct scenario *scenario, const struct sim_requirement *requirement,
                         const struct verify_measures *measures)
 {
+    if (requirement->quantity == SIM_DURATION) {
+        return measures->end - scenario->coordinators[0].start;
+    }
     if (requirement->quantity != SIM_DOWNTIME) {
         return requirement->quantity == SIM_NO_QUORUM ? measures->no_quorum : measures->out;
     }
@@ -237,9 +267,10 @@ int verify_compare(const struct verify_result *a, const struct verify_result *b)
         return sign(a->harm, b->harm);
     }
     struct verify_cost x = weight(a), y = weight(b);
-    return x.down != y.down             ? sign(x.down, y.down)
-           : x.no_quorum != y.no_quorum ? sign(x.no_quorum, y.no_quorum)
-                                        : sign(x.out, y.out);
+    return x.down != y.down                       ? sign(x.down, y.down)
+           : x.no_quorum != y.no_quorum           ? sign(x.no_quorum, y.no_quorum)
+           : a->lost_services != b->lost_services ? sign(a->lost_services, b->lost_services)
+                                                  : sign(x.out, y.out);
 }
 
 bool verify_is_much_worse(const struct verify_result *a, const struct verify_result *b)

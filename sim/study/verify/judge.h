@@ -29,8 +29,12 @@ struct verify_cost {
 
 struct verify_result {
     struct verify_placement placement;
+    struct sim_timing timing;
     struct verify_cost with_run, without_run;
-    sim_nsec unavoidable; /* of the downtime: what exceeds a failover even without a run */
+    uint64_t
+        services; /* that are down about as long as `service`, or longer: bit i % 64 for each */
+    uint32_t lost_services; /* how many stay down */
+    sim_nsec unavoidable;   /* of the downtime: what exceeds a failover even without a run */
     uint32_t service;  /* the one that suffers most by the run, else the one that is down longest */
     uint32_t out_node; /* if any is out */
     uint8_t harm;      /* enum verify_harm */
@@ -71,6 +75,21 @@ void verify_judge_idle(const struct verify_judge *judge, const struct verify_pla
 /* The service that is down longest; service_count if there is none. */
 uint32_t verify_longest_down(const struct scenario *scenario,
                              const struct verify_measures *measures);
+
+/* Makes the result's downtimes those of this service. */
+void verify_result_set_service(const struct scenario *scenario,
+                               const struct verify_measures *measures,
+                               const struct verify_measures *idle, uint32_t service,
+                               struct verify_result *result);
+
+/* At least nine tenths of `than`, and permanent if that is. */
+static inline bool verify_is_about_as_long(sim_nsec duration, sim_nsec than)
+{
+    return duration >= than / 10 * 9;
+}
+
+/* Do runs with this timing say anything about the requirement? */
+bool verify_timing_applies(struct sim_timing timing, const struct sim_requirement *requirement);
 
 /* The figure that a requirement limits. */
 int64_t verify_measured(const struct scenario *scenario, const struct sim_requirement *requirement,

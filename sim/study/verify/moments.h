@@ -21,8 +21,9 @@ enum verify_rank {
 
 struct verify_moment {
     struct verify_when when;
-    sim_nsec width; /* until the next one; 0 while the run waits for a window */
-    uint8_t rank;   /* enum verify_rank */
+    sim_nsec width;  /* until the next one; 0 while the run waits for a window */
+    uint32_t absent; /* nodes whose cluster software does not run */
+    uint8_t rank;    /* enum verify_rank */
     bool locked;
 };
 
@@ -37,6 +38,7 @@ struct verify_moments {
     sim_nsec from, last;
     sim_nsec lead; /* of that second moment */
     uint32_t count, minor;
+    uint32_t absent; /* kept up to date by the caller */
     bool locked;
     struct verify_when *nodes; /* the state of each */
     uint32_t node_count;

@@ -54,13 +54,16 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
     }
     verify_space_run(space, &placement, &measures, &row->extensions);
     verify_judge(&space->judge, &placement, &measures, idle, &row->result);
+    row->guessed_out = measures.guessed_out;
     row->unpatched = measures.unpatched;
     row->longest_service = verify_longest_down(scenario, &measures);
     row->longest = scenario->service_count > 0 ? measures.down[row->longest_service] : 0;
     for (uint32_t i = 0; i < search->requirement_count; i++) {
-        row->measured[i] = id.faults <= verify_required_faults(search, i)
-                               ? verify_measured(scenario, &search->requirements[i], &measures)
-                               : -1;
+        row->measured[i] =
+            id.faults <= verify_required_faults(search, i) &&
+                    verify_timing_applies(space->base.timing, &search->requirements[i])
+                ? verify_measured(scenario, &search->requirements[i], &measures)
+                : -1;
     }
     free(measures.down);
     free(own.down);

@@ -101,6 +101,26 @@ static void thin_out(struct verify_moments *moments, uint64_t most)
     moments->step_count = 0;
 }
 
+/* Keeps the moments at which a node has just left, and at least `least` are absent. During a long
+ * absence, a later fault cannot cost quorum unless one at this moment does. */
+static void keep_departures(struct verify_moments *moments, uint32_t least)
+{
+    uint32_t kept = 0, before = 0, most = 0;
+    for (uint32_t i = 0; i < moments->count; i++) {
+        most = moments->list[i].absent > most ? moments->list[i].absent : most;
+    }
+    for (uint32_t i = 0; i < moments->count; i++) {
+        struct verify_moment moment = moments->list[i];
+        if (moment.absent > before && moment.absent >= least) {
+            moment.rank = moment.absent == most ? VERIFY_KEY_MOMENT : VERIFY_COARSE_MOMENT;
+            moments->list[kept++] = moment;
+        }
+        before = moment.absent;
+    }
+    moments->count = kept;
+    moments->step_count = 0;
+}
+
 bool verify_space_init(struct verify_space *ret, const struct scenario *scenario,
                        const struct verify_space_options *options, char **reterr_why)
 {
@@ -108,7 +128,7 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     struct verify_measures planned;
     struct verify_trial trial;
     *ret = (struct verify_space){.judge = {.seed = options->seed}};
-    verify_base_init(&ret->base, scenario);
+    verify_base_init(&ret->base, scenario, options->timing);
     if (!verify_trial_begin(&trial, &ret->base.scenario, options->seed, reterr_why)) {
         verify_base_done(&ret->base);
         return false;
@@ -118,6 +138,10 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     ret->idle = xcalloc(ret->catalog.count, sizeof *ret->idle);
     course_init(ret, &none, &ret->plain, &planned);
     verify_judge_init(&ret->judge, &ret->base, options->seed, &planned);
+    if (sim_timing_is_for_quorum(options->timing)) {
+        keep_departures(&ret->plain.moments, options->timing.kind == SIM_TIMING_STRAGGLER ? 2 : 1);
+        ret->plain.size = size_of(ret, &none, ret->plain.moments.count);
+    }
     if (options->singles_max > 0 && ret->plain.size > options->singles_max &&
         timed_count(ret) > 0) {
         uint64_t most = options->singles_max / timed_count(ret);

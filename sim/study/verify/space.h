@@ -22,6 +22,7 @@ struct verify_space_options {
     uint32_t kinds;       /* bits of enum verify_kind */
     bool permanent;       /* only faults that last for ever */
     uint64_t singles_max; /* fewer moments are used to keep within it; 0: no limit */
+    struct sim_timing timing;
 };
 
 /* A run with some faults, on which one more is placed. */
@@ -39,7 +40,7 @@ struct verify_space {
     struct verify_judge judge;
     struct verify_course plain;   /* without faults */
     struct verify_measures *idle; /* by fault of the catalog: see verify_judge */
-    /* What consecutive numbers share. */
+                                  /* What consecutive numbers share. */
     struct verify_course drawn;
     struct verify_id drawn_id;
     uint64_t drawn_first;

@@ -11,10 +11,25 @@
 #define HOUR   (3600 * VERIFY_SECOND)
 #define SETTLE HOUR /* after the run and the faults have ended */
 
+static uint32_t count_absent(const struct scenario *scenario, const struct sim_world *world)
+{
+    uint32_t absent = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        struct sim_node_truth truth;
+        sim_world_node(world, i, &truth);
+        absent += !truth.running && scenario->nodes[i].kind == CAU_KIND_MEMBER &&
+                  scenario->nodes[i].online;
+    }
+    return absent;
+}
+
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
 {
     struct verify_trial *trial = ctx;
     service_meter_event(&trial->meter, world, event);
+    if (trial->moments.nodes != NULL) {
+        trial->moments.absent = count_absent(trial->scenario, world);
+    }
     if (event->kind == SIM_QUORUM_LOST && trial->no_quorum_since == SIM_NEVER) {
         trial->no_quorum_since = event->at;
     } else if (event->kind == SIM_QUORUM_BACK && trial->no_quorum_since != SIM_NEVER) {
@@ -22,6 +37,7 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
         trial->no_quorum_since = SIM_NEVER;
     } else if (event->kind == SIM_PLACEMENT_GUESSED) {
         trial->guessed = true;
+        trial->guessed_out = event->value > trial->guessed_out ? event->value : trial->guessed_out;
     } else if (event->kind == SIM_COORDINATOR_ENDED || event->kind == SIM_COORDINATOR_DIED) {
         trial->halt = true;
     }
@@ -66,6 +82,7 @@ bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenari
                                  .checker = has_run ? sim_checker_new(scenario) : NULL,
                                  .patched = xcalloc(scenario->node_count, sizeof(bool)),
                                  .no_quorum_since = SIM_NEVER,
+
                                  .over = !has_run};
     ret->moments.lead = scenario->detection / 2 / 1000000 * 1000000;
     service_meter_init(&ret->meter, scenario);
@@ -153,7 +170,8 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
         .no_quorum = trial->no_quorum_since == SIM_NEVER ? trial->no_quorum : SIM_NEVER,
         .down = xcalloc(scenario->service_count, sizeof *ret->down),
         .end = end,
-        .guessed = trial->guessed};
+        .guessed = trial->guessed,
+        .guessed_out = trial->guessed_out};
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct service_downtime *service = &trial->meter.services[i];
         ret->down[i] = service->down ? SIM_NEVER : service->total;
@@ -168,6 +186,7 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
                      sim_checker_first(trial->checker));
         }
         const struct sim_outcome_coordinator *last = &outcome.coordinators[sim_principal(&outcome)];
+        ret->took_node_out = outcome.suspend_count > 0 || outcome.restart_count > 0;
         ret->status = last->ended ? last->status.status : CAU_STATUS_NONE;
         ret->why = last->ended ? last->status.why : CAU_WHY_NONE;
         sim_outcome_done(&outcome);

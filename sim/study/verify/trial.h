@@ -12,14 +12,16 @@
  * after the end of the faults. SIM_NEVER: it has not recovered by then. */
 struct verify_measures {
     sim_nsec no_quorum;
-    sim_nsec *down;     /* by service; malloc'd */
-    sim_nsec end;       /* of the run */
-    uint32_t out;       /* nodes that are off, outside the cluster or in our standby at last */
-    uint32_t out_node;  /* one of them, if possible one in standby */
-    uint32_t unpatched; /* nodes that are not excluded and have not succeeded */
-    uint8_t status;     /* enum cau_status; NONE: the last coordinator died, or waits */
-    uint8_t why;        /* enum cau_reason */
-    bool guessed;       /* the scenario does not know where roles go in a state that it reached */
+    sim_nsec *down;       /* by service; malloc'd */
+    sim_nsec end;         /* of the run */
+    uint32_t out;         /* nodes that are off, outside the cluster or in our standby at last */
+    uint32_t out_node;    /* one of them, if possible one in standby */
+    uint32_t unpatched;   /* nodes that are not excluded and have not succeeded */
+    uint8_t status;       /* enum cau_status; NONE: the last coordinator died, or waits */
+    uint8_t why;          /* enum cau_reason */
+    bool took_node_out;   /* the run drained or restarted one */
+    bool guessed;         /* the scenario does not know where roles go in a state that it reached */
+    uint32_t guessed_out; /* the most nodes that were out in such a state */
     char violation[VERIFY_VIOLATION_MAX]; /* the first broken invariant, or "" */
 };
 
@@ -33,6 +35,7 @@ struct verify_trial {
     struct verify_moments moments;
     bool *patched; /* by node */
     sim_nsec no_quorum, no_quorum_since;
+    uint32_t guessed_out;
     bool guessed, over;
     bool halt; /* when a coordinator ends, so that transfers stay under way */
 };

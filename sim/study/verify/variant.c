@@ -25,7 +25,6 @@ static void clear_rates(struct verify_base *base)
     clear_rate(base, &s->gate.failure);
     for (uint32_t i = 0; i < s->node_count; i++) {
         clear_rate(base, &s->nodes[i].soft_reboot_failure);
-        s->nodes[i].turn_policy = 0; /* the estimate of its turn depended on the rates */
     }
     for (uint32_t i = 0; i < s->plugin_count; i++) {
         clear_rate(base, &s->plugins[i].scan_failure);
@@ -56,23 +55,22 @@ static void make_lists(struct verify_base *base)
     }
 }
 
-void verify_base_init(struct verify_base *ret, const struct scenario *scenario)
+void verify_base_init(struct verify_base *ret, const struct scenario *scenario,
+                      struct sim_timing timing)
 {
     struct scenario *s = &ret->scenario;
-    *ret = (struct verify_base){.scenario = *scenario, .coordinator = scenario->coordinators[0]};
-    ret->coordinator.node = CAU_NO_NODE;
-    ret->coordinator.start = ret->coordinator.start == SIM_NEVER ? 0 : ret->coordinator.start;
-    ret->coordinator.when = never;
-    s->coordinators = &ret->coordinator;
+    *ret = (struct verify_base){.timing = timing};
+    sim_view_init(s, scenario);
+    sim_timing_apply(s, timing);
+    struct scenario_coordinator *coordinator = &s->coordinators[0];
+    coordinator->node = CAU_NO_NODE;
+    coordinator->start = coordinator->start == SIM_NEVER ? 0 : coordinator->start;
+    coordinator->when = never;
     s->coordinator_count = 1;
     s->expect = s->expect_heap = s->expect_simgrid = no_expectation;
-
-    s->nodes = xmemdup(s->nodes, s->node_count, sizeof *s->nodes);
-    s->plugins = xmemdup(s->plugins, s->plugin_count, sizeof *s->plugins);
-    s->updates = xmemdup(s->updates, s->update_count, sizeof *s->updates);
     s->fault_count = s->request_count = 0;
     s->assumed = NULL;
-    s->options.policy.step = ret->coordinator.options.policy.step = false;
+    s->options.policy.step = coordinator->options.policy.step = false;
     ret->removed_faults = scenario->fault_count > 0 || scenario->request_count > 0;
     clear_rates(ret);
     make_lists(ret);
@@ -80,9 +78,7 @@ void verify_base_init(struct verify_base *ret, const struct scenario *scenario)
 
 void verify_base_done(struct verify_base *base)
 {
-    free(base->scenario.nodes);
-    free(base->scenario.plugins);
-    free(base->scenario.updates);
+    sim_view_done(&base->scenario);
     free(base->indexes);
     free(base->site_nodes);
     free(base->site_first);
@@ -246,7 +242,7 @@ void verify_variant_init(struct verify_variant *ret, const struct verify_base *b
     struct scenario *s = &ret->scenario;
     *ret = (struct verify_variant){.scenario = base->scenario,
                                    .base = base,
-                                   .coordinators = {base->coordinator},
+                                   .coordinators = {base->scenario.coordinators[0]},
                                    .anchored = form == VERIFY_BY_STATE};
     s->faults = ret->faults;
     s->coordinators = ret->coordinators;

@@ -5,6 +5,7 @@
 #ifndef VERIFY_VARIANT_H
 #define VERIFY_VARIANT_H
 
+#include "sim/study/timing.h"
 #include "sim/study/verify/fault.h"
 #include "sim/world/world.h"
 
@@ -12,14 +13,15 @@
  * the cluster. It has no `step` either, because nobody would let the paused run continue. */
 struct verify_base {
     struct scenario scenario;
-    struct scenario_coordinator coordinator;
+    struct sim_timing timing;
     uint32_t *indexes;    /* 0, 1, 2, ...: lists of one node, site or service point into it */
     uint32_t *site_nodes; /* the nodes, site by site */
     uint32_t *site_first; /* by site, and one more: where its nodes begin */
     bool removed_faults;  /* the user's scenario had some of the above */
 };
 
-void verify_base_init(struct verify_base *ret, const struct scenario *scenario);
+void verify_base_init(struct verify_base *ret, const struct scenario *scenario,
+                      struct sim_timing timing);
 void verify_base_done(struct verify_base *base);
 
 /* A site that loses power takes its witness along: two entries. */

@@ -1,0 +1,225 @@
+/* See timings.h. */
+#include "sim/study/verify/timings.h"
+
+#include "core/util/owned.h"
+
+#include <sys/param.h>
+
+#define FIXED_PASSES 6u /* all but those of stragglers */
+
+static bool add_pass(struct verify_timings *timings, const struct scenario *scenario,
+                     const struct verify_space_options *options, char **reterr_why)
+{
+    struct verify_pass *pass = &timings->passes[timings->count];
+    if (!verify_space_init(&pass->space, scenario, options, reterr_why)) {
+        return false;
+    }
+    pass->findings = verify_findings_new(&pass->space);
+    timings->count++;
+    return true;
+}
+
+/* If a deadline cuts the slower run short, a second pass covers the remaining nodes. */
+static bool add_slower(struct verify_timings *timings, const struct scenario *scenario,
+                       struct verify_space_options options, enum sim_timing_kind kind,
+                       char **reterr_why)
+{
+    struct scenario view;
+    options.timing.kind = kind;
+    sim_view_init(&view, scenario);
+    bool differs = sim_timing_apply(&view, options.timing);
+    sim_view_done(&view);
+    if (!differs) {
+        return true;
+    }
+    if (!add_pass(timings, scenario, &options, reterr_why)) {
+        return false;
+    }
+    const struct cau_options *run = &scenario->coordinators[0].options;
+    options.timing.no_deadlines = run->window_count > 0 || run->policy.stop_after_ms != CAU_NEVER ||
+                                  run->policy.begin_until_ms != CAU_NEVER;
+    bool cut_short = timings->passes[timings->count - 1].space.judge.planned.unpatched >
+                     timings->passes[0].space.judge.planned.unpatched;
+    return !options.timing.no_deadlines || !cut_short ||
+           add_pass(timings, scenario, &options, reterr_why);
+}
+
+/* Otherwise only the number of overlapping restarts matters, and not whose they are. */
+static bool voters_differ(const struct scenario *scenario)
+{
+    bool differ = scenario->site_count > 1 || scenario_tie_breaker(scenario) != CAU_NO_NODE;
+    for (uint32_t i = 1; i < scenario->node_count; i++) {
+        differ |= scenario->nodes[i].votes != scenario->nodes[0].votes;
+    }
+    return differ;
+}
+
+static bool add_overlaps(struct verify_timings *timings, const struct scenario *scenario,
+                         struct verify_space_options options, char **reterr_why)
+{
+    const struct verify_space *typical = &timings->passes[0].space;
+    options.kinds = typical->catalog.kinds & verify_kinds_without_run();
+    options.timing = (struct sim_timing){.kind = SIM_TIMING_OVERLAP, .no_deadlines = true};
+    if (options.kinds == 0 || !typical->judge.planned.took_node_out) {
+        return true;
+    }
+    bool ok = add_pass(timings, scenario, &options, reterr_why);
+    if (scenario->coordinators[0].options.policy.max_parallel_nodes == 1 ||
+        !voters_differ(scenario)) {
+        return ok;
+    }
+    options.timing.kind = SIM_TIMING_STRAGGLER;
+    options.permanent = true;
+    options.singles_max /= options.singles_max > scenario->node_count ? scenario->node_count : 1;
+    if (options.singles_max > 0 && options.singles_max < typical->catalog.count) {
+        return ok; /* the budget does not cover one moment for each */
+    }
+    for (; ok && options.timing.node < scenario->node_count; options.timing.node++) {
+        ok = add_pass(timings, scenario, &options, reterr_why);
+    }
+    return ok;
+}
+
+static bool needs_measurements(const struct verify_search *search)
+{
+    const struct sim_timing timing = {.kind = SIM_TIMING_UNMEASURED};
+    for (uint32_t i = 0; i < search->requirement_count; i++) {
+        if (verify_timing_applies(timing, &search->requirements[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool verify_timings_init(struct verify_timings *ret, const struct scenario *scenario,
+                         const struct verify_space_options *options,
+                         const struct verify_search *search, char **reterr_why)
+{
+    *ret = (struct verify_timings){
+        .search = *search,
+        .passes = xcalloc(FIXED_PASSES + scenario->node_count, sizeof *ret->passes)};
+    ret->search.space = &ret->passes[0].space;
+    bool ok = add_pass(ret, scenario, options, reterr_why) &&
+              add_slower(ret, scenario, *options, SIM_TIMING_SLOW, reterr_why) &&
+              add_overlaps(ret, scenario, *options, reterr_why) &&
+              (!needs_measurements(search) ||
+               add_slower(ret, scenario, *options, SIM_TIMING_UNMEASURED, reterr_why));
+    if (!ok) {
+        verify_timings_done(ret);
+    }
+    return ok;
+}
+
+void verify_timings_done(struct verify_timings *timings)
+{
+    for (uint32_t i = 0; i < timings->count; i++) {
+        verify_space_done(&timings->passes[i].space);
+        free(timings->passes[i].findings);
+    }
+    free(timings->passes);
+    *timings = (struct verify_timings){0};
+}
+
+/* Further timings try several faults at once only where a requirement is about those. */
+static struct verify_search search_of(const struct verify_timings *timings, uint32_t pass)
+{
+    struct verify_search search = timings->search;
+    uint32_t required = 1;
+    search.space = &timings->passes[pass].space;
+    struct sim_timing timing = search.space->base.timing;
+    for (uint32_t i = 0; timing.kind != SIM_TIMING_STRAGGLER && i < search.requirement_count; i++) {
+        if (verify_timing_applies(timing, &search.requirements[i])) {
+            required = MAX(required, verify_required_faults(&search, i));
+        }
+    }
+    search.faults = pass == 0 ? search.faults : MIN(search.faults, required);
+    return search;
+}
+
+struct progress {
+    const struct verify_search *search;
+    uint64_t done, later; /* runs so far, and an estimate for the passes to come */
+};
+
+static void report(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
+{
+    struct progress *progress = ctx;
+    uint64_t left = (total > done ? total - done : 0) + progress->later;
+    progress->done++;
+    progress->search->report(progress->search->ctx, row, progress->done, progress->done + left);
+}
+
+static uint64_t runs_of(struct verify_search search)
+{
+    return (search.space->plain.size + search.budget * (search.faults - 1)) / MAX(search.shards, 1);
+}
+
+int verify_timings_run(struct verify_timings *timings, char **reterr_why)
+{
+    struct progress progress = {.search = &timings->search};
+    for (uint32_t i = 0; i < timings->count; i++) {
+        progress.later += runs_of(search_of(timings, i));
+    }
+    for (uint32_t i = 0; i < timings->count; i++) {
+        struct verify_pass *pass = &timings->passes[i];
+        struct verify_search search = search_of(timings, i);
+        progress.later -= runs_of(search);
+        search.ctx = &progress;
+        search.report = search.report != NULL ? report : NULL;
+        free(pass->findings);
+        pass->findings = verify_findings_new(&pass->space);
+        int rc = verify_search_run(&search, pass->findings, reterr_why);
+        if (rc != 0) {
+            return rc;
+        }
+    }
+    return 0;
+}
+
+bool verify_timings_have_all_pairs(const struct verify_timings *timings)
+{
+    for (uint32_t i = 0; i < timings->count; i++) {
+        struct verify_search search = search_of(timings, i);
+        if (search.faults > 1 &&
+            !verify_search_has_all_pairs(&search, timings->passes[i].findings)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+struct verify_pass *verify_timings_worst_group(const struct verify_timings *timings,
+                                               enum verify_harm harm, enum verify_cause cause)
+{
+    struct verify_pass *worst = NULL;
+    const struct verify_result *result = NULL;
+    for (uint32_t i = 0; i < timings->count; i++) {
+        struct verify_pass *pass = &timings->passes[i];
+        const struct verify_group *group = &pass->findings->groups[0][harm][cause];
+        struct sim_timing timing = pass->space.base.timing;
+        bool counts = sim_timing_is_realistic(timing) ||
+                      (sim_timing_is_for_quorum(timing) && harm == VERIFY_QUORUM && worst == NULL);
+        if (counts && group->count > 0 &&
+            (result == NULL || verify_compare(&group->worst, result) > 0)) {
+            worst = pass;
+            result = &group->worst;
+        }
+    }
+    return worst;
+}
+
+struct verify_pass *verify_timings_worst_value(const struct verify_timings *timings,
+                                               uint32_t requirement)
+{
+    struct verify_pass *worst = &timings->passes[0];
+    for (uint32_t i = 1; i < timings->count; i++) {
+        struct verify_pass *pass = &timings->passes[i];
+        struct sim_timing timing = pass->space.base.timing;
+        int64_t value = worst->findings->extremes[requirement].value;
+        if (pass->findings->extremes[requirement].value > value &&
+            (sim_timing_is_realistic(timing) || (sim_timing_is_for_quorum(timing) && value <= 0))) {
+            worst = pass;
+        }
+    }
+    return worst;
+}

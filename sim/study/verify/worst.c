@@ -1,0 +1,126 @@
+/* See worst.h. */
+#include "sim/study/verify/worst.h"
+
+#include "core/util/owned.h"
+#include "core/util/units.h"
+#include "sim/study/forecast.h"
+#include "sim/study/verify/describe.h"
+
+#include <sys/param.h>
+
+static enum sim_missing find_missing(const struct verify_timings *timings, uint32_t index,
+                                     uint32_t *ret_nodes_out)
+{
+    const struct sim_requirement *requirement = &timings->search.requirements[index];
+    const struct scenario *scenario = &timings->search.space->base.scenario;
+    bool needs_durations = false;
+    *ret_nodes_out = 0;
+    for (uint32_t i = 0; i < timings->count; i++) {
+        const struct verify_pass *pass = &timings->passes[i];
+        *ret_nodes_out = MAX(*ret_nodes_out, pass->findings->guessed_out[index]);
+        needs_durations |= pass->space.base.timing.kind == SIM_TIMING_UNMEASURED &&
+                           pass->findings->extremes[index].value > requirement->limit;
+    }
+    if (!timings->search.space->judge.planned.took_node_out) {
+        return SIM_MISSING_RUN;
+    }
+    if (requirement->quantity != SIM_NO_QUORUM && *ret_nodes_out > 0 &&
+        scenario_placement_is_unasked(scenario, *ret_nodes_out)) {
+        return SIM_MISSING_PLACEMENTS;
+    }
+    if (requirement->quantity == SIM_DOWNTIME && scenario_fencing_is_unread(scenario) &&
+        (timings->search.space->catalog.kinds & verify_kinds_without_run()) != 0) {
+        return SIM_MISSING_FENCING;
+    }
+    return needs_durations ? SIM_MISSING_DURATIONS : SIM_MISSING_NOTHING;
+}
+
+static bool overlap_costs_quorum(const struct verify_cases *cases)
+{
+    for (uint32_t i = 0; i < cases->count; i++) {
+        if (sim_timing_is_for_quorum(cases->list[i].result.timing)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void describe_no_violation(struct cau_text *text, const struct verify_worst *worst,
+                                  uint32_t index)
+{
+    const struct verify_search *search = &worst->timings.search;
+    enum sim_quantity quantity = search->requirements[index].quantity;
+    int64_t value =
+        verify_timings_worst_value(&worst->timings, index)->findings->extremes[index].value;
+    char span[CAU_UNIT_MAX];
+    cau_text_say(text, verify_required_faults(search, index) > 1
+                           ? "holds in every run that was tried"
+                           : "holds for every single fault that was tried");
+    if ((quantity == SIM_DOWNTIME || quantity == SIM_DURATION) && value > 0) {
+        cau_text_printf(text, " (at most %s)", forecast_span(value, span));
+    }
+    if (search->space->judge.planned.status != CAU_STATUS_SUCCEEDED) {
+        cau_text_say(text, ", but the run does not succeed even without a fault");
+    } else if (quantity == SIM_DOWNTIME && overlap_costs_quorum(&worst->cases)) {
+        cau_text_say(text, ", but with other durations a fault can cost quorum");
+    }
+}
+
+static struct sim_judgement judge(const struct verify_worst *worst, uint32_t index,
+                                  struct sim_subject subject)
+{
+    const struct scenario *scenario = &worst->timings.search.space->base.scenario;
+    const struct verify_case *violation = verify_violation(&worst->cases, index);
+    uint32_t nodes_out;
+    enum sim_missing missing = find_missing(&worst->timings, index, &nodes_out);
+    CAU_TEXT(detail);
+    if (violation != NULL) {
+        verify_describe_case(&detail, scenario, violation);
+    } else if (worst->defect) {
+        cau_text_say(&detail, "a fault reveals a bug in Caucus");
+    } else if (missing != SIM_MISSING_NOTHING) {
+        cau_text_say(&detail, "no violation was found");
+    } else {
+        describe_no_violation(&detail, worst, index);
+    }
+    return sim_judge_evidence(violation != NULL, !worst->defect, detail.data, missing, nodes_out,
+                              scenario, subject);
+}
+
+int verify_worst_conclude(struct verify_worst *worst, struct sim_subject subject, char **reterr_why)
+{
+    int rc = verify_cases_make(&worst->timings, &worst->cases, reterr_why);
+    if (rc != 0) {
+        return rc;
+    }
+    for (uint32_t i = 0; i < worst->cases.count; i++) {
+        worst->defect |= worst->cases.list[i].result.harm == VERIFY_DEFECT;
+    }
+    for (uint32_t i = 0; i < worst->timings.search.requirement_count; i++) {
+        worst->judgements[i] = judge(worst, i, subject);
+        worst->verdict = sim_verdict_worse(worst->verdict, worst->judgements[i].verdict);
+    }
+    return 0;
+}
+
+int verify_worst_search(struct verify_worst *ret, const struct scenario *scenario,
+                        const struct verify_space_options *options,
+                        const struct verify_search *search, struct sim_subject subject,
+                        char **reterr_why)
+{
+    *ret = (struct verify_worst){0};
+    if (!verify_timings_init(&ret->timings, scenario, options, search, reterr_why) ||
+        verify_timings_run(&ret->timings, reterr_why) != 0) {
+        return -1;
+    }
+    return verify_worst_conclude(ret, subject, reterr_why);
+}
+
+void verify_worst_done(struct verify_worst *worst)
+{
+    for (uint32_t i = 0; i < SIM_REQUIREMENTS_MAX; i++) {
+        sim_judgement_clear(&worst->judgements[i]);
+    }
+    free(worst->cases.list);
+    verify_timings_done(&worst->timings);
+}
