@@ -226,7 +226,7 @@ static void on_read(struct cau_core *core, const struct cau_result *result, stru
     } else if (result->lock.phase == CAU_LOCK_FREE || mine) {
         if (core->plan.mode == CAU_MODE_RECOVER) {
             core->notes |= has_rest(result) ? CAU_NOTE_RECOVERED : CAU_NOTE_NOTHING_TO_RECOVER;
-        } else if (!mine && core->lock.foreign_seen && !has_rest(result)) {
+        } else if (!mine && core->lock.foreign_seen && !core->touched && !has_rest(result)) {
             foreign_gone(core, same_run, ret);
             return;
         } else if (!mine && core->after_replay && (core->touched || was_ended(core, result))) {
