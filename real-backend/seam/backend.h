@@ -84,7 +84,8 @@ struct measure {
     cau_msec answered_at; /* the end of the last measurement since the last change */
     cau_msec baseline_at;
     cau_msec attributes_at; /* its agents have set their attributes by then */
-    bool updated;           /* an installation or restart was ordered, so the baseline is final */
+    bool unverified_reported;
+    bool updated; /* an installation or restart was ordered, so the baseline is final */
 };
 
 /* One node's session and what is known through it. */
@@ -100,6 +101,7 @@ struct link {
     struct upload_slot upload;
     char *cib; /* of its last look, taken at `cib_at` */
     cau_msec cib_at;
+    cau_msec suspend_ended_at; /* of its last SUSPEND whose effect is uncertain, or 0 */
     uint64_t look_n;
     cau_msec look_sent;
     cau_msec floor;  /* no later look of this session is older than this, by our clock */

@@ -57,8 +57,8 @@ bool capabilities_need_call(const struct guard *guard, uint32_t node,
 void capabilities_record(struct readings *ret, const struct guard *guard, uint32_t node,
                          const struct readings *results, struct strv *ret_unmeasured);
 
-/* Returns the message about that list, malloc'd. */
-char *capabilities_describe_risk(const struct strv *unmeasured);
+/* Returns the message about that list, malloc'd. `when` is "before" or "after". */
+char *capabilities_describe_risk(const struct strv *unmeasured, const char *when);
 
 /* Adds a note of the verb Measure to the results, and ignores any other note. */
 void capabilities_parse_result(struct readings *results, const char *key, const char *text);
@@ -66,6 +66,10 @@ void capabilities_parse_result(struct readings *results, const char *key, const 
 /* Adds the losses that the node's own results show, or all losses. */
 void capabilities_compare_results(struct losses *ret, const struct guard *guard, uint32_t node);
 void capabilities_compare(struct losses *ret, const struct guard *guard, uint32_t node);
+
+/* Lists the services whose check failed or was skipped after the update without counting as a loss,
+ * mostly because they ran on the node before, so that there is no earlier result. */
+void capabilities_list_unverified(struct strv *ret, const struct guard *guard, uint32_t node);
 
 /* Has this fence device failed to start on the node, where it was not broken before? */
 bool capabilities_fence_failed(const struct guard *guard, uint32_t node,

@@ -280,6 +280,25 @@ static void test_missing_result_is_unknown(void)
     measurements_clear(&measured);
 }
 
+static void test_inconclusive_probe_is_listed(void)
+{
+    const char *const states[] = {MEASURE_STOPPED, MEASURE_FAILED, MEASURE_SKIPPED};
+    CAU_AT_END(snapshot_done) struct snapshot snapshot = {0};
+    CAU_AT_END(guard_clear) struct guard guard = {0};
+    CAU_OWNED char *cib =
+        make_cib(&examples[0], examples[0].after,
+                 "00000000-0000-0001-0000-000000000002 app/1/0/0 ^r:app=" MEASURE_HOSTED);
+    load(&snapshot, &guard, cib);
+    for (size_t i = 0; i < COUNT(states); i++) {
+        STRV unverified = {0};
+        readings_set(&measured.now, MEASURE_RESOURCE, "app", states[i]);
+        capabilities_list_unverified(&unverified, &guard, 0);
+        CU_ASSERT_EQUAL(unverified.count, i > 0);
+        CU_ASSERT_EQUAL(find_lack(&guard), CAU_WHY_NONE);
+    }
+    measurements_clear(&measured);
+}
+
 static void test_note_without_baseline(void)
 {
     CAU_AT_END(snapshot_done) struct snapshot snapshot = {0};
@@ -297,6 +316,7 @@ int main(void)
         {"changed attributes", test_examples},
         {"a retry keeps the baseline", test_retry_keeps_baseline},
         {"a missing result is unknown", test_missing_result_is_unknown},
+        {"an inconclusive probe is listed", test_inconclusive_probe_is_listed},
         {"a note without a baseline", test_note_without_baseline},
     };
     if (!node_has("/usr/sbin/crm_simulate")) {

@@ -56,7 +56,7 @@ static void find_unmeasured(struct check *check, uint32_t node)
     }
     capabilities_record(&baseline, &check->guard.guard, node, &results, &unmeasured);
     if (unmeasured.count > 0) {
-        CAU_OWNED char *risk = capabilities_describe_risk(&unmeasured);
+        CAU_OWNED char *risk = capabilities_describe_risk(&unmeasured, "before");
         check_find(check, check->snapshot->nodes[node].name, "", "%s", risk);
     }
 }

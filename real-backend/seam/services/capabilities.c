@@ -99,6 +99,20 @@ bool capabilities_need_call(const struct guard *guard, uint32_t node, const stru
     return judge_agent(guard, node, service) != CAU_FACT_GOOD;
 }
 
+void capabilities_list_unverified(struct strv *ret, const struct guard *guard, uint32_t node)
+{
+    const struct readings *results = &capabilities_measurements(guard, node)->now;
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        const struct service *service = &guard->snapshot->services.list[i];
+        const char *now = readings_state(results, capabilities_kind(service), service->name);
+        if ((streq(now, MEASURE_FAILED) || streq(now, MEASURE_SKIPPED)) && !service->disabled &&
+            is_relevant(guard, node, service) &&
+            judge_agent(guard, node, service) == CAU_FACT_GOOD) {
+            strv_add(ret, service->name);
+        }
+    }
+}
+
 bool capabilities_fence_failed(const struct guard *guard, uint32_t node,
                                const struct service *service)
 {
@@ -119,16 +133,15 @@ void capabilities_parse_result(struct readings *results, const char *key, const 
     }
 }
 
-char *capabilities_describe_risk(const struct strv *unmeasured)
+char *capabilities_describe_risk(const struct strv *unmeasured, const char *when)
 {
     CAU_TEXT(list);
     for (uint32_t i = 0; i < unmeasured->count && i < NAMES_MAX; i++) {
         cau_text_item(&list, ", ", "%s", unmeasured->list[i]);
     }
-    return xasprintf(
-        "the check of %s%s failed or was not possible before the update, so a new fault "
-        "there may go unnoticed",
-        list.data, unmeasured->count > NAMES_MAX ? " and others" : "");
+    return xasprintf("the check of %s%s failed or was not possible %s the update, so a new fault "
+                     "there may go unnoticed",
+                     list.data, unmeasured->count > NAMES_MAX ? " and others" : "", when);
 }
 
 static const char *choose_baseline_state(const struct snapshot *snapshot,

@@ -147,10 +147,10 @@ void measure_discard(struct link *link)
 
 /* ---- operations ---- */
 
-static void report_unmeasured(const struct link *link, const struct strv *names)
+static void report_unmeasured(const struct link *link, const struct strv *names, const char *when)
 {
     const struct real_options *options = &link->backend->options;
-    CAU_OWNED char *message = capabilities_describe_risk(names);
+    CAU_OWNED char *message = capabilities_describe_risk(names, when);
     if (options->at_risk != NULL) {
         options->at_risk(options->ctx, options->names->nodes[link->node], message);
     } else {
@@ -181,7 +181,7 @@ static bool obtain_baseline(struct link *link, const struct guard *guard, uint32
     capabilities_record(&measured->baseline, guard, node, &measured->now, &unmeasured);
     measure->baseline_at = measure->answered_at;
     if (unmeasured.count > 0) {
-        report_unmeasured(link, &unmeasured);
+        report_unmeasured(link, &unmeasured, "before");
     }
     return true;
 }
@@ -269,6 +269,14 @@ void measure_move(struct link *link, const struct guard *guard, const struct sna
     }
     repeat_results(link, guard, index, REPEAT_MS);
     request_hosting(link, guard, index);
+    if (measure->results.n == 0 && !measure->unverified_reported) {
+        STRV unverified = {0};
+        capabilities_list_unverified(&unverified, guard, index);
+        if (unverified.count > 0) {
+            report_unmeasured(link, &unverified, "after");
+            measure->unverified_reported = true;
+        }
+    }
 }
 
 cau_msec measure_limit(const struct real_backend *backend)
