@@ -11,7 +11,8 @@
 #           and all are in the end.
 # refused   Only for postgres-sync-pair, whose commits need both nodes: neither is updated.
 #
-# With a fault, the agent galera may fail its promotion, which stops the run; and no run waits for etcd.
+# The agent galera fails a promotion if the server cannot connect, or is still non-Primary during its state transfer.
+# The run must then stop before the next node. No run waits for etcd.
 #
 # A file in databases/ defines `ports`, `write` (a command that writes $id), set_up, stored HOST and write_ballast MB.
 # shellcheck disable=SC2154 # those files set the variables
@@ -110,6 +111,7 @@ judge_result() { # CASE
     elif [ "$code" = 0 ]; then
         for node in "${members[@]}"; do check_installed "$node" app; done
     elif [[ $1 =~ backlog|blocked && $on_fault = may-stop ]] && recorded "$name" ServiceFailed; then
+        grep -qF "to be promoted on $(installing | paste -s) (" "$work/$name/talk" || problem="it stopped too late"
         outside crm_resource --cleanup >/dev/null
     else
         problem="the run failed"
