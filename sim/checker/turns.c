@@ -281,6 +281,9 @@ void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
             c->run.worked--;
         }
         turn->return_unsaved |= turn->resumed_at > written_at && was_only_drained(c, n);
+        if (turn->put_back_at >= written_at - c->in_flight) {
+            turn->failback_before_retry = FAILBACK_NOT_DUE; /* the same attempt may continue */
+        }
         turn->state = CAU_NODE_STATES; /* not known until this coordinator reports it */
         turn->began = turn->first_asked = turn->answered = CAU_NEVER;
         turn->why = CAU_WHY_NONE;
