@@ -118,10 +118,11 @@ struct cau_node_attempt {
 
 /* Until it enters its next state. */
 struct cau_node_step {
-    cau_msec limit;         /* end of the present wait, or CAU_NEVER */
-    cau_msec blocked_since; /* first refusal of the present wait, or CAU_NEVER */
-    uint8_t barrier;        /* enum cau_barrier */
-    uint8_t phase;          /* enum cau_phase */
+    cau_msec limit;          /* end of the present wait, or CAU_NEVER */
+    cau_msec blocked_since;  /* first refusal of the present wait, or CAU_NEVER */
+    cau_msec inactive_since; /* a result is awaited, but the node is not busy; or CAU_NEVER */
+    uint8_t barrier;         /* enum cau_barrier */
+    uint8_t phase;           /* enum cau_phase */
     uint8_t failback_tries;
     bool others_were_out; /* Suspending: when the suspend was sent */
     bool refused_alone;   /* its last suspend ended with LastSpare while no other node was out */
@@ -131,7 +132,9 @@ struct cau_node_step {
     bool failback_due;    /* Resuming: the list of roles that are away has to be cleared */
     uint8_t reserved[7];
 };
-#define CAU_NEW_STEP ((struct cau_node_step){.limit = CAU_NEVER, .blocked_since = CAU_NEVER})
+#define CAU_NEW_STEP                                                                               \
+    ((struct cau_node_step){                                                                       \
+        .limit = CAU_NEVER, .blocked_since = CAU_NEVER, .inactive_since = CAU_NEVER})
 
 /* Its place in the lists of base/queue.c. */
 struct cau_node_queue {

@@ -8,8 +8,8 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
                                          core->plan.policy.resume_limit_ms);
     action->mode = core->plan.policy.failback;
     /* A view that does not show the standby yet also lacks the node's note. */
-    bool may_have_replica =
-        node->facts.service_monitored != 0 || node->facts.standby != CAU_STANDBY_OURS;
+    bool may_have_replica = node->facts.service_monitored != 0 ||
+                            (node->stored.suspended && node->facts.standby != CAU_STANDBY_OURS);
     action->hold = cau_holds_enabled(core) && may_have_replica ? CAU_HOLD_SET : CAU_HOLD_KEEP;
     if (cau_failback_is_deferred(core, node)) { /* a node that has failed gets no roles */
         action->mode = node->stored.left_suspended ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
@@ -39,6 +39,12 @@ static void resume_failed(struct cau_core *core, struct cau_node *node, struct c
     cau_node_end_attempt(core, node, ret);
 }
 
+/* Is the result of a resume missing although node and cluster have had time for it? [SPEC 3.7] */
+static bool resume_is_overdue(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->view_at >= node->barrier_at + CAU_EFFECT_MS && core->idle && cau_is_up(node);
+}
+
 static void advance_resume(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     const struct cau_policy *policy = &core->plan.policy;
@@ -52,8 +58,9 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
         if (!node->step.resume_unknown && is_back(core, node) &&
             (node->facts.roles_away == 0 || deferred)) {
             cau_return_begin(core, node, ret);
-        } else if (core->left_at > node->barrier_at && node->facts.standby == CAU_STANDBY_OURS) {
-            node->epoch.op = 0; /* it may have been on its way through the member that has left */
+        } else if ((core->left_at > node->barrier_at || resume_is_overdue(core, node)) &&
+                   node->facts.standby == CAU_STANDBY_OURS) {
+            node->epoch.op = 0; /* it was lost, perhaps with a member that has left */
             node->step.phase = CAU_PHASE_READY;
             advance_resume(core, node, ret);
         } else if (cau_op_was_lost(core, node,
@@ -144,6 +151,9 @@ void cau_resume_failed_node(struct cau_core *core, struct cau_node *node, struct
             cau_node_emit_deferred(core, node, ret);
         }
         return;
+    }
+    if (node->epoch.op != 0 && resume_is_overdue(core, node)) {
+        node->epoch.op = 0;
     }
     if (!node->stored.left_suspended || !node->local.result_owed ||
         (node->epoch.op != 0 && cau_is_there(node))) {

@@ -350,6 +350,21 @@ void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_act
     }
 }
 
+/* Ends an installation or script as unanswered once the node has not been busy for CAU_EFFECT_MS:
+ * its request or its result was lost. Views come at least every CAU_OBSERVE_MS [SPEC 3.7]. */
+static void await_result(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    bool inactive = cau_in_sight(core, node) && !node->facts.busy;
+    node->step.inactive_since =
+        inactive ? cau_msec_min(node->step.inactive_since, core->now) : CAU_NEVER;
+    if (core->view_at < cau_msec_add(node->step.inactive_since, CAU_EFFECT_MS)) {
+        return;
+    }
+    cau_node_cancel(core, node, ret); /* in case the request is only delayed */
+    cau_work_result(core, node, &(struct cau_result){.code = CAU_RC_UNKNOWN}, ret);
+    cau_touch(core, node);
+}
+
 void cau_work_script(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     if (is_lost(core, node, ret)) {
@@ -357,6 +372,7 @@ void cau_work_script(struct cau_core *core, struct cau_node *node, struct cau_ac
         return;
     }
     if (node->epoch.op != 0) {
+        await_result(core, node, ret);
         return;
     }
     uint8_t kind = node->state == CAU_NODE_PRE_SCRIPT ? CAU_ACT_PRE_SCRIPT : CAU_ACT_POST_SCRIPT;
@@ -394,6 +410,7 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         return;
     }
     if (node->epoch.op != 0) {
+        await_result(core, node, ret);
         return;
     }
     while (node->plugin < core->plan.plugin_count &&
@@ -425,6 +442,10 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     action->plugin = node->plugin;
     action->mode = stops_stack ? CAU_INSTALL_STACK_STOPPED : CAU_INSTALL_PLAIN;
     node->step.stack_stopped = stops_stack;
+    node->step.inactive_since = CAU_NEVER;
+    if (node->error == CAU_WHY_NONE) {
+        node->taken_failed = 0; /* a predecessor's failed updates are tried and counted again */
+    }
     node->epoch.op = action->id;
     node->boot_before = node->facts.boot_id;
     node->stored.begun = node->attempt.touched = true;

@@ -334,6 +334,10 @@ bool drain_resume(struct real_backend *backend, struct op *op)
         return true;
     }
     bool ours = node->facts.standby == CAU_STANDBY_OURS;
+    if (!ours && op->action.hold == CAU_HOLD_SET &&
+        real_view_snapshot_at(backend->view) < link->suspend_ended_at) {
+        return false; /* the holds depend on a note that only the next snapshot can show */
+    }
     bool draws = op->action.mode == CAU_FAILBACK_KEEP_PROMOTED;
     CAU_AT_END(hold_changes_clear) struct hold_changes holds = {0};
     choose_holds(&holds, backend, op, node);

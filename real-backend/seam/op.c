@@ -14,6 +14,8 @@
 
 #include <stdlib.h>
 
+#define BUSY_AFTER_MS 30000 /* the core gives up after a minute without a sign of work */
+
 /* ---- life ---- */
 
 static void op_free(struct op *op)
@@ -186,12 +188,15 @@ bool op_said(struct real_backend *backend, uint32_t node, const struct wire_said
     return false;
 }
 
+static bool makes_busy(uint8_t kind)
+{
+    return kind == CAU_ACT_INSTALL || kind == CAU_ACT_PRE_SCRIPT || kind == CAU_ACT_POST_SCRIPT;
+}
+
 /* Nobody will say how it ended: the node itself may still be at it. */
 static void lose(struct real_backend *backend, struct op *op)
 {
-    uint8_t kind = op->action.kind;
-    if (op->step == OP_SENT &&
-        (kind == CAU_ACT_INSTALL || kind == CAU_ACT_PRE_SCRIPT || kind == CAU_ACT_POST_SCRIPT)) {
+    if (op->step == OP_SENT && makes_busy(op->action.kind)) {
         backend->links[op->action.node].unheard = true;
     }
     op->update_count = 0;
@@ -279,6 +284,11 @@ void op_move(struct real_backend *backend, cau_msec now)
 {
     for (struct op *op = backend->ops; op != NULL; op = op->next) {
         move(backend, op, now);
+        /* A live session loses no result, however late the node's own report is [SPEC 3.7]. */
+        if (makes_busy(op->action.kind) && now - op->submitted >= BUSY_AFTER_MS) {
+            real_view_set_pending(backend->view, op->action.node, op->step != OP_DONE);
+            backend->dirty |= op->step == OP_DONE;
+        }
     }
 }
 
@@ -319,6 +329,10 @@ bool op_take(struct real_backend *backend, struct cau_event *ret)
     measure_on_operation(backend, op);
     if (op->action.kind == CAU_ACT_INSTALL) {
         real_view_stack_stopped(backend->view, op->action.node, false);
+    }
+    if (op->action.kind == CAU_ACT_SUSPEND &&
+        (op->result.code == CAU_RC_CANCELED || op->result.code == CAU_RC_UNKNOWN)) {
+        backend->links[op->action.node].suspend_ended_at = backend_now(backend);
     }
     op->result.updates = op->updates;
     op->result.update_count = op->update_count;

@@ -35,6 +35,7 @@ struct seen {
     uint64_t boot_id, lock_mark;
     bool up, looked, resolved, has_snapshot, chosen, spare;
     bool late;          /* it has not answered the last OBSERVE yet */
+    bool pending;       /* an installation or script of ours has no result yet */
     bool stack_stopped; /* by an installation of ours that is under way */
     bool stack_down;    /* it is busy, and its cluster tools do not answer */
     bool startup_done, restart_needed, kernel_failed, busy, apart;
@@ -260,6 +261,11 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
 void real_view_spare(struct real_view *view, uint32_t node, bool spare)
 {
     view->seen[node].spare = spare;
+}
+
+void real_view_set_pending(struct real_view *view, uint32_t node, bool pending)
+{
+    view->seen[node].pending = pending;
 }
 
 void real_view_stack_stopped(struct real_view *view, uint32_t node, bool stopped)
@@ -523,7 +529,7 @@ static void join_facts(struct real_view *view)
         facts->startup_done = facts->reachable && seen->startup_done && !seen->apart;
         facts->restart_needed = facts->reachable && seen->restart_needed;
         facts->kernel_failed = facts->reachable && seen->kernel_failed;
-        facts->busy = facts->reachable && seen->busy;
+        facts->busy = facts->reachable && (seen->busy || seen->pending);
         facts->sbd_lost = is_sbd_lost(view, seen);
         facts->storage_ok = facts->storage_ok && *real_view_storage(view, i) == '\0';
     }

@@ -42,6 +42,9 @@ void real_view_spare(struct real_view *view, uint32_t node, bool spare);
 /* Pacemaker and Corosync are being stopped there, or run again: meanwhile it is no observer. */
 void real_view_stack_stopped(struct real_view *view, uint32_t node, bool stopped);
 
+/* While `pending`, views show the node as busy whatever it last reported. */
+void real_view_set_pending(struct real_view *view, uint32_t node, bool pending);
+
 /* Chooses the observers anew. Afterwards real_view_watches says who is to tell all of the cluster:
  * those chosen, and whoever they replace until they have told something themselves. */
 void real_view_choose(struct real_view *view, cau_msec now);

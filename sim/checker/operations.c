@@ -156,6 +156,9 @@ static void on_result(struct sim_checker *c, const struct sim_world *world,
 {
     const struct cau_options *options = run_options(c);
     const struct scenario_node *node = &c->scenario->nodes[op->node];
+    if (op->lost_at != 0) {
+        check_lost_result(c, op);
+    }
     switch (op->kind) {
     case CAU_ACT_SCAN:
         check_scan_access(c, op);

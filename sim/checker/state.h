@@ -314,6 +314,7 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
 /* timeouts.c */
 void check_storage_repair_wait(struct sim_checker *c, const struct sim_world *world,
                                const struct sim_operation *op);
+void check_lost_result(struct sim_checker *c, const struct sim_operation *op);
 void check_timeout_error(struct sim_checker *c, const struct cau_record *record);
 void check_admission_wait(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 struct cau_policy checker_fitted_policy(const struct sim_checker *c);

@@ -1,4 +1,4 @@
-/* Every wait is bounded (L5), and none is cut short (S47). */
+/* Every wait is bounded (L5, L7), and none is cut short (S47). */
 #include "core/driver/words.h"
 #include "scenarios/format/plan.h"
 #include "sim/checker/state.h"
@@ -36,6 +36,10 @@ static cau_msec state_limit(const struct sim_checker *c, struct cau_policy polic
     cau_msec plugins =
         options->plugin_name_count > 0 ? options->plugin_name_count : c->scenario->plugin_count;
     cau_msec guard_wait = cau_msec_max(p->quorum_wait_ms, p->reboot_timeout_ms);
+    if (c->scenario->message_loss > 0 && state != CAU_NODE_WAITING) {
+        guard_wait =
+            cau_msec_add(guard_wait, CAU_LOCK_EXPIRY_MS); /* the barrier repeats its write */
+    }
     bool may_rest =
         options->window_count > 0 || c->scenario->coordinators[c->run.holder].node != CAU_NO_NODE;
     switch (state) {
@@ -126,6 +130,25 @@ void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
     c->run.busy += (uint32_t)is_busy(next) - (uint32_t)is_busy(turn->state);
     turn->state = next;
     turn->since = c->run.moved_at = c->now;
+}
+
+/* A lost operation gets its result, and the node is still in the state that sent it. */
+void check_lost_result(struct sim_checker *c, const struct sim_operation *op)
+{
+    const struct turn_state *turn = &c->turns[op->node];
+    bool shows_as_busy = op->kind == CAU_ACT_INSTALL || op->kind == CAU_ACT_PRE_SCRIPT ||
+                         op->kind == CAU_ACT_POST_SCRIPT;
+    bool only_reads =
+        op->kind == CAU_ACT_SCAN || op->kind == CAU_ACT_STAGE || op->kind == CAU_ACT_GATE;
+    if (!is_busy(turn->state) || !(shows_as_busy || (only_reads && !c->lossy))) {
+        return;
+    }
+    sim_nsec since = MAX(op->lost_at, counts_since(c, turn));
+    if (violates(c, RULE_L7, since < op->at - (GRACE_MS * MS + SETTLED))) {
+        checker_violation(c, op->at, "L7: the lost result of %s on %s was awaited for %lld s",
+                          cau_word(&cau_words_action, op->kind), node_name(c, op->node),
+                          (long long)((op->at - op->lost_at) / MS / 1000));
+    }
 }
 
 static void check_waited(struct sim_checker *c, uint32_t node, sim_nsec waited, cau_msec timeout,

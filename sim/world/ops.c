@@ -2,11 +2,14 @@
  *
  * A message takes the route's latency and is lost without a sound where the route is cut or the
  * host is down. Whatever happens, the coordinator gets one result by the deadline: CAU_RC_UNKNOWN
- * then, and what comes later is dropped, although it may have had its effect. */
+ * then, and what comes later is dropped, although it may have had its effect. Where a cut route
+ * loses a message about a node, that result comes as soon as ssh would give up [SPEC 3.7]. */
 #include "sim/world/truth.h"
 
 #include <assert.h>
 #include <string.h>
+
+#define KEEPALIVE MS(8000) /* three unanswered probes, two seconds apart */
 
 void sim_ops_init(struct sim_world *w)
 {
@@ -167,6 +170,7 @@ static void report_operation(const struct sim_world *w, const struct op *o,
                                          .result = result,
                                          .at = w->now,
                                          .sent_at = o->sent_at,
+                                         .lost_at = o->lost_at,
                                          .coordinator = o->coordinator,
                                          .node = o->node,
                                          .kind = o->kind,
@@ -218,6 +222,7 @@ void sim_world_submit(struct sim_world *w, uint32_t coordinator, const struct ca
         if (deadline < w->now) {
             deadline = w->now;
         }
+        o->deadline = deadline;
         o->timer_deadline = sim_timer_put(w, deadline, TIMER_DEADLINE, op, o->node, 0);
         report_operation(w, o, a, NULL);
     }
@@ -241,7 +246,7 @@ void sim_op_finish(struct sim_world *w, uint32_t op, enum cau_result_code code)
     }
     w->counts.messages++;
     if (gets_lost(w, o, SIM_FOR_LOST_ANSWER)) {
-        o->state = OP_GONE;
+        sim_op_lose(w, op);
         return;
     }
     o->state = OP_REPLY;
@@ -255,7 +260,21 @@ void sim_op_lose(struct sim_world *w, uint32_t op)
         op_release(w, op);
     } else {
         ops(w)[op].state = OP_GONE;
+        ops(w)[op].lost_at = w->now;
     }
+}
+
+/* Loses the message on a cut route, and brings the operation's deadline forward. */
+static void break_connection(struct sim_world *w, uint32_t op)
+{
+    struct op *o = &ops(w)[op];
+    sim_nsec noticed = sim_later(w->now, KEEPALIVE);
+
+    if (!o->answered && o->node != CAU_NO_NODE && noticed < o->deadline) {
+        sim_timer_drop(w, &o->timer_deadline);
+        o->timer_deadline = sim_timer_put(w, noticed, TIMER_DEADLINE, op, o->node, 0);
+    }
+    sim_op_lose(w, op);
 }
 
 /* The result's updates into the world's list; returns how many. */
@@ -372,13 +391,15 @@ void sim_op_note(struct sim_world *w, uint32_t op)
     o->note = NONE;
     if (o->state == OP_RUNNING) {
         sim_agent_step(w, op);
+    } else if (!route) {
+        break_connection(w, op);
     } else if (o->state == OP_REPLY) {
-        if (route && coords(w)[o->coordinator].alive) {
+        if (coords(w)[o->coordinator].alive) {
             answer(w, op, o->code, true);
         } else {
             sim_op_lose(w, op);
         }
-    } else if (!route || nodes(w)[o->contact].power != SIM_ON) {
+    } else if (nodes(w)[o->contact].power != SIM_ON) {
         sim_op_lose(w, op);
     } else if (o->kind == CAU_ACT_CANCEL) {
         uint32_t target = sim_op_find(w, o->coordinator, o->target);

@@ -241,7 +241,7 @@ struct op {
     struct cau_lock expect, want; /* want: afterwards the value read */
     uint64_t epoch, id, target, boot_id, work, ticket;
     uint64_t lot; /* what tells its chances from those of others */
-    sim_nsec sent_at;
+    sim_nsec sent_at, lost_at, deadline;
     uint32_t coordinator, node, contact;
     uint32_t note, timer_deadline;
     uint32_t chain;     /* same hash bucket, or the next free one */

@@ -85,6 +85,7 @@ struct sim_operation {
     const struct cau_action *request; /* exactly one of these two is set */
     const struct cau_result *result;
     sim_nsec at, sent_at;
+    sim_nsec lost_at; /* when its request or reply was lost, or 0 */
     uint32_t coordinator, node;
     uint8_t kind, mode; /* as in the request */
     uint8_t plugin;     /* index in the scenario */

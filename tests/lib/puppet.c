@@ -131,6 +131,17 @@ static void count_votes(struct puppet *puppet)
     puppet->votes.members = members;
 }
 
+/* A long installation or script makes its node busy. For short ones, tests set that themselves. */
+static void show_busy(struct puppet *puppet, struct cau_node_facts *facts)
+{
+    for (uint32_t i = 0; i < puppet->pending_count; i++) {
+        struct puppet_pending *pending = &puppet->pending[i];
+        if (pending->runs_long && facts[pending->node].member) {
+            facts[pending->node].busy = true;
+        }
+    }
+}
+
 void puppet_view(struct puppet *puppet)
 {
     struct cau_event event = {.kind = CAU_EV_VIEW, .at = puppet->now};
@@ -139,10 +150,12 @@ void puppet_view(struct puppet *puppet)
         bool lags = (puppet->copies_lag & 1u << i) != 0;
         puppet->facts[i].lock_mark = lags ? 0 : cau_lock_mark(&puppet->lock);
     }
+    struct cau_node_facts facts[sizeof puppet->facts / sizeof *puppet->facts];
+    show_busy(puppet, memcpy(facts, puppet->facts, sizeof facts));
     event.view = (struct cau_view){.seen_at = puppet->now - puppet->view_age_ms,
                                    .votes = puppet->votes,
                                    .request = puppet->request,
-                                   .nodes = puppet->facts,
+                                   .nodes = facts,
                                    .node_count = puppet->plan.node_count,
                                    .observer_count = puppet->silent ? 0 : 1,
                                    .whole = !puppet->partial_views,
@@ -160,7 +173,11 @@ void puppet_view(struct puppet *puppet)
 static void answer(struct puppet *puppet, const struct cau_action *action, uint8_t code,
                    cau_msec delay)
 {
+    bool disturbs = action->kind == CAU_ACT_INSTALL || action->kind == CAU_ACT_PRE_SCRIPT ||
+                    action->kind == CAU_ACT_POST_SCRIPT;
+    bool runs_long = disturbs && delay > 60000 && !puppet->no_effects;
     push(puppet, (struct puppet_pending){.at = puppet->now + delay,
+                                         .runs_long = runs_long,
                                          .op = action->id,
                                          .kind = action->kind,
                                          .code = code,
@@ -411,6 +428,9 @@ static void deliver(struct puppet *puppet, const struct puppet_pending *pending)
         event.result.lock = puppet->lock;
         event.result.progress = puppet->progress;
         event.result.progress_size = puppet->progress_size;
+    }
+    if (pending->runs_long) {
+        puppet_view(puppet);
     }
     if (pending->unheard) {
         event.result = (struct cau_result){.id = pending->op, .code = CAU_RC_UNKNOWN};

@@ -30,6 +30,7 @@ struct puppet_pending {
     bool unheard;
     uint32_t node;
     uint64_t target;
+    bool runs_long;
 };
 
 struct puppet {

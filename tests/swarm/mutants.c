@@ -258,6 +258,8 @@ WITH_ACTIONS(no_notes, RESULT(CLUSTER), a->record.notes = 0)
 WITH_ACTIONS(notes_quorum, RESULT(CLUSTER), a->record.notes |= CAU_NOTE_QUORUM_LOST)
 WITH_ACTIONS(first_plugin_again, a->kind == CAU_ACT_INSTALL, a->plugin = 0)
 WITH_ACTIONS(waits_for_itself, a->kind == CAU_ACT_RECORD, a->record.waits_for = a->record.node)
+WITH_ACTIONS(never_polls, a->kind == CAU_ACT_OBSERVE && event->kind == CAU_EV_TICK,
+             a->kind = CAU_ACT_CANCEL)
 WITH_ACTIONS(keeps_lock, a->kind == CAU_ACT_LOCK_WRITE && a->lock_want.phase == CAU_LOCK_FREE,
              a->lock_want = a->lock_expect)
 
@@ -379,6 +381,7 @@ const struct mutant mutants[] = {
     {"takes the last spare", "S59", init, step_no_spare, false},
     {"blind to SBD disks", "S60", init, step_no_sbd_lost, false},
     {"passes every dry run", "S61", init, step_no_refusal, false},
+    {"does not poll for lost results", "L7", init, step_never_polls, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];
 

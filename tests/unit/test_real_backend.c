@@ -404,6 +404,25 @@ static void test_an_unheard_installer(void)
     end();
 }
 
+/* SPEC 3.7: the core must not give up an installation only because the node reports late. */
+static void test_a_pending_installation_is_busy(void)
+{
+    begin_locked(2);
+    fake_lock();
+    rig.fake->hold_install = true;
+    fake_unlock();
+    struct cau_action install = on(CAU_ACT_INSTALL, 0);
+    install.deadline = now() + 10 * LONG_MS;
+    uint64_t id = submit(install);
+    moved += 30000;
+    observe();
+    CU_ASSERT(rig.facts[0].busy);
+    rig.seam->ops->submit(rig.seam, &(struct cau_action){.kind = CAU_ACT_CANCEL, .target = id});
+    result_of(id);
+    CU_ASSERT(!rig.facts[0].busy);
+    end();
+}
+
 static const struct unit_test tests[] = {
     {"views follow", test_views_follow},
     {"a node goes and comes", test_a_node_goes_and_comes},
@@ -423,6 +442,7 @@ static const struct unit_test tests[] = {
     {"a session breaks", test_a_session_breaks},
     {"submitting again", test_submitting_again},
     {"an unheard installer", test_an_unheard_installer},
+    {"a pending installation is busy", test_a_pending_installation_is_busy},
 };
 
 int main(int argc, char **argv)

@@ -275,10 +275,10 @@ static void test_transport_timeout(void)
     rig.scenario.transport_timeout = SEC(15);
     rig_begin(&rig, 1);
     short_cut = rig_do(&rig, 0, CAU_ACT_STAGE, 1, 0);
-    rig_until(&rig, SEC(3000));
-    /* It failed at 20 s, behind the cut, where nobody could hear of it. */
+    rig_until(&rig, SEC(27));
+    /* It failed at 20 s, behind the cut. The connection breaks 8 s later. */
     CU_ASSERT_EQUAL(rig_code(&rig, short_cut), -1);
-    rig_until(&rig, SEC(3601));
+    rig_until(&rig, SEC(29));
     CU_ASSERT_EQUAL(rig_code(&rig, short_cut), CAU_RC_UNKNOWN);
     rig_end(&rig);
 }
