@@ -16,18 +16,26 @@ const struct harm_style harm_styles[HARM_STYLES] = {
     {"NodesLeftOut", "nodes are left out of service", 0x5a9fd6, 0.56},
     {"OutageAnyway", "long outage, also without a run", 0xf7d488, 0.76},
     {"QuorumLostAnyway", "quorum lost, also without a run", 0xc9a3c9, 0.76},
-    {"Outage", "long outage because of the run", 0xd55e00, 1},
-    {"QuorumLost", "quorum lost because of the run", 0x6a1b5d, 1},
+    {"Outage", "long outage because of the run", 0xee9a4d, 0.9},
+    {"QuorumLost", "quorum lost because of the run", 0x9a5bb5, 1},
     {"Defect", "a defect of Caucus", 0x000000, 1},
+    {NULL, "permanent, also without a run", 0x30343a, 0.3},
+    {NULL, "permanent because of the run", 0x8b0000, 1.3},
 };
 
 size_t harm_find(const char *word)
 {
     size_t i = 0;
-    while (i < HARM_STYLES && (word == NULL || strcmp(harm_styles[i].word, word) != 0)) {
+    while (i < HARMS && (word == NULL || strcmp(harm_styles[i].word, word) != 0)) {
         i++;
     }
-    return i;
+    return i < HARMS ? i : HARM_STYLES;
+}
+
+size_t harm_permanent(size_t harm)
+{
+    return harm <= HARM_LEFT_OUT || harm >= HARM_DEFECT ? harm
+                                                        : HARMS + (size_t)(harm >= HARM_BY_RUN);
 }
 
 const char *answer_text(const struct answer *answer, const cJSON *object, const char *key)
@@ -78,6 +86,10 @@ static const char *check_harms(const cJSON *timeline)
         const cJSON *worst = json_get(row, "Worst");
         if (cJSON_GetArraySize(worst) != (json_get_bool(row, "Timeless") ? 1 : moments)) {
             return "Timeline.Faults: Worst must have an element for each moment";
+        }
+        const cJSON *permanent = json_get(row, "Permanent");
+        if (permanent != NULL && cJSON_GetArraySize(permanent) != cJSON_GetArraySize(worst)) {
+            return "Timeline.Faults: Permanent must have as many elements as Worst";
         }
         JSON_FOR_EACH (item, worst) {
             if (!cJSON_IsNumber(item) || item->valueint < 0 || item->valueint >= harm_count) {

@@ -40,11 +40,15 @@ struct harm_style {
     double height; /* of its bar, as a share of the tallest */
 };
 
-enum { HARM_LEFT_OUT = 2, HARM_STYLES = 8 };
-extern const struct harm_style harm_styles[HARM_STYLES]; /* from harmless to worst */
+/* The harms from harmless to worst, and then two styles for those that are permanent. */
+enum { HARM_LEFT_OUT = 2, HARM_BY_RUN = 5, HARM_DEFECT = 7, HARMS, HARM_STYLES = HARMS + 2 };
+extern const struct harm_style harm_styles[HARM_STYLES];
 
 /* An index into harm_styles; HARM_STYLES for an unknown word or NULL. */
 size_t harm_find(const char *word);
+
+/* The style of that harm if it never ends. */
+size_t harm_permanent(size_t harm);
 
 /* chart.c: writes DIR/faults.svg. Returns as plot_draw does. */
 int answer_draw_chart(const struct answer *answer, char **reterr_why);

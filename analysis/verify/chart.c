@@ -10,8 +10,8 @@
 
 /* Pixels. */
 enum { WIDTH = 1200, LEFT = 235, RIGHT = 30, MARGIN = 14, HEADING = 30, AXIS = 52 };
-enum { ROW = 30, BAR = 18, LANE_MAX = 20, LANE_LABEL = 12, LANES_HEIGHT = 320, BAR_MIN = 3 };
-enum { LEGEND_ROW = 22, LEGEND_COLUMNS = 4, LEGEND_COLUMN = 290, LABEL_MAX = 32 };
+enum { ROW = 34, BAR = 18, LANE_MAX = 20, LANE_LABEL = 12, LANES_HEIGHT = 320, BAR_MIN = 3 };
+enum { LEGEND_ROW = 26, LEGEND_COLUMNS = 4, LEGEND_COLUMN = 290, LABEL_MAX = 32 };
 
 #define TEXT_STYLE "textcolor rgb '#333333' front"
 
@@ -150,7 +150,8 @@ static void draw_stretches(struct chart *chart, const cJSON *row, double y, size
 {
     const bool timeless = json_get_bool(row, "Timeless");
     const double least = BAR_MIN * units_per_pixel(chart);
-    const cJSON *item = cJSON_GetArrayItem(json_get(row, "Worst"), 0);
+    const bool permanent = harm >= HARMS;
+    const cJSON *item = cJSON_GetArrayItem(json_get(row, permanent ? "Permanent" : "Worst"), 0);
     for (size_t moment = 0; item != NULL;) {
         const cJSON *first = item;
         double from = chart->starts[moment];
@@ -158,7 +159,8 @@ static void draw_stretches(struct chart *chart, const cJSON *row, double y, size
             moment = timeless ? chart->moment_count : moment + 1;
         }
         double to = chart->starts[moment];
-        if (harm_of(chart, first) != harm ||
+        size_t found = harm_of(chart, first);
+        if ((permanent ? harm_permanent(found) : found) != harm ||
             narrow != (harm >= HARM_LEFT_OUT && to - from < least)) {
             continue;
         }
@@ -189,11 +191,12 @@ static void mark_cases(const struct chart *chart, const cJSON *row, double y)
 {
     const struct answer *answer = chart->answer;
     double taken[HARM_STYLES];
-    size_t taken_count = 0, number = 0;
+    size_t taken_count = 0, number = json_count(json_get(answer->root, "Defects"));
     JSON_FOR_EACH (one, json_get(answer->root, "Cases")) {
         const cJSON *faults = json_get(one, "Faults"), *fault = cJSON_GetArrayItem(faults, 0);
         number++;
         if (cJSON_GetArraySize(faults) != 1 || taken_count == HARM_STYLES ||
+            strcmp(json_get_string(one, "Timing", "typical"), "typical") != 0 ||
             strcmp(answer_text(answer, fault, "Kind"), answer_text(answer, row, "Kind")) != 0) {
             continue;
         }
@@ -215,18 +218,21 @@ static void draw_rows(struct chart *chart)
     double y = chart->rows_top + ROW - BAR / 2.0 - 2;
     JSON_FOR_EACH (row, json_get(chart->timeline, "Faults")) {
         /* Nothing may cover a short outage, and nothing but that a worse harm. */
-        for (size_t harm = 0; harm < HARM_STYLES; harm++) {
+        for (size_t harm = 0; harm < HARMS; harm++) {
             draw_stretches(chart, row, y, harm, false);
             if (harm == HARM_LEFT_OUT) {
                 draw_stretches(chart, row, y, harm, true);
             }
         }
         for (size_t harm = HARM_LEFT_OUT + 1; harm < HARM_STYLES; harm++) {
+            if (harm >= HARMS) {
+                draw_stretches(chart, row, y, harm, false);
+            }
             draw_stretches(chart, row, y, harm, true);
         }
         plot_label(chart->settings, LEFT - 10, y, answer_text(chart->answer, row, "Label"),
                    LABEL_MAX, "right " TEXT_STYLE);
-        mark_cases(chart, row, y - BAR / 2.0 - 4);
+        mark_cases(chart, row, y - BAR / 2.0 - 7);
         y += ROW;
     }
 }
@@ -280,7 +286,7 @@ static void write_chart(FILE *settings, FILE *data, void *of)
             "width = %d\nheight = %.0f\nplot_left = %d\nplot_right = %d\nplot_top = %.1f\n"
             "plot_bottom = %.1f\nx_end = %.6f\nset xtics 0,%.6f\n"
             "x_text = '%s of work, without waits for a window'\n",
-            WIDTH, chart->bottom + AXIS + 2 * LEGEND_ROW + MARGIN, LEFT, WIDTH - RIGHT,
+            WIDTH, chart->bottom + AXIS + 3 * LEGEND_ROW + MARGIN, LEFT, WIDTH - RIGHT,
             chart->lanes_top, chart->bottom, chart->axis.end, chart->axis.step, chart->axis.unit);
     draw_lanes(chart);
     draw_rows(chart);

@@ -1,4 +1,4 @@
-/* The page: the worst case first, then requirements, the chart, the cases, and what was covered. */
+/* The page: the verdicts first, then the worst case, the cases, the chart, and what was covered. */
 #include "analysis/markup.h"
 #include "analysis/verify/answer.h"
 
@@ -8,7 +8,7 @@
 /* In the dark, the chart's lightness is inverted and its hues stay: the worst is then brightest. */
 static const char style[] =
     ".harm{display:inline-block;width:.9em;height:.9em;margin-right:.4em;vertical-align:-.1em}\n"
-    "ol>li{margin:.9rem 0}li p{margin:.1rem 0}a{white-space:nowrap}\n"
+    "li p{margin:.1rem 0}a{white-space:nowrap}\n"
     "#chart figure{min-width:52rem}#chart figcaption{max-width:50rem}\n"
     "@media screen and (prefers-color-scheme:dark){#chart svg,.harm{"
     "filter:invert(.93) hue-rotate(180deg)}#chart svg{border-color:#bbb}}\n";
@@ -52,6 +52,10 @@ static void write_plan(FILE *to, const struct answer *answer)
     const cJSON *plan = json_get(answer->root, "NoFault"), *longest = NULL;
     const char *status = answer_text(answer, plan, "Status");
     const char *error = answer_text(answer, plan, "Error");
+    if (json_get(plan, "Text") != NULL) { /* earlier versions did not store it */
+        markup_say(to, "<p>Without a fault, %s.</p>\n", answer_text(answer, plan, "Text"));
+        return;
+    }
     if (*status == '\0') {
         fputs("<p>Without a fault, the run does not end by itself", to);
     } else {
@@ -92,6 +96,20 @@ static void write_defects(FILE *to, const struct answer *answer)
     fputs("</ul>\n", to);
 }
 
+static void write_judgement(FILE *to, const struct answer *answer, const cJSON *one)
+{
+    const char *verdict = answer_text(answer, one, "Verdict");
+    const char *missing = answer_text(answer, one, "Missing");
+    const char *command = answer_text(answer, one, "Command");
+    const char *class = strcmp(verdict, "FAIL") == 0 ? "Failed" : "Canceled";
+    markup_say(to, "<td class=\"%s\"><strong>%s</strong></td><td>%s.",
+               json_get_bool(one, "Holds") ? "Succeeded" : class, verdict,
+               answer_text(answer, one, "Detail"));
+    markup_say(to, *missing != '\0' ? " Missing: %s." : "", missing);
+    markup_say(to, *command != '\0' ? " Run <code>%s</code>." : "", command);
+    write_link(to, answer, json_get(one, "Case"));
+}
+
 static void write_requirements(FILE *to, const struct answer *answer)
 {
     const cJSON *list = json_get(answer->root, "Requirements");
@@ -102,7 +120,9 @@ static void write_requirements(FILE *to, const struct answer *answer)
     JSON_FOR_EACH (one, list) {
         markup_say(to, "<tr><th scope=\"row\"><code>%s</code></th>",
                    answer_text(answer, one, "Requirement"));
-        if (json_get_bool(one, "Holds")) {
+        if (json_get(one, "Detail") != NULL) {
+            write_judgement(to, answer, one);
+        } else if (json_get_bool(one, "Holds")) {
             markup_say(to, "<td class=\"Succeeded\">PASS</td><td>%s that was tried.",
                        answer_number(one, "Faults") > 1 ? "in every run"
                                                         : "for every single fault");
@@ -125,11 +145,11 @@ static void write_chart(FILE *to, const struct answer *answer, const char *no_ch
     fputs("<div id=\"chart\" class=\"scroll\" role=\"region\" tabindex=\"0\" "
           "aria-label=\"Chart\">\n",
           to);
-    markup_picture(
-        to, answer->dir, ANSWER_CHART,
-        "Each row shows the worst of all targets and durations of its kind. A fault "
-        "that has no moment, such as a bad update, is one bar over the whole run. Short "
-        "dangerous moments are drawn wider than they are. Numbers mark the cases below.");
+    markup_picture(to, answer->dir, ANSWER_CHART,
+                   "The typical timing. Each row shows the worst of all targets and durations of "
+                   "its kind. A fault that has no moment, such as a bad update, is one bar over "
+                   "the whole run. Short dangerous moments are drawn wider than they are. Numbers "
+                   "mark the cases that have this timing.");
     fputs("</div>\n", to);
 }
 
@@ -149,10 +169,10 @@ static const char *list_joint(const cJSON *list, const cJSON *item, const char *
     return item == list->child ? "" : item->next == NULL ? last : ", ";
 }
 
-static void write_kinds(FILE *to, const struct answer *answer, const cJSON *kinds, const char *last)
+static void write_kinds(FILE *to, const struct answer *answer, const cJSON *kinds)
 {
     JSON_FOR_EACH (word, kinds) {
-        markup_say(to, "%s%s", list_joint(kinds, word, last), kind_label(answer, word));
+        markup_say(to, "%s%s", list_joint(kinds, word, ", "), kind_label(answer, word));
     }
 }
 
@@ -167,39 +187,53 @@ static void write_with_code(FILE *to, const struct answer *answer, const char *t
     }
 }
 
-static void write_case(FILE *to, const struct answer *answer, const cJSON *one)
+/* Earlier versions stored a sentence instead of cells, and only an upper bound of the exposure. */
+static void write_old_cells(FILE *to, const struct answer *answer, const cJSON *one)
 {
-    const cJSON working = {.type = cJSON_Number, .valuedouble = answer_working_seconds(answer)};
     const cJSON *danger = json_get(one, "DangerSeconds");
-    const char *remedy = answer_text(answer, one, "Remedy");
-    fputs("<li><p>", to);
+    fputs("<td colspan=\"2\">", to);
     write_harm(to, harm_find(answer_text(answer, one, "Harm")));
     write_sentence(to, answer, one);
-    markup_say(to, "</p>\n<p class=\"soft\">The same fault outside a run: %s.",
-               answer_text(answer, one, "WithoutRunText"));
-    if (cJSON_IsNumber(danger)) {
-        markup_say(to, " For %s of the run's %s, harm of this kind, or less, can result from: ",
-                   answer_duration(answer, danger), answer_duration(answer, &working));
-        write_kinds(to, answer, json_get(one, "Kinds"), " or ");
-        fputc('.', to);
-    }
-    if (*remedy != '\0') {
-        fputs(" May help: ", to);
-        write_with_code(to, answer, remedy);
-        fputc('.', to);
-    }
-    fputs("</p></li>\n", to);
+    markup_say(to, "</td><td>%s</td><td>", answer_text(answer, one, "WithoutRunText"));
+    markup_say(to, cJSON_IsNumber(danger) ? "at most %s</td>" : "-</td>",
+               answer_duration(answer, danger));
+}
+
+static void write_cells(FILE *to, const struct answer *answer, const cJSON *one)
+{
+    const cJSON *row = json_get(one, "Row"), *cost = json_get(one, "WithRun");
+    size_t harm = harm_find(answer_text(answer, one, "Harm"));
+    bool permanent = cJSON_IsNull(json_get(cost, "DownSeconds")) ||
+                     cJSON_IsNull(json_get(cost, "NoQuorumSeconds"));
+    markup_say(to, "<td>%s", answer_text(answer, row, "Fault"));
+    write_link(to, answer, one);
+    fputs("</td><td>", to);
+    write_harm(to, permanent ? harm_permanent(harm) : harm);
+    markup_say(to, "%s</td><td>%s</td><td>%s</td>", answer_text(answer, row, "Effect"),
+               answer_text(answer, row, "WithoutRun"), answer_text(answer, row, "Possible"));
 }
 
 static void write_cases(FILE *to, const struct answer *answer)
 {
-    fputs("<h2>Cases</h2>\n<p class=\"soft\">The worst of each group. "
-          "<code>caucus simulate FILE</code> replays one.</p>\n<ol>\n",
-          to);
+    size_t number = json_count(json_get(answer->root, "Defects"));
+    markup_begin_table(to, "Cases", "Case|Fault|Effect|Without a run|Possible for|Remedy");
     JSON_FOR_EACH (one, json_get(answer->root, "Cases")) {
-        write_case(to, answer, one);
+        const char *remedy = answer_text(answer, one, "Remedy");
+        fprintf(to, "<tr><th scope=\"row\">%zu</th>", ++number);
+        if (json_get(one, "Row") != NULL) {
+            write_cells(to, answer, one);
+        } else {
+            write_old_cells(to, answer, one);
+        }
+        fputs("<td>", to);
+        write_with_code(to, answer, remedy);
+        if (*remedy != '\0' && !json_get_bool(one, "RemedySimulated")) {
+            fputs(" <span class=\"soft\">(not simulated)</span>", to);
+        }
+        fputs("</td></tr>\n", to);
     }
-    fputs("</ol>\n", to);
+    markup_end_table(to);
+    fputs("<p class=\"soft\"><code>caucus simulate FILE</code> replays a case.</p>\n", to);
 }
 
 static const char *const levels[] = {"Singles", "Pairs", "Triples"};
@@ -228,7 +262,7 @@ static void write_counts(FILE *to, const struct answer *answer, const cJSON *cov
         write_tried(to, answer, json_get(covered, levels[i]));
     }
     fputs("</tr>\n", to);
-    for (size_t harm = HARM_STYLES; harm-- > 0;) {
+    for (size_t harm = HARMS; harm-- > 0;) {
         fputs("<tr><td>", to);
         write_harm(to, harm);
         markup_say(to, "%s</td>", harm_styles[harm].label);
@@ -248,21 +282,26 @@ static void write_covered(FILE *to, const struct answer *answer)
     const cJSON *durations = json_get(covered, "DurationSeconds");
     write_counts(to, answer, covered);
     fputs("<dl>\n<dt>Faults</dt><dd>", to);
-    write_kinds(to, answer, json_get(covered, "Kinds"), ", ");
+    write_kinds(to, answer, json_get(covered, "Kinds"));
     fputs("</dd>\n<dt>Lasting</dt><dd>", to);
     JSON_FOR_EACH (item, durations) {
         markup_say(to, "%s%s", list_joint(durations, item, " or "), answer_duration(answer, item));
     }
     markup_say(to, "</dd>\n<dt>Moments</dt><dd>%s</dd>\n</dl>\n",
                count_text(answer, answer_number(covered, "Moments")));
-    markup_say(to,
-               "<p>All this holds only in this model, with one random choice of durations (seed "
-               "%s)%s. Other faults, "
-               "and combinations that were not tried, may do worse.</p>\n",
-               answer_text(answer, answer->root, "Seed"),
-               json_get_bool(covered, "ScenarioFaultsLeftOut")
-                   ? ", and without the scenario's own faults and failure rates"
-                   : "");
+    if (json_get(covered, "Text") != NULL) {
+        markup_say(to, "<p>The counts are those of the typical timing. %s",
+                   answer_text(answer, covered, "Text"));
+    } else {
+        markup_say(to,
+                   "<p>All this holds only in this model, with one random choice of durations "
+                   "(seed %s)%s.",
+                   answer_text(answer, answer->root, "Seed"),
+                   json_get_bool(covered, "ScenarioFaultsLeftOut")
+                       ? ", and without the scenario's own faults and failure rates"
+                       : "");
+    }
+    fputs(" Other faults, and combinations that were not tried, may do worse.</p>\n", to);
     if (answer_number(covered, "Guessed") > 0) {
         markup_say(to,
                    "<p>In %s runs the placement of resources was guessed, because the capture had "
@@ -276,15 +315,14 @@ void answer_write_page(FILE *to, const struct answer *answer, const char *no_cha
     const char *title = run_memory_textf(answer->memory, "Worst cases of cluster %s",
                                          answer_text(answer, answer->root, "Cluster"));
     markup_begin_styled_page(to, title, style);
-    markup_say(to,
-               "<h1>%s <small>(simulated)</small></h1>\n"
-               "<p class=\"outcome\"><strong>Worst case:</strong> %s.</p>\n",
-               title, answer_text(answer, answer->root, "WorstCase"));
+    markup_say(to, "<h1>%s <small>(simulated)</small></h1>\n", title);
+    write_requirements(to, answer);
+    markup_say(to, "<p class=\"outcome\"><strong>Worst case:</strong> %s.</p>\n",
+               answer_text(answer, answer->root, "WorstCase"));
     write_plan(to, answer);
     write_defects(to, answer);
-    write_requirements(to, answer);
-    write_chart(to, answer, no_chart);
     write_cases(to, answer);
+    write_chart(to, answer, no_chart);
     write_covered(to, answer);
     markup_end_page(to);
 }

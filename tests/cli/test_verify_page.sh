@@ -27,8 +27,8 @@ bars() {
     sed -n '/faults_plot_1/,/faults_plot_2/p' "$1" | grep -F "fill = '$2'" |
         sed "s/.*points = '\([0-9.]*\),[0-9.]* \([0-9.]*\),.*/\1 \2/" | awk '{ printf "%.0f+%.0f\n", $1, $2 - $1 }' | xargs
 }
-quorum='rgb(106,  27,  93)'
-outage='rgb(213,  94,   0)'
+quorum='rgb(154,  91, 181)'
+outage='rgb(238, 154,  77)'
 
 search 1 --out found --require quorum --require 'out<=3'
 has found/index.html "<strong>Worst case:</strong> $(jq -r .WorstCase found/verify.json)."
@@ -59,9 +59,14 @@ want "a wait takes no room: $(bars short/faults.svg "$quorum")" [ "$(bars short/
 want "a millisecond is visible, and a timeless fault spans the run: $(bars short/faults.svg "$outage")" \
     [ "$(bars short/faults.svg "$outage")" = '696+3 235+926' ]
 
+variant permanent '.Cases = [] | .Timeline.States = [] |
+    .Timeline.Moments = [{AtSeconds: 0, Seconds: 50}, {AtSeconds: 50, Seconds: 50}] |
+    (.Timeline.Harms | index("Outage")) as $o | .Timeline.Faults = [{Label: "x", Worst: [$o, $o], Permanent: [0, $o]}]'
+want "a permanent outage has its own color" [ "$(bars permanent/faults.svg 'rgb(139,   0,   0)')" = 698+463 ]
+
 # shellcheck disable=SC2016 # backquotes are commands to gnuplot
 variant text '"<b>`touch x`\"\u001b" as $text | .Cluster = $text | .WorstCase = $text | .Timeline.States[].Node = $text |
-    .Timeline.Faults[].Label = $text | .Cases[0] += {Text: $text, Remedy: $text, File: "https://elsewhere/x.json"}'
+    .Timeline.Faults[].Label = $text | .Cases[0] += {Row: {Fault: $text, Effect: $text}, Remedy: $text, File: "https://elsewhere/x.json"}'
 lacks text/index.html '<b>\|https://elsewhere'
 # shellcheck disable=SC2016
 has text/faults.svg '&lt;b>`touch x`'
