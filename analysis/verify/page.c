@@ -8,7 +8,7 @@
 /* In the dark, the chart's lightness is inverted and its hues stay: the worst is then brightest. */
 static const char style[] =
     ".harm{display:inline-block;width:.9em;height:.9em;margin-right:.4em;vertical-align:-.1em}\n"
-    "li p{margin:.1rem 0}a{white-space:nowrap}\n"
+    "li p{margin:.1rem 0}a,td code{white-space:nowrap}.outcome{margin-top:1rem}\n"
     "#chart figure{min-width:52rem}#chart figcaption{max-width:50rem}\n"
     "@media screen and (prefers-color-scheme:dark){#chart svg,.harm{"
     "filter:invert(.93) hue-rotate(180deg)}#chart svg{border-color:#bbb}}\n";

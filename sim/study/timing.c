@@ -178,10 +178,13 @@ static void shorten_waits(struct scenario *s)
     shorten(&s->gate.not_now_until);
     for (uint32_t i = 0; i < s->role_count; i++) {
         struct scenario_role *role = &s->roles[i];
-        sim_nsec *steps[] = {&role->stop,   &role->start,   &role->promote,
-                             &role->demote, &role->migrate, &role->catch_up};
-        for (size_t k = 0; k < ARRAY_SIZE(steps); k++) {
-            shorten(steps[k]);
+        shorten(&role->stop);
+        shorten(&role->start);
+        shorten(&role->migrate);
+        if (role->promotable) {
+            shorten(&role->promote);
+            shorten(&role->demote);
+            shorten(&role->catch_up);
         }
         role->size = MIN(role->size, 1);
     }

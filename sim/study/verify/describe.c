@@ -237,7 +237,6 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
                          const struct verify_cost *cost)
 {
     struct cau_text text;
-    bool with_run = cost == &result->with_run;
     cau_text_init(&text);
     if (cost->no_quorum > 0) {
         cau_text_say(&text, "quorum lost");
@@ -249,8 +248,8 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
     }
     if (mentions_service(result) && cost->down > 0) {
         cau_text_item(&text, "; ", "%s", scenario->services[result->service].name);
-        if (with_run && cost->down == SIM_NEVER && result->lost_services > 1) {
-            cau_text_printf(&text, " and %" PRIu32 " more", result->lost_services - 1);
+        if (cost->down == SIM_NEVER && cost->lost_services > 1) {
+            cau_text_printf(&text, " and %" PRIu32 " more", cost->lost_services - 1);
         }
         cau_text_say(&text, " down");
         append_duration(&text, cost->down);

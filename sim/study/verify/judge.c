@@ -162,8 +162,12 @@ static enum verify_harm blame(const struct verify_judge *judge,
 static struct verify_cost cost_of(const struct scenario *scenario,
                                   const struct verify_measures *measures, uint32_t service)
 {
+    uint32_t lost = 0;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        lost += measures->down[i] == SIM_NEVER;
+    }
     return (struct verify_cost){service < scenario->service_count ? measures->down[service] : 0,
-                                measures->no_quorum, measures->out};
+                                measures->no_quorum, measures->out, lost};
 }
 
 void verify_result_set_service(const struct scenario *scenario,
@@ -176,11 +180,10 @@ void verify_result_set_service(const struct scenario *scenario,
     if (idle->down != NULL) {
         result->without_run = cost_of(scenario, idle, service);
     }
-    result->services = result->lost_services = 0;
+    result->services = 0;
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         result->services |=
             (uint64_t)verify_is_about_as_long(measures->down[i], result->with_run.down) << i % 64;
-        result->lost_services += measures->down[i] == SIM_NEVER;
     }
 }
 
@@ -267,10 +270,10 @@ int verify_compare(const struct verify_result *a, const struct verify_result *b)
         return sign(a->harm, b->harm);
     }
     struct verify_cost x = weight(a), y = weight(b);
-    return x.down != y.down                       ? sign(x.down, y.down)
-           : x.no_quorum != y.no_quorum           ? sign(x.no_quorum, y.no_quorum)
-           : a->lost_services != b->lost_services ? sign(a->lost_services, b->lost_services)
-                                                  : sign(x.out, y.out);
+    return x.down != y.down                     ? sign(x.down, y.down)
+           : x.no_quorum != y.no_quorum         ? sign(x.no_quorum, y.no_quorum)
+           : x.lost_services != y.lost_services ? sign(x.lost_services, y.lost_services)
+                                                : sign(x.out, y.out);
 }
 
 bool verify_is_much_worse(const struct verify_result *a, const struct verify_result *b)

@@ -25,6 +25,7 @@ extern const char *const verify_harm_words[VERIFY_HARMS];
 struct verify_cost {
     sim_nsec down, no_quorum;
     uint32_t out;
+    uint32_t lost_services; /* how many stay down */
 };
 
 struct verify_result {
@@ -33,8 +34,7 @@ struct verify_result {
     struct verify_cost with_run, without_run;
     uint64_t
         services; /* that are down about as long as `service`, or longer: bit i % 64 for each */
-    uint32_t lost_services; /* how many stay down */
-    sim_nsec unavoidable;   /* of the downtime: what exceeds a failover even without a run */
+    sim_nsec unavoidable; /* of the downtime: what exceeds a failover even without a run */
     uint32_t service;  /* the one that suffers most by the run, else the one that is down longest */
     uint32_t out_node; /* if any is out */
     uint8_t harm;      /* enum verify_harm */
