@@ -186,6 +186,7 @@ foreach(script IN ITEMS twelve conformance kill stale races hour gaps left comma
                         tools minor_release large_cib verify margin questions databases)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
+caucus_test_long(verify.audit verify $<TARGET_FILE:audit>)
 caucus_test_long(verify.scenarios verify "${CMAKE_CURRENT_SOURCE_DIR}/verify/scenarios.sh")
 set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
