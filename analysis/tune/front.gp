@@ -22,7 +22,7 @@ stats data using ($1 > 0 && rejected('no') && valid(5)):($1 > 0 && $12 == 1 && $
 present = chosen_max_x
 best = chosen_max_y
 
-set title (best == 0 ? 'The present policy stays: no other was shown to be faster within the limits' \
+set title (best == 0 ? 'No policy was shown to be better than the present one within the limits' \
            : present == 0 ? 'The recommended policy finishes, while the present one is aborted too often' \
            : sprintf('The recommended policy takes %.0f minutes instead of %.0f', best, present)) \
     font 'DejaVu Sans,13'

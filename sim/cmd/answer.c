@@ -50,7 +50,7 @@ static void write_table(FILE *to, const struct vary_table *table)
         cau_text_printf(&titles, "#%s<br>%s|", vary_table_title(table, shown[i], 0),
                         vary_table_title(table, shown[i], 1));
     }
-    cau_text_say(&titles, table->has_requirements ? "Required" : "");
+    cau_text_say(&titles, table->required->count > 0 ? "Required" : "");
     markup_begin_table(to, "Comparison", titles.data);
     for (uint32_t row = 0; row < vary->row_count; row++) {
         fputs(row == table->choice ? "<tr class=\"choice\">" : "<tr>", to);
@@ -61,8 +61,8 @@ static void write_table(FILE *to, const struct vary_table *table)
         for (uint32_t i = 0; i < count; i++) {
             write_cell(to, table, row, shown[i]);
         }
-        markup_say(to, table->has_requirements ? "<td>%s</td></tr>\n" : "</tr>\n",
-                   sim_verdict_words[table->rows[row].verdict]);
+        markup_say(to, table->required->count > 0 ? "<td>%s</td></tr>\n" : "</tr>\n",
+                   sim_verdict_words[table->rows[row].assessment.verdict]);
     }
     markup_end_table(to);
 }

@@ -13,12 +13,11 @@
 
 #define COMMAND       "forecast"
 #define RUNS          200u
-#define RUNS_PRECISE  2000u /* for a comparison or a requirement, on the heap engine */
 #define RUNS_VARY_MAX 100000u
 
 struct request {
     struct question question; /* must be first */
-    struct required required;
+    struct sim_requirements required;
     struct vary vary;
     uint32_t runs;
 };
@@ -28,7 +27,8 @@ static const struct cau_flag flag_list[] = {
     VARY_FLAG(offsetof(struct request, vary)),
     REQUIRED_FLAG(offsetof(struct request, required)),
     {"--runs", "N",
-     "number of runs to simulate [200; with --vary or --require 2000, or as many as the "
+     "number of runs to simulate [200; with --vary or P(...) 2000 (200 with SimGrid), or as many "
+     "as the "
      "requirements need]",
      CAU_FLAG_NUMBER(request, runs, 10, SIM_RUNS_MAX)},
     {"--out", "DIR", "also write the results to DIR, as index.html and as JSON", CAU_FLAG_TEXT,
@@ -37,25 +37,6 @@ static const struct cau_flag flag_list[] = {
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
 };
-
-/* Chooses the engine for this scenario too. `notes` gets a line if shared links are left out. */
-static void choose_engine(const struct question *question, const struct scenario *scenario,
-                          struct sim_estimate_options *options, struct cau_text *notes)
-{
-    CAU_OWNED char *note = NULL;
-    if (strcmp(options->engine, "heap") == 0 && notes->size == 0) {
-        options->engine = question_engine(question, scenario, &note);
-    }
-    if (note != NULL) {
-        cau_text_printf(notes, "Note       %s\n", note);
-    }
-}
-
-static uint32_t least_runs(const struct request *request, const char *engine)
-{
-    bool precise = request->vary.axis_count + request->required.count > 0;
-    return precise && strcmp(engine, "heap") == 0 ? RUNS_PRECISE : RUNS;
-}
 
 static int print_forecast(const struct request *request, const struct forecast_answer *answer,
                           const struct sim_estimate_options *options, const char *notes)
@@ -67,7 +48,7 @@ static int print_forecast(const struct request *request, const struct forecast_a
     CAU_TEXT(details);
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
-    required_append(&verdicts, &request->required, estimate);
+    sim_assessment_append(&verdicts, "", answer->assessment, &request->required);
     forecast_text(&details, answer->scenario, answer->forecast, answer->names, answer->worst->text);
     cau_text_say(&details, notes);
     if (replay != NULL) {
@@ -77,13 +58,13 @@ static int print_forecast(const struct request *request, const struct forecast_a
     forecast_json(&json, answer);
     const struct answer_parts parts = {verdicts.data, NULL, details.data, &json};
     int code = answer_print(&request->question, &parts);
-    return code == 0 && estimate->verdict != SIM_PASS ? CAU_EXIT_FAILED : code;
+    return code != 0 ? code : sim_verdict_exit_code(answer->assessment->verdict);
 }
 
 static int forecast(struct request *request, struct sim_estimate_options *options)
 {
     const struct scenario *scenario = options->scenario;
-    struct required *required = &request->required;
+    struct sim_requirements *required = &request->required;
     struct scenario_plan plan;
     struct forecast made = {0};
     struct forecast_worst worst = {0};
@@ -92,17 +73,23 @@ static int forecast(struct request *request, struct sim_estimate_options *option
     if (scenario_plan_init(&plan, scenario, 0, 0, &why) != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    choose_engine(&request->question, scenario, options, &notes);
-    options->runs = request->runs > 0 ? request->runs : least_runs(request, options->engine);
+    CAU_AT_END(sim_assessment_clear) struct sim_assessment assessment = {0};
+    bool sampled = required->sampled_count > 0;
+    question_choose_engine(&request->question, scenario, &options->engine, &notes);
+    options->runs = request->runs > 0 ? request->runs
+                    : sampled         ? required_least_runs(options)
+                                      : RUNS;
     if (options->runs > RUNS || required->count > 0) {
         cau_run_count_begin();
     }
-    int rc = request->runs == 0 && required->count > 0 ? required_plan(required, options, &why) : 0;
+    int rc = request->runs == 0 && sampled ? sim_assess_plan(options, &why) : 0;
     rc = rc == 0 ? forecast_make(&made, options, &why) : rc;
-    rc = rc == 0 ? required_split(required, options, &made.estimate, &why) : rc;
+    rc = rc == 0 ? sim_assess_sample(&assessment, options, &made.estimate, &why) : rc;
+    rc = rc == 0 ? sim_assess_worst(&assessment, options, required, false, &why) : rc;
     cau_run_count_end();
     rc = rc == 0 ? forecast_worst_make(&worst, options, &made, &why) : rc;
-    const struct forecast_answer answer = {scenario, &made, &worst, &plan.names, required};
+    const struct forecast_answer answer = {scenario,    &made,    &worst,
+                                           &plan.names, required, &assessment};
     int code = rc == 0 ? print_forecast(request, &answer, options, notes.data)
                        : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     forecast_worst_done(&worst);
@@ -118,7 +105,10 @@ static int run_rows(struct vary_table *table, struct sim_estimate_options option
     options.again.scenario = NULL; /* the command would lack the row's values */
     cau_run_count_begin();
     for (uint32_t i = 0; rc == 0 && i < table->vary->row_count; i++) {
-        rc = sim_variant_run(&table->rows[i], options, &why);
+        rc = sim_variant_run(&table->rows[i], options, table->required, &why);
+        if (rc == 0 && options.scenario->node_count <= FORECAST_WORST_NODES_MAX) {
+            rc = sim_variant_search(&table->rows[i], &options, &why);
+        }
     }
     cau_run_count_end();
     return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
@@ -126,20 +116,15 @@ static int run_rows(struct vary_table *table, struct sim_estimate_options option
 
 static int compare(struct request *request, struct sim_estimate_options *options)
 {
-    const struct required *required = &request->required;
+    const struct sim_requirements *required = &request->required;
     CAU_AT_END(vary_table_clear)
-    struct vary_table table = {.question = &request->question,
-
-                               .vary = &request->vary,
-                               .has_requirements = required->count > 0};
+    struct vary_table table = {
+        .question = &request->question, .vary = &request->vary, .required = required};
     CAU_TEXT(details);
-    int code = vary_table_init(&table);
-    for (uint32_t i = 0; code == 0 && i < request->vary.row_count; i++) {
-        choose_engine(&request->question, table.rows[i].scenario, options, &details);
-    }
+    int code = vary_table_init(&table, &options->engine, &details);
     options->runs = request->runs > 0 ? request->runs
-                                      : sim_runs_needed(required->list, required->count,
-                                                        least_runs(request, options->engine));
+                                      : sim_runs_needed(required->sampled, required->sampled_count,
+                                                        required_least_runs(options));
     if (code == 0 && options->runs > RUNS_VARY_MAX) {
         return cau_usage_error(
             COMMAND, "--vary: %u runs per row are %s, but the limit is %u", options->runs,
@@ -150,13 +135,13 @@ static int compare(struct request *request, struct sim_estimate_options *options
     }
     cau_text_printf(&details,
                     "Based on   %" PRIu32
-                    " simulated runs per row, under the same random conditions.\n",
-                    options->runs);
+                    " simulated runs per row, under the same random conditions (engine %s).\n",
+                    options->runs, options->engine);
     forecast_append_assumptions(&details, options->scenario);
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, &request->question, options);
-    return vary_table_answer(&table, &(struct vary_extras){details.data, &json, required});
+    return vary_table_answer(&table, details.data, &json);
 }
 
 static int execute(void *arguments)
@@ -173,13 +158,7 @@ static int execute(void *arguments)
         return code;
     }
     struct scenario *scenario = question->scenario;
-    struct sim_estimate_options options = {.scenario = scenario,
-                                           .engine = "heap",
-                                           .requirements = request->required.list,
-                                           .requirement_count = request->required.count,
-                                           .seed = question->seed,
-                                           .jobs = question->jobs,
-                                           .again = question_again(question)};
+    struct sim_estimate_options options = required_options(&request->required, question);
     scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
     cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
     return (request->vary.axis_count > 0 ? compare : forecast)(request, &options);

@@ -11,8 +11,9 @@
 #include <inttypes.h>
 #include <math.h>
 
-#define COMMAND    "policy"
-#define RUNS_LEAST 1000u
+#define COMMAND       "policy"
+#define RUNS_LEAST    1000u
+#define EVIDENCE_RUNS 100u /* plain runs, which show `policy rare` what evidence is missing */
 
 enum { VALIDATE = 1, RARE = 2 };
 
@@ -20,7 +21,8 @@ struct request {
     struct question question;     /* must be first */
     const char *profile_argument; /* PROFILE, which a later --profile replaces */
     const char *levels;
-    struct required required;
+    struct sim_requirements required;
+    struct sim_assessment assessment;
     struct sim_rare_options rare;
     uint32_t runs;
     bool splits; /* `policy rare` */
@@ -53,7 +55,8 @@ static int parse_half_width(void *into, const struct cau_flag *flag, const char 
 static const struct cau_flag flag_list[] = {
     {"--on", "SCENARIO", "the scenario to simulate: a file, or the name of an installed example",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, subject)},
-    REQUIRED_FLAG(offsetof(struct request, required)),
+    {"--require", "'P(EVENT)<X'...", REQUIRED_PROBABILITY_HELP, CAU_FLAG_CALL, .take = required_add,
+     .offset = offsetof(struct request, required)},
     {"--runs", "N",
      "number of runs to simulate [as many as the strictest requirement needs if its event never "
      "happens, and at least 1000]",
@@ -85,6 +88,9 @@ static void print_head(const struct request *request, const struct scenario *sce
                        uint32_t runs, const char *engine, const char *note)
 {
     CAU_OWNED char *assumed = scenario_assumptions(scenario);
+    CAU_TEXT(verdicts);
+    sim_assessment_append(&verdicts, "", &request->assessment, &request->required);
+    printf("%s%s", verdicts.data, verdicts.size > 0 ? "\n" : "");
     printf("Scenario  %s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s\n", scenario->name, runs,
            request->question.seed, engine);
     if (request->question.who.rival == NULL) {
@@ -127,13 +133,8 @@ static void print_counts(const struct request *request, const struct sim_estimat
         const struct sim_count *count = &estimate->events[i];
         CAU_OWNED char *first = xasprintf("%" PRIu32, count->first);
         printf("%-17s  %8" PRIu32 "  %9s  %.2g .. %.2g\n", campaign_event_words.list[i],
-               count->hits, count->hits > 0 ? first : "-", required_round(count->low, floor),
-               required_round(count->high, ceil));
-    }
-    CAU_TEXT(verdicts);
-    required_append(&verdicts, &request->required, estimate);
-    if (verdicts.size > 0) {
-        printf("\n%s", verdicts.data);
+               count->hits, count->hits > 0 ? first : "-", sim_round_bound(count->low, floor),
+               sim_round_bound(count->high, ceil));
     }
     uint32_t run = required_failing_run(&request->required, estimate);
     run = run == UINT32_MAX && estimate->any.hits > 0 ? estimate->any.first : run;
@@ -170,7 +171,7 @@ static void print_counts_json(const struct request *request,
         json_end(&json);
     }
     json_end(&json);
-    required_put_json(&json, &request->required, estimate);
+    required_put_json(&json, &request->required, &request->assessment, estimate);
     json_end(&json);
     puts(text.data);
 }
@@ -178,24 +179,22 @@ static void print_counts_json(const struct request *request,
 static int count_runs(struct request *request, const struct scenario *scenario)
 {
     const struct question *question = &request->question;
-    const struct required *required = &request->required;
+    const struct sim_requirements *required = &request->required;
     CAU_OWNED char *note = NULL;
     CAU_AT_END(sim_estimate_done) struct sim_estimate estimate = {0};
-    struct sim_estimate_options options = {
-        .scenario = scenario,
-        .engine = question_engine(question, scenario, &note),
-        .decider = rival_decider_ops(&request->question.who),
-        .requirements = required->list,
-        .requirement_count = required->count,
-        .seed = question->seed,
-        .runs = request->runs > 0 ? request->runs
-                                  : sim_runs_needed(required->list, required->count, RUNS_LEAST),
-        .jobs = question->jobs,
-        .again = question_again(question)};
+    struct sim_estimate_options options = required_options(required, question);
+    options.engine = question_engine(question, scenario, &note);
+    options.decider = rival_decider_ops(&request->question.who);
+    options.runs = request->runs > 0
+                       ? request->runs
+                       : sim_runs_needed(required->sampled, required->count, RUNS_LEAST);
     char *why = NULL;
     options.again.decider = request->question.who.rival != NULL ? request->question.decider : NULL;
     cau_run_count_begin();
     int rc = sim_estimate_make(&estimate, &options, &why);
+    if (rc == 0) {
+        rc = sim_assess_sample(&request->assessment, &options, &estimate, &why);
+    }
     cau_run_count_end();
     if (rc != 0) {
         return cau_say_why(COMMAND, why,
@@ -207,7 +206,7 @@ static int count_runs(struct request *request, const struct scenario *scenario)
         print_head(request, scenario, estimate.runs, options.engine, note);
         print_counts(request, &options, &estimate);
     }
-    return estimate.verdict == SIM_PASS ? 0 : CAU_EXIT_FAILED;
+    return sim_verdict_exit_code(request->assessment.verdict);
 }
 
 /* ---- policy rare ---- */
@@ -223,7 +222,6 @@ static void print_levels(const struct sim_rare_options *options, const struct si
 {
     const struct sim_count count = sim_rare_count(rare);
     double runs = rare->roots;
-    CAU_TEXT(verdict);
     printf("Levels    %s\n\n%5s  %12s  %7s  %s\n",
            options->ladder == SIM_LADDER_VOTES ? "votes lost since the start" : "failed nodes",
            "Level", "Reached by", "Copies", "Share of the level before");
@@ -232,27 +230,25 @@ static void print_levels(const struct sim_rare_options *options, const struct si
                rare->factors[i], (double)rare->sum.reached[i] / runs);
         runs = (double)rare->sum.reached[i] * rare->factors[i];
     }
-    required_append_one(&verdict, &options->what, &count, NULL);
-    printf("\n%sThe event happened in %" PRIu64 " of %" PRIu64 " copies, and in %" PRIu32
+    printf("\nThe event happened in %" PRIu64 " of %" PRIu64 " copies, and in %" PRIu32
            " of the original runs.\n95 %% confidence interval: %.3g to %.3g%s\n",
-           verdict.data, rare->sum.hits, rare->sum.copies, rare->roots_hit, count.low, count.high,
+           rare->sum.hits, rare->sum.copies, rare->roots_hit, count.low, count.high,
            rare->sure ? "" : ", which is wider than --half-width");
     if (gain_of(rare) > 0) {
         printf("Plain sampling would need about %.0f runs, which is %.3g times the work.\n",
-               required_round(sim_rare_plain_runs(rare), round), gain_of(rare));
+               sim_round_bound(sim_rare_plain_runs(rare), round), gain_of(rare));
     }
 }
 
-static void print_levels_json(const struct request *request, const struct sim_rare *rare,
-                              enum sim_verdict verdict)
+static void print_levels_json(const struct request *request, const struct sim_rare *rare)
 {
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     begin_json(&json, &request->question);
     json_put_string(&json, "Requirement", request->rare.what.text);
     json_put_string(&json, "Levels", sim_ladder_words.list[request->rare.ladder]);
-    json_put_bool(&json, "Shown", verdict == SIM_PASS);
-    json_put_string(&json, "Verdict", sim_verdict_words[verdict]);
+    json_put_bool(&json, "Shown", request->assessment.verdict == SIM_PASS);
+    sim_judgement_put_json(&json, &request->assessment.judgements[0]);
     json_put_raw(&json, "Probability", "%.6g", rare->p.value);
     json_put_raw(&json, "Low", "%.6g", rare->p.low);
     json_put_raw(&json, "High", "%.6g", rare->p.high);
@@ -279,6 +275,20 @@ static void print_levels_json(const struct request *request, const struct sim_ra
     puts(text.data);
 }
 
+static int split_and_judge(struct request *request, struct sim_rare *rare, char **reterr_why)
+{
+    struct sim_estimate_options options = required_options(&request->required, &request->question);
+    CAU_AT_END(sim_estimate_done) struct sim_estimate estimate = {0};
+    options.runs = EVIDENCE_RUNS;
+    options.rare = 1;
+    int rc = sim_rare_run(&request->rare, rare, reterr_why);
+    if (rc != 0 || (rc = sim_estimate_make(&estimate, &options, reterr_why)) != 0) {
+        return rc;
+    }
+    estimate.required[0] = sim_rare_count(rare);
+    return sim_assess_sample(&request->assessment, &options, &estimate, reterr_why);
+}
+
 static int split_runs(struct request *request, const struct scenario *scenario)
 {
     struct question *question = &request->question;
@@ -286,7 +296,7 @@ static int split_runs(struct request *request, const struct scenario *scenario)
     struct sim_rare rare;
     CAU_OWNED char *note = NULL;
     char *why = NULL;
-    options->what = request->required.list[0];
+    options->what = request->required.sampled[0];
     if (options->what.event == SIM_EVENT_DOWN) {
         return cau_usage_error(
             COMMAND,
@@ -301,20 +311,18 @@ static int split_runs(struct request *request, const struct scenario *scenario)
                       : strcmp(request->levels, "votes") == 0 ? SIM_LADDER_VOTES
                                                               : SIM_LADDER_FAILURES;
     cau_run_count_begin();
-    int rc = sim_rare_run(options, &rare, &why);
+    int rc = split_and_judge(request, &rare, &why);
     cau_run_count_end();
     if (rc != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
     }
-    const struct sim_count count = sim_rare_count(&rare);
-    enum sim_verdict verdict = sim_verdict_of(&count, options->what.below);
     if (question->json) {
-        print_levels_json(request, &rare, verdict);
+        print_levels_json(request, &rare);
     } else {
         print_head(request, scenario, rare.roots, "heap", note);
         print_levels(options, &rare);
     }
-    return verdict == SIM_PASS ? 0 : CAU_EXIT_FAILED;
+    return sim_verdict_exit_code(request->assessment.verdict);
 }
 
 /* ---- the commands ---- */
@@ -345,7 +353,14 @@ static int execute(void *arguments)
     if (code != 0 || (code = required_parse(&request->required, question, false)) != 0) {
         return code;
     }
-    return (request->splits ? split_runs : count_runs)(request, question->scenario);
+    if (request->required.worst_count > 0) {
+        return cau_usage_error(
+            COMMAND, "--require '%s': must be P(EVENT)<X; `caucus verify` checks worst cases",
+            request->required.worst[0].text);
+    }
+    code = (request->splits ? split_runs : count_runs)(request, question->scenario);
+    sim_assessment_clear(&request->assessment);
+    return code;
 }
 
 #define BOTH_HELP                                                                                  \

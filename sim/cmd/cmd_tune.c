@@ -12,7 +12,7 @@
 
 struct arguments {
     struct question question; /* must be first */
-    struct required required;
+    struct sim_requirements required;
     const char *knobs[KNOB_FLAGS_MAX]; /* of --vary and --hold, in order */
     bool holds[KNOB_FLAGS_MAX];
     uint32_t knob_count, candidates, runs, held_out;
@@ -70,12 +70,9 @@ static int refuse_decider(void *into, const struct cau_flag *flag, const char *v
 
 static const struct cau_flag flag_list[] = {
     QUESTION_SUBJECT,
-    {"--require", "'P(EVENT)<X'...",
-     "require, with 95 % confidence, that the probability of EVENT is less than X. This replaces "
-     "the default limit on EVENT. 'P(EVENT)<=own' means no more often than with the current policy",
-     CAU_FLAG_CALL, .take = required_add, .offset = offsetof(struct arguments, required)},
-    {"--subject-to", "'P(EVENT)<X'...", "the same as --require", CAU_FLAG_CALL,
-     .take = required_add, .offset = offsetof(struct arguments, required)},
+    REQUIRED_FLAG(offsetof(struct arguments, required)),
+    {"--subject-to", "TEXT...", "the same as --require", CAU_FLAG_CALL, .take = required_add,
+     .offset = offsetof(struct arguments, required)},
     {"--objective", "p90|p50|p99|mean",
      "what to minimize: a percentile of the duration, or its mean [p90]", CAU_FLAG_CALL,
      .take = set_objective},
@@ -91,9 +88,7 @@ static const struct cau_flag flag_list[] = {
      "number of runs for the final test, which the search does not use, at least 100 [4000]",
      CAU_FLAG_NUMBER(arguments, held_out, 100, 10000000)},
     QUESTION_FLAGS,
-    {"--engine", "heap|simgrid",
-     "simgrid models transfers that share a network link, but is 30 to 50 times slower [heap]",
-     CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)},
+    QUESTION_ENGINE_FLAG,
     {"--out", "DIR",
      "write three files to DIR: profile.json for `caucus run --profile`, report.txt, and "
      "candidates.csv, which lists every policy that was tried",
@@ -136,21 +131,14 @@ static int write_files(const struct tune *tune, const struct question *question,
     return code != 0 ? code : question_write(question, "report.txt", report);
 }
 
-static int answer(const struct tune *tune, struct question *question)
+static int answer(const struct tune *tune, struct question *question, const char *notes)
 {
-    const struct scenario *base = tune->space->base;
-    CAU_OWNED char *note = NULL;
     CAU_TEXT(policy);
     CAU_TEXT(report);
     tune_candidate_settings(tune->space, &tune->trials[tune->best].candidate, &question->over);
     vary_append_flags(&policy, &(struct vary){0}, 0, question);
     tune_append_report(&report, tune, policy.data);
-    if (strcmp(question_engine(question, base, &note), tune->again.engine) != 0) {
-        note = xasprintf("shared links change the duration; --engine simgrid models them");
-    }
-    if (note != NULL) {
-        cau_text_printf(&report, "\nNote       %s\n", note);
-    }
+    cau_text_printf(&report, "%s%s", *notes != '\0' ? "\n" : "", notes);
     if (question->out != NULL) {
         cau_text_printf(&report, "\nProfile    %s/profile.json\n", question->out);
     }
@@ -168,13 +156,19 @@ static int search(struct tune *tune, struct question *question)
     if (question_create_out(question, NULL) != 0) {
         return CAU_EXIT_INPUT;
     }
+    CAU_TEXT(notes);
+    question_choose_engine(question, question->scenario, &tune->again.engine, &notes);
+    if (question->engine == NULL && !streq(tune->again.engine, "heap")) {
+        cau_say("tune", "shared links change the duration, so SimGrid is used; --engine heap "
+                        "ignores them, and is 30 to 50 times faster");
+    }
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
     cau_run_count_begin();
     int rc = tune_run(tune);
     cau_run_count_end();
     if (rc == 0) {
-        return answer(tune, question);
+        return answer(tune, question, notes.data);
     }
     if (is_new) {
         rmdir(out);
@@ -208,6 +202,8 @@ static int execute(void *request)
     tune_space_init(&space, question->scenario);
     CAU_AT_END(tune_done)
     struct tune tune = {.space = &space,
+                        .required = &arguments->required,
+                        .subject = {question->subject, question_is_live(question)},
                         .quantile = arguments->quantile,
                         .candidates = arguments->candidates,
                         .runs = arguments->runs,
@@ -216,8 +212,8 @@ static int execute(void *request)
                         .again = question_again(question),
                         .stop = &stopped};
     tune.again.seed = question->seed;
-    tune.again.engine = question->engine != NULL ? question->engine : "heap";
-    tune_limits_init(&tune.limits, arguments->required.list, arguments->required.count);
+    tune.again.engine = "heap";
+    tune_limits_init(&tune.limits, arguments->required.sampled, arguments->required.sampled_count);
     code = set_knobs(&space, arguments);
     return code != 0 ? code : search(&tune, question);
 }
@@ -238,13 +234,16 @@ static const struct cau_command command = {
         "faults\tNo single fault of `caucus verify`, with the same seed, causes a loss of quorum "
         "or of a service that it does not cause now. An outage of up to two minutes more than a "
         "failover is not counted. With more than eight nodes, a sample of the faults is "
-        "tried.\n\n" QUESTION_CLUSTER_HELP "\n\n`caucus tune report` draws a chart of the policies "
+        "tried.\n\nA requirement on EVENT replaces its default limit; 'P(EVENT)<=own' means no "
+        "more often than now. If the current policy fails a requirement, a slower one may be "
+        "recommended.\n\n" QUESTION_CLUSTER_HELP
+        "\n\n`caucus tune report` draws a chart of the policies "
         "that were tried, from the files in DIR.",
     CAU_FLAGS(flag_list),
     .print_flags = required_help,
     .notes = QUESTION_OPTIONS_HELP
     " They override the profile and are not varied.\n\nExample: caucus tune shop.json --out tuned",
-    .exit_codes = "0 a faster policy is recommended; 1 none was found, and profile.json contains "
+    .exit_codes = "0 a better policy is recommended; 1 none was found, and profile.json contains "
                   "the current policy; 64 usage error; 65 invalid scenario, profile or directory; "
                   "69 cluster unreachable; 70 internal error.",
     .option = sim_over_option,

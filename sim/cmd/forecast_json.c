@@ -242,5 +242,5 @@ void forecast_json(struct json_writer *json, const struct forecast_answer *answe
         put_windows(json, answer);
     }
     put_courses(json, forecast);
-    required_put_json(json, answer->required, estimate);
+    required_put_json(json, answer->required, answer->assessment, estimate);
 }

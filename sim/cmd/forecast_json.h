@@ -10,7 +10,8 @@ struct forecast_answer {
     const struct forecast *forecast;
     const struct forecast_worst *worst;
     const struct cau_names *names;
-    const struct required *required;
+    const struct sim_requirements *required;
+    const struct sim_assessment *assessment;
 };
 
 /* The members that follow those of answer_begin_json, except the last one, "Text". */

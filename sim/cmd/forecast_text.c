@@ -300,20 +300,6 @@ static const char *const risks[CAMPAIGN_EVENTS] = {
     [CAMPAIGN_NOT_ENDED] = "the run does not end",
 };
 
-/* Does chance decide what becomes of an update? */
-static bool knows_rates(const struct scenario *scenario)
-{
-    bool any =
-        scenario->message_loss > 0 || scenario->pre.failure > 0 || scenario->post.failure > 0;
-    for (uint32_t i = 0; i < scenario->update_count; i++) {
-        any |= scenario->updates[i].failure > 0 || scenario->updates[i].stage_failure > 0;
-    }
-    for (uint32_t i = 0; i < scenario->plugin_count; i++) {
-        any |= scenario->plugins[i].scan_failure > 0;
-    }
-    return any;
-}
-
 /* Durations alone can fail a node. What happens in every run has a line of its own. */
 static bool has_seen_risks(const struct sim_estimate *estimate)
 {
@@ -375,7 +361,7 @@ void forecast_text(struct cau_text *ret, const struct scenario *scenario,
                    const char *worst_case)
 {
     const struct answer answer = {ret, scenario, forecast, names};
-    bool rates = scenario->fault_count > 0 || knows_rates(scenario);
+    bool rates = sim_has_failures(scenario);
     cau_text_printf(ret, "Forecast   from %" PRIu32 " simulated runs of cluster %s\n",
                     forecast->estimate.runs, scenario->cluster);
     say_source(&answer, rates);

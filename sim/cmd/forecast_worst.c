@@ -3,14 +3,13 @@
 
 #include "core/util/owned.h"
 #include "sim/cmd/forecast_text.h"
+#include "sim/study/assess.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/verify/describe.h"
 #include "sim/study/verify/worst.h"
 
 #include <inttypes.h>
 
-/* Placements times nodes, since the cost of a run grows with its nodes: about a second. */
-#define BUDGET    30000u
 #define NAMES_MAX 8u
 
 struct collector {
@@ -119,10 +118,7 @@ static int search_and_describe(struct forecast_worst *ret,
     const struct scenario *scenario = options->scenario;
     struct collector collector = {
         scenario, ret, xcalloc(scenario->node_count + scenario->site_count + 1, sizeof(bool)), 0};
-    const struct verify_space_options space = {.seed = options->seed,
-                                               .kinds = verify_kinds_without_run(),
-                                               .permanent = true,
-                                               .singles_max = BUDGET / scenario->node_count};
+    const struct verify_space_options space = sim_quick_search(scenario, options->seed);
     const struct verify_search search = {
         .faults = 1, .jobs = options->jobs, .ctx = &collector, .report = collect};
     struct verify_worst worst;

@@ -154,6 +154,18 @@ const char *question_engine(const struct question *question, const struct scenar
     return engine;
 }
 
+void question_choose_engine(const struct question *question, const struct scenario *scenario,
+                            const char **engine, struct cau_text *notes)
+{
+    CAU_OWNED char *note = NULL;
+    if (strcmp(*engine, "heap") == 0 && notes->size == 0) {
+        *engine = question_engine(question, scenario, &note);
+    }
+    if (note != NULL) {
+        cau_text_printf(notes, "Note       %s\n", note);
+    }
+}
+
 /* ---- the directory of --out ---- */
 
 int question_check_out(const struct question *question, unsigned groups)

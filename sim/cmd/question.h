@@ -74,6 +74,11 @@ struct sim_again question_again(const struct question *question);
 const char *question_engine(const struct question *question, const struct scenario *scenario,
                             char **ret_note);
 
+/* Policies that are compared share one engine. Changes `*engine` from "heap" if this scenario needs
+ * SimGrid. `notes` starts empty, and gets one line if shared links are left out. */
+void question_choose_engine(const struct question *question, const struct scenario *scenario,
+                            const char **engine, struct cau_text *notes);
+
 /* Checks that the files of `groups` (see output.h) may be written to the directory of --out, if
  * there is one. */
 int question_check_out(const struct question *question, unsigned groups);

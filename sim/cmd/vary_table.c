@@ -9,7 +9,7 @@
 
 #define FEW_RUNS 1000u
 
-int vary_table_init(struct vary_table *table)
+int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes)
 {
     struct vary *vary = table->vary;
     const struct scenario *base = table->question->scenario;
@@ -17,7 +17,11 @@ int vary_table_init(struct vary_table *table)
     for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
         struct sim_variant *row = &table->rows[i];
         code = vary_scenario(vary, i, base, &row->scenario);
-        row->row.preferred = code == 0; /* among equals, the policy stays as it is */
+        if (code != 0) {
+            return code;
+        }
+        question_choose_engine(table->question, row->scenario, engine, notes);
+        row->row.preferred = true; /* among equals, the policy stays as it is */
         for (uint32_t k = 0; row->row.preferred && k < vary->axis_count; k++) {
             row->row.preferred =
                 cau_option_equal(&row->scenario->options, &base->options, vary->axes[k].option);
@@ -37,7 +41,7 @@ void vary_table_clear(struct vary_table *table)
 /* Are the rows samples of runs? Otherwise they are the worst cases of `verify`. */
 static bool is_sampled(const struct vary_table *table)
 {
-    return table->rows[0].estimate.runs > 0;
+    return table->rows[0].row.runs > 0;
 }
 
 const char *vary_table_title(const struct vary_table *table, size_t measure, int line)
@@ -69,11 +73,11 @@ static void choose(struct vary_table *table)
     enum sim_verdict best = SIM_FAIL;
     table->rule = (struct choice){.rows = table->choice_rows, .count = count};
     for (uint32_t i = 0; i < count; i++) {
-        best = table->rows[i].verdict < best ? table->rows[i].verdict : best;
+        best = table->rows[i].assessment.verdict < best ? table->rows[i].assessment.verdict : best;
     }
     for (uint32_t i = 0; i < count; i++) {
         table->choice_rows[i] = &table->rows[i].row;
-        table->choice_rows[i]->excluded = table->rows[i].verdict != best;
+        table->choice_rows[i]->excluded = table->rows[i].assessment.verdict != best;
         choice_show_columns(&table->rule, table->choice_rows[i]);
     }
     table->choice = (uint32_t)choice_make(&table->rule);
@@ -97,11 +101,11 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
                     sampled && !any_failure ? "no node fails in any run, and " : "",
                     sampled ? ", or by chance" : "");
     const struct sim_variant *chosen = &table->rows[table->choice];
-    if (!choice_append_worst_case(text, &table->rule) && chosen->verdict == SIM_PASS) {
+    if (!choice_append_worst_case(text, &table->rule) && chosen->assessment.verdict == SIM_PASS) {
         cau_text_printf(text, chosen->row.preferred ? " Keep %s." : " Any row will do.",
                         chosen->row.name);
     }
-    if (any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
+    if (sampled && any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may show a difference.");
     }
     if (sampled && !any_failure && table->question->over.assume == NULL) {
@@ -117,10 +121,10 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
     for (uint32_t i = 0; i < vary->row_count; i++) {
         eligible += !table->rows[i].row.excluded;
     }
-    enum sim_verdict verdict = table->rows[table->choice].verdict;
+    enum sim_verdict verdict = table->rows[table->choice].assessment.verdict;
     if (verdict != SIM_PASS) {
         cau_text_printf(text, "No row meets the requirements%s. ",
-                        verdict == SIM_FAIL ? "" : " for certain; more --runs may decide it");
+                        verdict == SIM_FAIL ? "" : " for certain");
     }
     if (choice_all_abort(&table->rule) && is_sampled(table)) {
         cau_text_say(text, "Most runs are aborted in every row; `caucus simulate` shows why. ");
@@ -188,9 +192,10 @@ static void append_line(struct cau_text *text, const struct vary_table *table, i
         cau_text_printf(text, "  %*s", column_width(table, shown[i]),
                         cell(table, line, shown[i], buf));
     }
-    if (table->has_requirements && line > -2) {
+    if (table->required->count > 0 && line > -2) {
         cau_text_printf(text, "  %s",
-                        line >= 0 ? sim_verdict_words[table->rows[line].verdict] : "Required");
+                        line >= 0 ? sim_verdict_words[table->rows[line].assessment.verdict]
+                                  : "Required");
     }
     cau_text_say(text, "\n");
 }
@@ -203,19 +208,13 @@ void vary_table_append(struct cau_text *text, const struct vary_table *table)
     cau_text_say(text, "\n");
 }
 
-static void append_details(struct cau_text *text, const struct vary_table *table,
-                           const struct vary_extras *extras)
+static void append_details(struct cau_text *text, const struct vary_table *table, const char *lines)
 {
     const struct scenario *base = table->question->scenario;
     const struct sim_variant *chosen = &table->rows[table->choice];
     CAU_TEXT(flags);
     vary_append_flags(&flags, table->vary, table->choice, table->question);
     cau_text_printf(text, "Flags      %s\n", flags.data);
-    for (uint32_t i = 0; extras->required != NULL && i < extras->required->count; i++) {
-        cau_text_say(text, i == 0 ? "Row *      " : "           ");
-        required_append_one(text, &extras->required->list[i], &chosen->estimate.required[i],
-                            &chosen->estimate);
-    }
     if (vary_pins_max_lost(table->vary)) {
         cau_text_printf(
             text,
@@ -235,7 +234,7 @@ static void append_details(struct cau_text *text, const struct vary_table *table
             text,
             "           The durations of operations that were never measured are estimates.\n");
     }
-    cau_text_say(text, extras->details);
+    cau_text_say(text, lines);
     size_t shown[CHOICE_CRITERIA];
     for (uint32_t i = 0; is_sampled(table) && i < choice_columns(&table->rule, shown); i++) {
         const struct measure_info *info = &measures[shown[i]];
@@ -246,8 +245,7 @@ static void append_details(struct cau_text *text, const struct vary_table *table
 
 /* ---- JSON ---- */
 
-static void put_row(struct json_writer *json, const struct vary_table *table, uint32_t index,
-                    const struct required *required)
+static void put_row(struct json_writer *json, const struct vary_table *table, uint32_t index)
 {
     const struct sim_variant *row = &table->rows[index];
     CAU_TEXT(flags);
@@ -265,27 +263,34 @@ static void put_row(struct json_writer *json, const struct vary_table *table, ui
         json_put_raw(json, measure->key, isfinite(value) ? "%.10g" : "null",
                      measure->inverted ? 1 - value : value);
     }
-    json_put_string(json, "Verdict", sim_verdict_words[row->verdict]);
-    if (required != NULL) {
-        required_put_json(json, required, &row->estimate);
+    json_put_string(json, "Verdict", sim_verdict_words[row->assessment.verdict]);
+    required_put_json(json, table->required, &row->assessment, &row->estimate);
+    if (row->row.worst.known) {
+        json_begin_object(json, "WorstCase");
+        json_put_uint(json, "FaultsThatLoseQuorum", row->row.worst.quorum_lost);
+        json_put_uint(json, "FaultsThatLeaveServiceDown", row->row.worst.service_lost);
+        json_put_raw(json, "DowntimeSeconds", "%.10g", row->row.worst.downtime / RESULT_SECOND);
+        json_end(json);
     }
     json_end(json);
 }
 
-int vary_table_answer(struct vary_table *table, const struct vary_extras *extras)
+int vary_table_answer(struct vary_table *table, const char *lines, struct json_writer *json)
 {
     CAU_TEXT(lead);
     CAU_TEXT(details);
     choose(table);
+    const struct sim_assessment *assessment = &table->rows[table->choice].assessment;
     append_answer(&lead, table);
-    append_details(&details, table, extras);
-    json_put_uint(extras->json, "Choice", table->choice);
-    json_begin_array(extras->json, "Rows");
+    sim_assessment_append(&lead, "Row *      ", assessment, table->required);
+    append_details(&details, table, lines);
+    json_put_uint(json, "Choice", table->choice);
+    json_begin_array(json, "Rows");
     for (uint32_t i = 0; i < table->vary->row_count; i++) {
-        put_row(extras->json, table, i, extras->required);
+        put_row(json, table, i);
     }
-    json_end(extras->json);
-    const struct answer_parts parts = {lead.data, table, details.data, extras->json};
+    json_end(json);
+    const struct answer_parts parts = {lead.data, table, details.data, json};
     int code = answer_print(table->question, &parts);
-    return code == 0 && table->rows[table->choice].verdict != SIM_PASS ? CAU_EXIT_FAILED : code;
+    return code != 0 ? code : sim_verdict_exit_code(assessment->verdict);
 }

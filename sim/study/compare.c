@@ -33,7 +33,6 @@ static void summarize(struct sim_variant *variant, const int64_t *down)
     if (variant->scenario->options.window_count == 0) {
         variant->row.figures[MEASURE_OVERRUN] = NAN;
     }
-    variant->verdict = variant->estimate.verdict;
     variant->worst = CAU_NO_NODE;
     for (uint32_t i = 0; i < variant->scenario->service_count; i++) {
         if (down[i] > most) {
@@ -44,7 +43,7 @@ static void summarize(struct sim_variant *variant, const int64_t *down)
 }
 
 int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options options,
-                    char **reterr_why)
+                    const struct sim_requirements *required, char **reterr_why)
 {
     CAU_OWNED int64_t *down = xcalloc(variant->scenario->service_count + 1, sizeof *down);
     struct collector collector = {variant, down};
@@ -55,9 +54,45 @@ int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options opt
     options.each = collect;
     options.ctx = &collector;
     int rc = sim_estimate_make(&variant->estimate, &options, reterr_why);
-    if (rc == 0) {
-        summarize(variant, down);
+    if (rc != 0) {
+        return rc;
     }
+    summarize(variant, down);
+    rc = sim_assess_sample(&variant->assessment, &options, &variant->estimate, reterr_why);
+    return rc != 0 ? rc
+                   : sim_assess_worst(&variant->assessment, &options, required, false, reterr_why);
+}
+
+struct choice_worst sim_worst_of(const struct verify_costs *costs)
+{
+    struct choice_worst worst = {.known = true};
+    for (uint32_t i = 0; i < costs->count; i++) {
+        worst.quorum_lost += costs->list[i].quorum_lost;
+        worst.service_lost += costs->list[i].service_lost;
+        worst.downtime = fmax(worst.downtime, (double)costs->list[i].down / 1e6);
+    }
+    return worst;
+}
+
+int sim_variant_search(struct sim_variant *variant, const struct sim_estimate_options *options,
+                       char **reterr_why)
+{
+    struct verify_costs costs;
+    struct verify_timings timings;
+    const struct verify_space_options space = sim_quick_search(variant->scenario, options->seed);
+    const struct verify_search search = {
+        .faults = 1, .jobs = options->jobs, .ctx = &costs, .report = verify_costs_add};
+    if (!variant->estimate.took_node_out) {
+        return 0;
+    }
+    if (!verify_timings_init(&timings, variant->scenario, &space, &search, reterr_why)) {
+        return -1;
+    }
+    verify_costs_init(&costs, &timings.search.space->catalog);
+    int rc = verify_timings_run(&timings, reterr_why);
+    variant->row.worst = sim_worst_of(&costs);
+    free(costs.list);
+    verify_timings_done(&timings);
     return rc;
 }
 
@@ -66,6 +101,7 @@ void sim_variant_done(struct sim_variant *variant)
     for (enum measure i = 0; i < MEASURES; i++) {
         free(variant->row.values[i]);
     }
+    sim_assessment_clear(&variant->assessment);
     sim_estimate_done(&variant->estimate);
     scenario_free(variant->scenario);
 }

@@ -2,21 +2,28 @@
 #ifndef SIM_COMPARE_H
 #define SIM_COMPARE_H
 
-#include "sim/study/estimate.h"
+#include "sim/study/assess.h"
 #include "sim/study/stats/choice.h"
+#include "sim/study/verify/costs.h"
 
 struct sim_variant {
     struct scenario *scenario; /* owned */
     struct sim_estimate estimate;
-    struct choice_row row;    /* its `values` are owned */
-    uint32_t worst;           /* the service with the most downtime, or CAU_NO_NODE */
-    enum sim_verdict verdict; /* on all requirements */
+    struct choice_row row; /* its `values` are owned */
+    uint32_t worst;        /* the service with the most downtime, or CAU_NO_NODE */
+    struct sim_assessment assessment;
 };
 
-/* Simulates variant->scenario; the other options are the same for all variants. Returns 0, or < 0
- * with a message (malloc'd). sim_variant_done is due in any case. */
+/* Simulates and judges variant->scenario; the other options are the same for all variants. Returns
+ * 0, or < 0 with a message (malloc'd). sim_variant_done is due in any case. */
 int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options options,
-                    char **reterr_why);
+                    const struct sim_requirements *required, char **reterr_why);
 void sim_variant_done(struct sim_variant *variant);
+
+/* Sets the row's worst case by a quick fault search. Returns as sim_variant_run does. */
+int sim_variant_search(struct sim_variant *variant, const struct sim_estimate_options *options,
+                       char **reterr_why);
+
+struct choice_worst sim_worst_of(const struct verify_costs *costs);
 
 #endif

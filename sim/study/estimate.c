@@ -11,6 +11,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define MSEC             1000000 /* ns */
 #define TASK_MAX         64u     /* runs */
@@ -135,9 +136,12 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
         add(&estimate->events[i], (events >> i & 1) != 0, run);
     }
     for (uint32_t i = 0; i < options->requirement_count; i++) {
-        add(&estimate->required[i], sim_requirement_happened(&options->requirements[i], result),
-            run);
+        bool happened = sim_requirement_happened(&options->requirements[i], result);
+        add(&estimate->required[i], happened, run);
+        add(&estimate->possible[i], happened || result->unasked_out > 0, run);
     }
+    estimate->took_node_out |= result->took_node_out;
+    estimate->unasked_out = MAX(estimate->unasked_out, result->unasked_out);
     if (options->each != NULL) {
         options->each(options->ctx, run, &figures);
     }
@@ -159,14 +163,38 @@ enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit)
     return sim_verdict_decide(count->low >= limit, count->high < limit, false);
 }
 
-void sim_estimate_judge(struct sim_estimate *estimate, const struct sim_estimate_options *options)
+static void finish(struct sim_estimate *estimate, const struct sim_estimate_options *options)
 {
-    estimate->verdict = SIM_PASS;
-    for (uint32_t i = 0; i < options->requirement_count; i++) {
-        enum sim_verdict one =
-            sim_verdict_of(&estimate->required[i], options->requirements[i].below);
-        estimate->verdict = one > estimate->verdict ? one : estimate->verdict;
+    sim_sort_times(estimate->lengths, estimate->runs);
+    bound(estimate->events, CAMPAIGN_EVENTS, estimate->runs);
+    bound(estimate->required, options->requirement_count, estimate->runs);
+    bound(estimate->possible, options->requirement_count, estimate->runs);
+}
+
+void sim_estimate_from(struct sim_estimate *ret, const struct sim_estimate_options *options,
+                       const struct result *rows)
+{
+    struct work work = {.options = options, .estimate = ret};
+    *ret = (struct sim_estimate){.runs = options->runs,
+                                 .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
+    for (uint32_t run = 0; run < options->runs; run++) {
+        collect(&work, 0, run, &rows[run], NULL);
     }
+    finish(ret, options);
+}
+
+bool sim_has_failures(const struct scenario *scenario)
+{
+    bool any = scenario->fault_count > 0 || scenario->gate.failure > 0 ||
+               scenario->message_loss > 0 || scenario->pre.failure > 0 ||
+               scenario->post.failure > 0;
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        any |= scenario->updates[i].failure > 0 || scenario->updates[i].stage_failure > 0;
+    }
+    for (uint32_t i = 0; i < scenario->plugin_count; i++) {
+        any |= scenario->plugins[i].scan_failure > 0;
+    }
+    return any;
 }
 
 char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run)
@@ -224,10 +252,7 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
     *ret = (struct sim_estimate){.runs = options->runs,
                                  .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
     int rc = sim_sample_run(&sample, reterr_why);
-    sim_sort_times(ret->lengths, ret->runs);
-    bound(ret->events, CAMPAIGN_EVENTS, ret->runs);
-    bound(ret->required, options->requirement_count, ret->runs);
-    sim_estimate_judge(ret, options);
+    finish(ret, options);
     return rc != 0 ? rc : find_defect(ret, options, reterr_why);
 }
 

@@ -4,8 +4,8 @@
 #define SIM_ESTIMATE_H
 
 #include "sim/study/again.h"
+#include "sim/study/evidence.h"
 #include "sim/study/requirement.h"
-#include "sim/study/verdict.h"
 
 #include <errno.h>
 
@@ -36,6 +36,9 @@ struct sim_estimate_options {
     const struct cau_decider_ops *decider; /* NULL: the core */
     const struct sim_requirement *requirements;
     uint32_t requirement_count;
+    uint32_t rare;              /* a bit for each requirement that needs importance splitting */
+    struct sim_subject subject; /* for the advice after an INCONCLUSIVE, */
+    const char *runs_flag;      /* as is the name of the flag that sets `runs` */
     uint64_t seed, first_run;
     uint32_t runs, jobs;
     bool courses;
@@ -51,9 +54,12 @@ struct sim_estimate_options {
 
 struct sim_estimate {
     uint32_t runs, aborted, services_lost;
-    enum sim_verdict verdict; /* the worst on any requirement */
-    sim_nsec *lengths;        /* in ascending order; SIM_NEVER: the run was aborted */
+    uint32_t unasked_out; /* the maximum over the runs; see struct result */
+    bool took_node_out;   /* in any run */
+    sim_nsec *lengths;    /* in ascending order; SIM_NEVER: the run was aborted */
     struct sim_count events[CAMPAIGN_EVENTS], required[SIM_REQUIREMENTS_MAX];
+    /* As `required`, but a run with a guessed placement counts as if the event happened. */
+    struct sim_count possible[SIM_REQUIREMENTS_MAX];
     struct sim_count any;          /* of the events */
     struct sim_count broken, died; /* an invariant; the run's process */
 };
@@ -66,8 +72,12 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                       char **reterr_why);
 void sim_estimate_done(struct sim_estimate *estimate);
 
-/* Sets estimate->verdict from the bounds. */
-void sim_estimate_judge(struct sim_estimate *estimate, const struct sim_estimate_options *options);
+/* Makes the estimate from options->runs results that are already there. */
+void sim_estimate_from(struct sim_estimate *ret, const struct sim_estimate_options *options,
+                       const struct result *rows);
+
+/* Does the scenario have a fault, or anything that fails by chance? */
+bool sim_has_failures(const struct scenario *scenario);
 
 /* The command that replays a run, malloc'd; NULL: there is no file to name. */
 char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run);

@@ -40,7 +40,7 @@ struct meter {
     const struct sim_play *play;
     struct sim_turn *turns; /* by node */
     cau_msec window;        /* the end of the last one that was used */
-    uint32_t windows, begun, late;
+    uint32_t windows, begun, late, guessed_out;
     bool seen; /* the world, once */
 };
 
@@ -156,6 +156,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
         poll_spare(m, world, what->value);
     } else if (what->kind == SIM_SUSPENDED || what->kind == SIM_RESUMED) {
         set_out(m, what->node, what->kind == SIM_SUSPENDED);
+    } else if (what->kind == SIM_PLACEMENT_GUESSED && what->value > m->guessed_out) {
+        m->guessed_out = what->value;
     } else if (what->kind == SIM_ROLE_STOPPED) {
         role_stopped(m, what->value, what->at);
     } else if (what->kind == SIM_ROLE_STARTED) {
@@ -340,6 +342,10 @@ static void meter_end(struct meter *m, const struct sim_outcome *outcome, struct
     ret->of[RESULT_WINDOWS] = m->windows;
     ret->of[RESULT_BEGUN] = m->begun;
     ret->of[RESULT_LATE] = m->late;
+    ret->took_node_out = outcome->suspend_count > 0 || outcome->restart_count > 0;
+    if (m->guessed_out > 0 && scenario_placement_is_unasked(m->scenario, m->guessed_out)) {
+        ret->unasked_out = m->guessed_out;
+    }
     service_meter_end(&m->services, outcome->end);
     for (uint32_t i = 0; i < m->scenario->service_count; i++) {
         add_service(m, i, ret);

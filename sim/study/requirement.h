@@ -19,6 +19,7 @@ struct sim_requirement {
     const char *text; /* as it was written; borrowed */
     int64_t limit;    /* the largest acceptable value, in ns or nodes */
     uint32_t service; /* whose downtime is limited, or SIM_ANY_SERVICE */
+    uint32_t index;   /* among those of one command; its bit in a result's `down_too_long` */
     bool worst_case;
 
     /* Of a worst-case requirement: */
@@ -29,10 +30,9 @@ struct sim_requirement {
     bool own;       /* the limit is the probability under the present policy */
     double below;   /* the limit otherwise */
     uint32_t event; /* enum campaign_event, SIM_EVENT_LONGER or SIM_EVENT_DOWN */
-    uint32_t index; /* its bit in a result's `down_too_long`; set by the caller */
 };
 
-/* Parses requirement->text, ignoring case; the other members must be zero. Accepts
+/* Parses requirement->text, ignoring case; all members but it and `index` must be zero. Accepts
  *
  *     P(quorum_lost)<1e-4    P(longer:2h)<5%    P(down:db>5m)<1%    P(failed)<=own (if `may_own`)
  *     quorum    down:db<=2m    down<5m    out<=1    duration<=4h

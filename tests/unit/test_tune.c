@@ -275,7 +275,9 @@ static void test_a_fault_may_not_cost_a_service(void)
 /* Varies nothing but max_parallel_nodes and the retries. */
 static void search(struct tune *ret, struct tune_space *space, uint64_t seed)
 {
+    static const struct sim_requirements none;
     *ret = (struct tune){.space = space,
+                         .required = &none,
                          .quantile = 0.9,
                          .candidates = 8,
                          .runs = 64,

@@ -13,7 +13,12 @@ struct verify_answer {
     const struct verify_findings *findings;
     const struct verify_cases *cases;
     const char *out; /* the directory of the files, or NULL */
+    const struct sim_requirements *required;
+    const struct sim_assessment *assessment;
 };
+
+#define VERIFY_LINKS_NOTE                                                                          \
+    "Note       shared links make runs longer; the fault search leaves that out.\n"
 
 /* cmd.c; both return 0, or an exit code after a message. */
 int verify_open(struct verify_timings *ret, const struct scenario *scenario,
@@ -22,7 +27,8 @@ int verify_search_with_progress(const struct verify_timings *timings);
 
 /* vary.c; returns the command's exit code. */
 int verify_compare_values(struct vary_table *table, const struct verify_search *search,
-                          const struct verify_space_options *options);
+                          const struct verify_space_options *options,
+                          struct sim_estimate_options sample);
 
 /* text.c */
 void verify_print(FILE *to, const struct verify_answer *answer);

@@ -19,9 +19,8 @@
 struct request {
     struct question question; /* must be first */
     struct vary vary;
-    const char *requirements[SIM_REQUIREMENTS_MAX];
-    uint32_t requirement_count;
-    uint32_t faults, kinds;
+    struct sim_requirements required;
+    uint32_t runs, faults, kinds;
     uint64_t budget;
     struct sim_parts parts;
     struct strv merged; /* the directories of --merge */
@@ -45,17 +44,6 @@ static int parse_subject(void *into, const char *word)
         return cau_usage_error(COMMAND, "%s: only one scenario or cluster can be given", word);
     }
     request->question.subject = word;
-    return 0;
-}
-
-static int add_requirement(void *into, const struct cau_flag *flag, const char *text)
-{
-    struct request *request = into;
-    if (request->requirement_count == SIM_REQUIREMENTS_MAX) {
-        return cau_usage_error(COMMAND, "%s: more than the limit of %u", flag->name,
-                               SIM_REQUIREMENTS_MAX);
-    }
-    request->requirements[request->requirement_count++] = text;
     return 0;
 }
 
@@ -101,12 +89,12 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_NUMBER(request, budget, 1, BUDGET_MAX)},
     {"--fault-kinds", "KIND,...", "try only these kinds of fault [all]", CAU_FLAG_CALL,
      .take = add_kinds},
-    {"--require", "TEXT...",
-     "a requirement to check: quorum (quorum is never lost), down:SERVICE<=2m (downtime of one "
-     "service), down<=2m (downtime of each service), or out<=1 (number of nodes that are out of "
-     "service afterwards)",
-     CAU_FLAG_CALL, .take = add_requirement},
+    REQUIRED_FLAG(offsetof(struct request, required)),
+    {"--runs", "N",
+     "number of random runs for P(...) [as in `caucus forecast`, which lists the events]",
+     CAU_FLAG_NUMBER(request, runs, 10, SIM_RUNS_MAX)},
     QUESTION_FLAGS,
+    QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
     {"--out", "DIR",
      "write the results to DIR: index.html with a chart, verify.json, and each worst case as a "
@@ -183,29 +171,49 @@ static int keep_captured(const struct question *question)
     return wanted ? verify_out_scenario(question, VERIFY_CAPTURED_FILE) : 0;
 }
 
-static int give_answer(const struct question *question, struct verify_worst *worst)
+static struct sim_estimate_options sample_options(const struct request *request)
 {
+    struct sim_estimate_options options = required_options(&request->required, &request->question);
+    options.runs = request->runs;
+    return options;
+}
+
+static int give_answer(const struct request *request, struct verify_worst *worst)
+{
+    const struct question *question = &request->question;
+    struct sim_estimate_options sample = sample_options(request);
+    CAU_AT_END(sim_assessment_clear) struct sim_assessment assessment = {0};
+    CAU_AT_END(sim_estimate_done) struct sim_estimate estimate = {0};
+    CAU_TEXT(notes);
     const struct verify_timings *timings = &worst->timings;
-    const struct verify_answer answer = {worst, &timings->search, timings->passes[0].findings,
-                                         &worst->cases, question->out};
-    const struct sim_subject subject = {question->subject, question_is_live(question)};
+    const struct verify_answer answer = {
+        worst,         &timings->search, timings->passes[0].findings,
+        &worst->cases, question->out,    &request->required,
+        &assessment};
     char *why = NULL;
-    if (verify_worst_conclude(worst, subject, &why) != 0 ||
+    if (verify_worst_conclude(worst, sample.subject, &why) != 0 ||
         verify_remedies_find(timings, &worst->cases, &why) != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
+    }
+    question_choose_engine(question, question->scenario, &sample.engine, &notes);
+    sim_assess_findings(&assessment, &sample, worst);
+    int code = required_sample(&assessment, &estimate, sample, COMMAND);
+    if (code != 0) {
+        return code;
     }
     if (question->json) {
         CAU_OWNED char *json = verify_json(&answer);
         fputs(json, stdout);
     } else {
         verify_print(stdout, &answer);
+        fputs(streq(sample.engine, "heap") ? notes.data : VERIFY_LINKS_NOTE, stdout);
     }
-    int code = question->out != NULL ? verify_out_write(question, &answer) : 0;
+    code = question->out != NULL ? verify_out_write(question, &answer) : 0;
     code = code == 0 ? keep_captured(question) : code;
     if (code != 0) {
         return code;
     }
-    return worst->defect ? CAU_EXIT_INTERNAL : sim_verdict_exit_code(worst->verdict);
+    return worst->defect ? CAU_EXIT_INTERNAL : sim_verdict_exit_code(assessment.verdict);
 }
 
 /* Only all single faults together tell where the pairs end, so a part would work through the whole
@@ -269,9 +277,9 @@ static int schedule(const struct request *request, const struct verify_search *s
     if (request->faults_given) {
         strv_addf(&arguments, "--faults=%" PRIu32, request->faults);
     }
-    for (uint32_t i = 0; i < request->requirement_count; i++) {
+    for (uint32_t i = 0; i < request->required.worst_count; i++) {
         strv_add(&arguments, "--require");
-        strv_add(&arguments, request->requirements[i]);
+        strv_add(&arguments, request->required.worst[i].text);
     }
     int code = question_create_out(&request->question, "parts");
     if (code != 0 || (code = verify_out_scenario(&request->question, VERIFY_TASK_FILE)) != 0) {
@@ -306,22 +314,6 @@ static int find(const struct request *request, const struct scenario *scenario,
     return code;
 }
 
-static int parse_requirements(const struct request *request, const struct scenario *scenario,
-                              struct sim_requirement *ret)
-{
-    for (uint32_t i = 0; i < request->requirement_count; i++) {
-        ret[i] = (struct sim_requirement){.text = request->requirements[i]};
-        CAU_OWNED char *why = sim_requirement_parse(&ret[i], scenario, false);
-        if (why == NULL && !ret[i].worst_case) {
-            why = xstrdup("`caucus forecast` checks probabilities");
-        }
-        if (why != NULL) {
-            return cau_usage_error(COMMAND, "--require '%s': %s", request->requirements[i], why);
-        }
-    }
-    return 0;
-}
-
 int verify_open(struct verify_timings *ret, const struct scenario *scenario,
                 const struct verify_space_options *options, const struct verify_search *search)
 {
@@ -351,7 +343,7 @@ static int verify_one(const struct request *request, const struct scenario *scen
         code = find(request, scenario, &worst.timings);
     }
     if (code == 0 && !request->parts.sharded) {
-        code = give_answer(&request->question, &worst);
+        code = give_answer(request, &worst);
     }
     verify_worst_done(&worst);
     return code;
@@ -360,7 +352,7 @@ static int verify_one(const struct request *request, const struct scenario *scen
 static int verify(struct request *request, const struct scenario *scenario)
 {
     const struct question *question = &request->question;
-    struct sim_requirement requirements[SIM_REQUIREMENTS_MAX];
+    int code = required_parse(&request->required, question, false);
     const struct verify_space_options options = {
         .seed = question->seed, .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
     uint32_t required_faults = request->faults_given ? request->faults : 1;
@@ -368,20 +360,18 @@ static int verify(struct request *request, const struct scenario *scenario)
     const struct verify_search search = {.faults = varies ? required_faults : request->faults,
                                          .budget = request->budget,
                                          .jobs = question->jobs,
-                                         .requirements = requirements,
-                                         .requirement_count = request->requirement_count,
+                                         .requirements = request->required.worst,
+                                         .requirement_count = request->required.worst_count,
                                          .required_faults = required_faults};
-    int code = parse_requirements(request, scenario, requirements);
     if (code != 0 || !varies) {
         return code != 0 ? code : verify_one(request, scenario, search, &options);
     }
-    struct vary_table table = {.question = question,
-
-                               .vary = &request->vary,
-                               .has_requirements = request->requirement_count > 0};
+    struct vary_table table = {
+        .question = question, .vary = &request->vary, .required = &request->required};
     code = question_create_out(question, NULL);
     cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-    code = code != 0 ? code : verify_compare_values(&table, &search, &options);
+    code = code != 0 ? code
+                     : verify_compare_values(&table, &search, &options, sample_options(request));
     return code <= CAU_EXIT_FAILED && keep_captured(question) != 0 ? CAU_EXIT_INPUT : code;
 }
 

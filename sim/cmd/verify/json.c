@@ -98,8 +98,8 @@ static void add_cells(cJSON *object, const struct verify_case *one)
     verify_cells_done(&cells);
 }
 
-static cJSON *add_judgement(cJSON *list, const char *requirement,
-                            const struct sim_judgement *judgement)
+static void add_judgement(cJSON *list, const char *requirement,
+                          const struct sim_judgement *judgement)
 {
     cJSON *object = add_element(list);
     add_text(object, "Requirement", requirement);
@@ -108,7 +108,6 @@ static cJSON *add_judgement(cJSON *list, const char *requirement,
     add_text(object, "Detail", judgement->detail);
     add_text(object, "Missing", judgement->missing);
     add_text(object, "Command", judgement->command);
-    return object;
 }
 
 static void add_case(cJSON *object, const struct verify_answer *answer, uint32_t index)
@@ -167,12 +166,15 @@ static void add_cases(cJSON *root, const struct verify_answer *answer)
 static void add_requirements(cJSON *root, const struct verify_answer *answer)
 {
     cJSON *list = cJSON_AddArrayToObject(root, "Requirements");
+    for (uint32_t i = 0; i < answer->required->count; i++) {
+        add_judgement(list, answer->required->texts[i], &answer->assessment->judgements[i]);
+    }
     for (uint32_t r = 0; r < answer->search->requirement_count; r++) {
         const struct sim_requirement *requirement = &answer->search->requirements[r];
         const struct verify_case *violation = verify_violation(answer->cases, r);
         int64_t worst =
             verify_timings_worst_value(&answer->worst->timings, r)->findings->extremes[r].value;
-        cJSON *object = add_judgement(list, requirement->text, &answer->worst->judgements[r]);
+        cJSON *object = cJSON_GetArrayItem(list, (int)requirement->index);
         add_count(object, "Faults", verify_required_faults(answer->search, r));
         if (requirement->quantity == SIM_NODES_OUT) {
             add_count(object, "WorstNodes", worst > 0 ? (uint64_t)worst : 0);

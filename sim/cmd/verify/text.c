@@ -177,10 +177,13 @@ static void print_defects(struct printer *printer)
 static void print_requirements(struct printer *printer)
 {
     const struct verify_answer *answer = printer->answer;
-    for (uint32_t r = 0; r < answer->search->requirement_count; r++) {
-        const struct sim_judgement *judgement = &answer->worst->judgements[r];
-        const struct verify_case *violation = verify_violation(answer->cases, r);
-        cau_text_printf(&printer->line, "%s: ", answer->search->requirements[r].text);
+    const struct sim_requirements *required = answer->required;
+    for (uint32_t i = 0, r = 0; i < required->count; i++) {
+        const struct sim_judgement *judgement = &answer->assessment->judgements[i];
+        bool searched = r < required->worst_count && required->worst[r].index == i;
+        const struct verify_case *violation =
+            searched ? verify_violation(answer->cases, r++) : NULL;
+        cau_text_printf(&printer->line, "%s: ", required->texts[i]);
         if (violation != NULL) {
             append_case(printer, (uint32_t)(violation - answer->cases->list));
         } else {
@@ -189,7 +192,7 @@ static void print_requirements(struct printer *printer)
         cau_text_say(&printer->line, ".");
         flush(printer, sim_verdict_words[judgement->verdict]);
     }
-    if (answer->search->requirement_count > 0) {
+    if (required->count > 0) {
         fputc('\n', printer->to);
     }
 }

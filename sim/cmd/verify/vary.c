@@ -2,10 +2,21 @@
 #include "core/util/owned.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/verify/answer.h"
-#include "sim/study/verify/costs.h"
+#include "sim/study/sample.h"
 
 #include <inttypes.h>
 #include <math.h>
+
+static double time_without_spare_copy(const struct verify_space *space)
+{
+    const struct sim_measure_options run = {
+        .scenario = &space->base.scenario, .engine = "heap", .seed = space->judge.seed};
+    union {
+        struct result result;
+        char message[SIM_SENTENCE_MAX];
+    } row;
+    return sim_measure_run(&run, &row) ? measure_of(MEASURE_NO_SPARE_COPY, &row.result) : NAN;
+}
 
 static void set_figures(struct sim_variant *row, const struct verify_costs *costs,
                         const struct verify_space *space)
@@ -32,19 +43,20 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
     bool finishes =
         planned->status == CAU_STATUS_SUCCEEDED || planned->status == CAU_STATUS_PARTIALLY_FAILED;
     figures[MEASURE_DOWNTIME] = (double)longest / 1e6;
-    figures[MEASURE_NO_SPARE_COPY] = figures[MEASURE_TOTAL_DOWNTIME] =
-        figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] = NAN;
+    figures[MEASURE_NO_SPARE_COPY] = time_without_spare_copy(space);
+    figures[MEASURE_TOTAL_DOWNTIME] = figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] =
+        NAN;
     figures[MEASURE_DURATION] =
         finishes ? (double)(planned->end - row->scenario->coordinators[0].start) / 1e6 : INFINITY;
+    row->row.worst = sim_worst_of(costs);
     memcpy(row->row.means, figures, sizeof row->row.means);
 }
 
 static int search_row(struct vary_table *table, uint32_t index, struct verify_search search,
-                      const struct verify_space_options *options, uint32_t *ret_faults)
+                      const struct verify_space_options *options,
+                      struct sim_estimate_options sample, uint32_t *ret_faults)
 {
     struct sim_variant *row = &table->rows[index];
-    const struct sim_subject subject = {table->question->subject,
-                                        question_is_live(table->question)};
     struct verify_worst worst = {0};
     struct verify_costs costs;
     char *why = NULL;
@@ -56,7 +68,7 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
     }
     verify_costs_init(&costs, &worst.timings.search.space->catalog);
     code = verify_search_with_progress(&worst.timings);
-    if (code == 0 && verify_worst_conclude(&worst, subject, &why) != 0) {
+    if (code == 0 && verify_worst_conclude(&worst, sample.subject, &why) != 0) {
         code = cau_say_why("verify", why, CAU_EXIT_INTERNAL);
     }
     if (code == 0 && worst.defect) {
@@ -65,7 +77,12 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
         cau_say("verify", "a bug in Caucus was found; to see it, replace --vary by %s", flags.data);
         code = CAU_EXIT_INTERNAL;
     }
-    row->verdict = worst.verdict;
+    if (code == 0) {
+        sample.scenario = row->scenario;
+        sample.again.scenario = NULL; /* the command would lack the row's values */
+        sim_assess_findings(&row->assessment, &sample, &worst);
+        code = required_sample(&row->assessment, &row->estimate, sample, "verify");
+    }
     set_figures(row, &costs, worst.timings.search.space);
     *ret_faults = costs.count;
     free(costs.list);
@@ -74,27 +91,32 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
 }
 
 int verify_compare_values(struct vary_table *table, const struct verify_search *search,
-                          const struct verify_space_options *options)
+                          const struct verify_space_options *options,
+                          struct sim_estimate_options sample)
 {
     uint32_t faults = 0;
-    int code = vary_table_init(table);
+    CAU_TEXT(details);
+    int code = vary_table_init(table, &sample.engine, &details);
     for (uint32_t i = 0; code == 0 && i < table->vary->row_count; i++) {
-        code = search_row(table, i, *search, options, &faults);
+        code = search_row(table, i, *search, options, sample, &faults);
     }
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, table->question, NULL);
     json_put_uint(&json, "Faults", faults);
-    CAU_OWNED char *details = xasprintf(
+    cau_text_say(&details, streq(sample.engine, "heap") ? "" : VERIFY_LINKS_NOTE);
+    cau_text_printf(
+        &details,
         "Based on   %" PRIu32
         " single faults at every moment. They are not equally likely, so the\n"
         "           percentages are not probabilities. Node counts are means. The downtime is "
         "that\n           of the longest outage that ends. All columns except \"Run finishes\" "
-        "count each\n           fault at its worst moment.\n%s",
+        "count each\n           fault at its worst moment. Time without a spare copy is that of no "
+        "fault.\n%s",
         faults,
         search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
                            : "");
-    code = code == 0 ? vary_table_answer(table, &(struct vary_extras){details, &json, NULL}) : code;
+    code = code == 0 ? vary_table_answer(table, details.data, &json) : code;
     vary_table_clear(table);
     return code;
 }

@@ -111,6 +111,8 @@ struct result {
     /* Not stored. */
     uint32_t worst_service; /* the index of the one that RESULT_WORST_DOWN is about, unless 0 ms */
     uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
+    uint32_t unasked_out;   /* the most nodes out when a placement that matters was guessed */
+    bool took_node_out;
 };
 
 /* What happened in it, as bits: 1 << enum campaign_event. */

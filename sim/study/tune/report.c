@@ -150,9 +150,7 @@ static void append_trades(struct cau_text *text, const struct tune *tune)
     }
     if (tune->caveat != NULL) {
         cau_text_printf(
-            text,
-            "%squorum is lost less often overall, but with the timing of some other seeds\n" INDENT
-            "%s\n",
+            text, "%squorum is lost less often overall, but with other durations\n" INDENT "%s\n",
             label, tune->caveat);
     } else if (*label != ' ') {
         cau_text_printf(text, "%snone: it is significantly worse in no measure\n", label);
@@ -166,12 +164,19 @@ static void append_recommendation(struct cau_text *text, const struct tune *tune
         best->samples[TUNE_TEST], tune->trials[0].samples[TUNE_TEST], tune->quantile);
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
     const char *label = "Reasons    ";
-    cau_text_printf(text, "Use %s: runs take %s instead of %s (%s), within all limits.\n\n", flags,
+    cau_text_printf(text, "Use %s: runs take %s instead of %s (%s), within all limits.\n", flags,
                     format_figure(tune, MEASURE_DURATION, tune->best, a),
                     format_figure(tune, MEASURE_DURATION, 0, b), objective_name(tune));
-    cau_text_printf(
-        text, "Gain       %.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)\n",
-        100 * (1 - ratio.value), 100 * (1 - ratio.high), 100 * (1 - ratio.low));
+    sim_assessment_append(text, "", &best->assessment, tune->required);
+    cau_text_say(text, "\n");
+    if (tune->trials[0].assessment.verdict != SIM_PASS) {
+        sim_assessment_append(text, "Present    ", &tune->trials[0].assessment, tune->required);
+    }
+    if (ratio.high < 1) {
+        cau_text_printf(
+            text, "Gain       %.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)\n",
+            100 * (1 - ratio.value), 100 * (1 - ratio.high), 100 * (1 - ratio.low));
+    }
     append_trades(text, tune);
     for (uint32_t k = 0; k < tune->space->count; k++) {
         if (tune->reasons[k] != NULL && !isnan(best->candidate.values[k])) {
@@ -317,7 +322,9 @@ static void append_table(struct cau_text *text, const struct tune *tune)
                                       ? campaign_event_words.list[limit->requirement.event]
                                       : "");
         append_row(text, i < limits->given_count ? title : event, a, both ? b : NULL,
-                   passed(limit));
+                   sim_lacks_rates(tune->space->base)
+                       ? "INCONCLUSIVE: no failure rates; see --assume"
+                       : passed(limit));
     }
 }
 
@@ -330,8 +337,17 @@ void tune_append_report(struct cau_text *text, const struct tune *tune, const ch
     if (tune->best != 0) {
         append_recommendation(text, tune, flags);
     } else {
-        cau_text_say(text, "Keep the present policy: no other was shown to be faster within the "
-                           "limits.\n\n");
+        static const char *const answers[] = {
+            [SIM_PASS] =
+                "Keep the present policy: no other was shown to be faster within the limits.",
+            [SIM_INCONCLUSIVE] = "No recommendation: it is not known whether the present policy "
+                                 "meets the requirements, and no faster one was shown to.",
+            [SIM_FAIL] = "No recommendation: the present policy fails a requirement, and no other "
+                         "was shown to meet all requirements and limits."};
+        const struct sim_assessment *present = &tune->trials[0].assessment;
+        cau_text_printf(text, "%s\n", answers[present->verdict]);
+        sim_assessment_append(text, "", present, tune->required);
+        cau_text_say(text, "\n");
     }
     append_rejected(text, tune);
     cau_text_printf(text,

@@ -10,6 +10,7 @@
 #include "core/util/owned.h"
 #include "sim/study/sample.h"
 
+#include <float.h>
 #include <gsl/gsl_qrng.h>
 #include <inttypes.h>
 #include <math.h>
@@ -177,6 +178,55 @@ static bool check_faults(struct tune *tune, uint32_t index, enum tune_check chec
     return trial->rejected == NULL;
 }
 
+/* Judges the requirements, by the held-out runs and all single faults, or only by a `quick` search.
+ */
+static void assess(struct tune *tune, uint32_t index, bool quick)
+{
+    struct tune_trial *trial = &tune->trials[index];
+    struct scenario *scenario = tune_candidate_scenario(tune->space, &trial->candidate, &tune->why);
+    const struct sim_estimate_options options = {.scenario = scenario,
+                                                 .engine = tune->again.engine,
+                                                 .requirements = tune->required->sampled,
+                                                 .requirement_count = tune->required->sampled_count,
+                                                 .subject = tune->subject,
+                                                 .runs_flag = "--held-out runs",
+                                                 .seed = tune->again.seed,
+                                                 .first_run = TEST_FIRST,
+                                                 .runs = tune->test_runs,
+                                                 .jobs = tune->jobs};
+    sim_assessment_clear(&trial->assessment);
+    tune->rc = scenario == NULL ? -EINVAL
+                                : sim_assess_worst(&trial->assessment, &options, tune->required,
+                                                   quick, &tune->why);
+    trial->by_fault = index != 0 && trial->assessment.verdict == SIM_FAIL;
+    if (tune->rc == 0 && !quick && options.requirement_count > 0) {
+        CAU_AT_END(sim_estimate_done) struct sim_estimate estimate;
+        sim_estimate_from(&estimate, &options, trial->samples[TUNE_TEST].rows);
+        tune->rc = sim_assess_sample(&trial->assessment, &options, &estimate, &tune->why);
+    }
+    scenario_free(scenario);
+}
+
+/* Rejects it for the first requirement that it does not pass; if `quick`, that it fails. */
+static bool check_requirements(struct tune *tune, uint32_t index, bool quick)
+{
+    struct tune_trial *trial = &tune->trials[index];
+    assess(tune, index, quick);
+    for (uint32_t i = 0; i < tune->required->count; i++) {
+        const struct sim_judgement *judgement = &trial->assessment.judgements[i];
+        if (judgement->verdict == SIM_FAIL || (!quick && judgement->verdict != SIM_PASS)) {
+            CAU_TEXT(reason);
+            sim_judgement_append_reason(&reason, judgement);
+            trial->rejected = xasprintf(
+                "%s the requirement %s (%s)",
+                judgement->verdict == SIM_FAIL ? "it fails" : "the result is inconclusive for",
+                tune->required->texts[i], reason.data);
+            return false;
+        }
+    }
+    return tune->rc == 0;
+}
+
 /* Does it take at most `ratio` times as long as `other`, and keep the limits, in all its runs? */
 static bool challenge(struct tune *tune, uint32_t index, uint32_t other, double ratio)
 {
@@ -187,7 +237,8 @@ static bool challenge(struct tune *tune, uint32_t index, uint32_t other, double 
         struct tune_sample sample = sample_of(tune, index);
         if (tune_ratio(sample, sample_of(tune, other), tune->quantile) > ratio ||
             check_limits(tune, index, TUNE_SEARCH, sample) != NULL ||
-            (!tune->trials[index].screened && !check_faults(tune, index, TUNE_QUICK))) {
+            (!tune->trials[index].screened &&
+             !(check_faults(tune, index, TUNE_QUICK) && check_requirements(tune, index, true)))) {
             return false;
         }
         if (sample.runs == tune->runs) {
@@ -227,8 +278,12 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
     if (limit != NULL) {
         return limit;
     }
-    if (tune_ratio_interval(sample, present, tune->quantile).high >= 1) {
+    if (!tune_present_fails(tune) &&
+        tune_ratio_interval(sample, present, tune->quantile).high >= 1) {
         trial->rejected = xasprintf("it is not significantly faster in the held-out runs");
+        return NULL;
+    }
+    if (!check_requirements(tune, index, false)) {
         return NULL;
     }
     /* Other timings stand in for runs that are too rare to be sampled. If the runs prove that
@@ -294,7 +349,8 @@ static uint32_t contest(struct tune *tune, uint32_t winner)
     }
     for (uint32_t i = 1; i < tune->count && may_continue(tune); i++) {
         reject_if_similar(tune, order[i]);
-        winner = challenge(tune, order[i], winner, 1 - TUNE_NOTICEABLE) ? order[i] : winner;
+        double ratio = winner == 0 && tune_present_fails(tune) ? DBL_MAX : 1 - TUNE_NOTICEABLE;
+        winner = challenge(tune, order[i], winner, ratio) ? order[i] : winner;
     }
     return winner;
 }
@@ -316,6 +372,9 @@ static uint32_t climb(struct tune *tune, uint32_t winner)
 static char *reason_to_keep(struct tune *tune, uint32_t simpler)
 {
     struct tune_sample best = sample_of(tune, tune->best);
+    if (simpler == 0 && tune_present_fails(tune)) {
+        return xstrdup("a requirement fails");
+    }
     if (simpler == 0 || !challenge(tune, simpler, tune->best, 1 + TUNE_NOTICEABLE)) {
         double ratio = tune_ratio(sample_of(tune, simpler), best, tune->quantile);
         const char *rejected = tune->trials[simpler].rejected;
@@ -371,6 +430,7 @@ int tune_run(struct tune *tune)
     if (!tune_faults_init(&tune->faults, tune->space->base, tune->again.seed, &tune->why)) {
         return tune->rc = -EINVAL;
     }
+    assess(tune, 0, false);
     spread(tune);
     while (tune->failed_tests < TESTS_MAX) {
         uint32_t winner = climb(tune, contest(tune, 0));
@@ -386,6 +446,10 @@ int tune_run(struct tune *tune)
         }
         tune->failed = winner;
         tune->failed_tests++;
+        if (tune->required->sampled_count > 0 && sim_lacks_rates(tune->space->base) &&
+            tune->trials[winner].assessment.verdict == SIM_INCONCLUSIVE) {
+            break; /* no other candidate could pass either */
+        }
     }
     return tune->rc;
 }
@@ -396,6 +460,7 @@ void tune_done(struct tune *tune)
         free(tune->trials[i].samples[TUNE_SEARCH].rows);
         free(tune->trials[i].samples[TUNE_TEST].rows);
         free(tune->trials[i].rejected);
+        sim_assessment_clear(&tune->trials[i].assessment);
     }
     for (uint32_t k = 0; k < TUNE_KNOBS_MAX; k++) {
         free(tune->reasons[k]);

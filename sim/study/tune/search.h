@@ -3,6 +3,7 @@
 #ifndef TUNE_SEARCH_H
 #define TUNE_SEARCH_H
 
+#include "sim/study/assess.h"
 #include "sim/study/tune/faults.h"
 #include "sim/study/tune/limit.h"
 #include "sim/study/tune/space.h"
@@ -17,14 +18,17 @@ struct tune_trial {
     struct tune_candidate candidate;
     uint32_t parent; /* the trial that it differs from in one knob, or UINT32_MAX */
     struct tune_sample samples[TUNE_PHASES];
-    bool screened;  /* it has had the quick check of single faults */
-    bool by_fault;  /* a single fault is why it is rejected */
-    char *rejected; /* why; malloc'd. NULL: it is not */
+    struct sim_assessment assessment; /* complete for the present and the recommended policy */
+    bool screened;                    /* it has had the quick check of single faults */
+    bool by_fault;                    /* a single fault is why it is rejected */
+    char *rejected;                   /* why; malloc'd. NULL: it is not */
 };
 
 struct tune {
     /* Set by the caller. */
     const struct tune_space *space;
+    const struct sim_requirements *required;
+    struct sim_subject subject;
     struct tune_limits limits;
     double quantile; /* of the duration, which is minimized; 0: its mean */
     uint32_t candidates, runs, test_runs, jobs;
@@ -44,6 +48,12 @@ struct tune {
     int rc;    /* 1: stopped; < 0: failed, SIM_ESTIMATE_DEFECT by a defect of Caucus */
     char *why; /* of rc < 0; malloc'd */
 };
+
+/* If the present policy fails a requirement, another one need not be faster to replace it. */
+static inline bool tune_present_fails(const struct tune *tune)
+{
+    return tune->trials[0].assessment.verdict == SIM_FAIL;
+}
 
 /* Returns tune->rc. tune_done is due in any case. */
 int tune_run(struct tune *tune);

@@ -1,0 +1,298 @@
+/* See assess.h. */
+#include "sim/study/assess.h"
+
+#include "core/cli/run_count.h"
+#include "core/util/owned.h"
+#include "core/util/units.h"
+#include "sim/study/rare.h"
+#include "sim/study/timing.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#define PILOT_RUNS   1000u
+#define PILOT_FIRST  (UINT64_C(1) << 61) /* the number of its first run */
+#define COUNTED_MAX  100000.0            /* runs that are planned, if fewer may do */
+#define Z            1.645               /* of the normal distribution, for 95 % on one side */
+#define QUICK_BUDGET 30000u /* runs times nodes, since a run's cost grows with its nodes */
+
+void sim_assessment_clear(struct sim_assessment *assessment)
+{
+    for (uint32_t i = 0; i < SIM_REQUIREMENTS_MAX; i++) {
+        sim_judgement_clear(&assessment->judgements[i]);
+    }
+    assessment->verdict = SIM_PASS;
+}
+
+void sim_assessment_append(struct cau_text *text, const char *label,
+                           const struct sim_assessment *assessment,
+                           const struct sim_requirements *required)
+{
+    int width = (int)strlen(label);
+    for (uint32_t i = 0; i < required->count; i++) {
+        if (assessment->judgements[i].detail != NULL) {
+            cau_text_printf(text, "%-*s", width, label);
+            sim_judgement_append(text, required->texts[i], &assessment->judgements[i]);
+            label = "";
+        }
+    }
+}
+
+static void add_judgement(struct sim_assessment *assessment,
+                          const struct sim_requirement *requirement, struct sim_judgement judgement)
+{
+    assessment->judgements[requirement->index] = judgement;
+    assessment->verdict = sim_verdict_worse(assessment->verdict, judgement.verdict);
+}
+
+/* ---- probabilities ---- */
+
+/* The runs that tell probability `p` from the limit 95 times in 100. */
+static double runs_to_decide(double p, double limit)
+{
+    return pow(Z * (sqrt(limit * (1 - limit)) + sqrt(p * (1 - p))) / (limit - p), 2);
+}
+
+int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why)
+{
+    struct sim_estimate_options pilot = *options;
+    struct sim_estimate seen;
+    bool fast = strcmp(options->engine, "heap") == 0;
+    pilot.first_run = PILOT_FIRST;
+    pilot.runs = fast ? PILOT_RUNS : PILOT_RUNS / 10;
+    int rc = sim_estimate_make(&seen, &pilot, reterr_why);
+    for (uint32_t i = 0; rc == 0 && i < options->requirement_count; i++) {
+        const struct sim_requirement *one = &options->requirements[i];
+        uint32_t hits = seen.required[i].hits;
+        double runs =
+            runs_to_decide(hits > 0 ? (double)hits / pilot.runs : one->below / 10, one->below);
+        if (runs > COUNTED_MAX && hits == 0 && fast && one->event != SIM_EVENT_DOWN) {
+            options->rare |= 1u << i;
+        } else {
+            double most = fmax(fast ? COUNTED_MAX : COUNTED_MAX / 100, sim_runs_needed(one, 1, 0));
+            options->runs = (uint32_t)fmax(options->runs, fmin(ceil(runs / 1000) * 1000, most));
+        }
+    }
+    sim_estimate_done(&seen);
+    return rc;
+}
+
+static int split_rare(const struct sim_estimate_options *options, struct sim_estimate *estimate,
+                      char **reterr_why)
+{
+    int rc = 0;
+    for (uint32_t i = 0; rc == 0 && i < options->requirement_count; i++) {
+        const struct sim_requirement *one = &options->requirements[i];
+        if ((options->rare >> i & 1) != 0 && estimate->required[i].roots == 0) {
+            const struct sim_rare_options how = {.scenario = options->scenario,
+                                                 .what = *one,
+                                                 .ladder = sim_ladder_to(one),
+                                                 .seed = options->seed,
+                                                 .jobs = options->jobs,
+                                                 .roots_max = sim_runs_needed(one, 1, 0) * 2,
+                                                 .half_width = 0.1,
+                                                 .until_decided = true};
+            struct sim_rare rare;
+            rc = sim_rare_run(&how, &rare, reterr_why);
+            estimate->required[i] = sim_rare_count(&rare);
+        }
+    }
+    return rc;
+}
+
+double sim_round_bound(double bound, double (*outwards)(double))
+{
+    double unit = bound > 0 ? pow(10, floor(log10(bound)) - 1) : 1;
+    return outwards(bound / unit) * unit;
+}
+
+static void describe_count(struct cau_text *text, const struct sim_requirement *requirement,
+                           const struct sim_count *count, const struct sim_estimate *estimate,
+                           bool with_bounds)
+{
+    enum sim_verdict verdict = sim_verdict_of(count, requirement->below);
+    const char *unit = strchr(requirement->text, '%') != NULL ? " %" : ""; /* as it was asked */
+    double scale = *unit != '\0' ? 100 : 1;
+    double low = scale * sim_round_bound(count->low, floor);
+    double high = scale * sim_round_bound(count->high, ceil);
+    if (count->roots > 0) {
+        cau_text_printf(text, "about %.2g%s by importance splitting from %" PRIu32 " runs",
+                        scale * count->split, unit, count->roots);
+    } else {
+        cau_text_printf(text, "%" PRIu32 " of %" PRIu32 " runs", count->hits, estimate->runs);
+    }
+    if (count->roots == 0 && requirement->event == SIM_EVENT_LONGER) {
+        cau_text_say(text, " do not finish in time");
+        cau_text_printf(text, estimate->aborted > 0 ? " (%" PRIu32 " are aborted)" : "",
+                        estimate->aborted);
+    }
+    if (verdict == SIM_FAIL) {
+        cau_text_printf(text, ", so more than %g%s", low, unit);
+    } else if (with_bounds && verdict == SIM_PASS) {
+        cau_text_printf(text, ", so less than %g%s", high, unit);
+    } else if (with_bounds) {
+        cau_text_printf(text, ", so between %g%s and %g%s", low, unit, high, unit);
+    }
+}
+
+/* Finds the missing evidence that needs no further runs. */
+static enum sim_missing find_missing(const struct sim_estimate_options *options,
+                                     const struct sim_estimate *estimate, uint32_t index)
+{
+    const struct sim_requirement *requirement = &options->requirements[index];
+    if (!estimate->took_node_out) {
+        return SIM_MISSING_RUN;
+    }
+    if (sim_lacks_rates(options->scenario)) {
+        return SIM_MISSING_RATES;
+    }
+    if (requirement->event != CAMPAIGN_QUORUM_LOST && estimate->unasked_out > 0 &&
+        sim_verdict_of(&estimate->possible[index], requirement->below) != SIM_PASS) {
+        return SIM_MISSING_PLACEMENTS;
+    }
+    if (requirement->event == SIM_EVENT_DOWN && scenario_fencing_is_unread(options->scenario)) {
+        return SIM_MISSING_FENCING;
+    }
+    return SIM_MISSING_NOTHING;
+}
+
+/* Repeats the runs with unmeasured operations at their timeouts. Leaves `ret` alone if there are
+ * none. */
+static int sample_at_timeouts(struct sim_estimate *ret, struct sim_estimate_options options,
+                              char **reterr_why)
+{
+    CAU_AT_END(sim_view_done) struct scenario view;
+    sim_view_init(&view, options.scenario);
+    if (!sim_timing_apply(&view, (struct sim_timing){.kind = SIM_TIMING_UNMEASURED})) {
+        return 0;
+    }
+    options.scenario = &view;
+    options.each = NULL;
+    options.again.scenario = NULL; /* no command replays these runs */
+    int rc = sim_estimate_make(ret, &options, reterr_why);
+    return rc != 0 ? rc : split_rare(&options, ret, reterr_why);
+}
+
+static struct sim_judgement judge_count(const struct sim_estimate_options *options,
+                                        const struct sim_estimate *estimate, uint32_t index,
+                                        enum sim_missing missing)
+{
+    const struct sim_count *count = &estimate->required[index];
+    enum sim_verdict verdict = sim_verdict_of(count, options->requirements[index].below);
+    bool complete = missing == SIM_MISSING_NOTHING;
+    CAU_TEXT(detail);
+    describe_count(&detail, &options->requirements[index], count, estimate, complete);
+    if (complete && verdict == SIM_INCONCLUSIVE) {
+        CAU_OWNED char *runs =
+            xasprintf("a larger sample; more %s may decide it",
+                      count->roots > 0 ? "--roots of `caucus policy rare`" : options->runs_flag);
+        return sim_judge(false, false, detail.data, runs, NULL);
+    }
+    if (complete && verdict == SIM_PASS && !sim_has_failures(options->scenario)) {
+        cau_text_say(&detail, "; no faults were simulated, since the scenario has none");
+    }
+    return sim_judge_evidence(verdict == SIM_FAIL, verdict == SIM_PASS, detail.data, missing,
+                              estimate->unasked_out, options->scenario, options->subject);
+}
+
+int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estimate_options *options,
+                      struct sim_estimate *estimate, char **reterr_why)
+{
+    CAU_AT_END(sim_estimate_done) struct sim_estimate slow = {0};
+    int rc = split_rare(options, estimate, reterr_why);
+    for (uint32_t i = 0; rc == 0 && i < options->requirement_count; i++) {
+        const struct sim_requirement *one = &options->requirements[i];
+        if (one->own) {
+            continue;
+        }
+        enum sim_missing missing = find_missing(options, estimate, i);
+        if (missing == SIM_MISSING_NOTHING &&
+            sim_verdict_of(&estimate->required[i], one->below) == SIM_PASS) {
+            rc = slow.runs == 0 ? sample_at_timeouts(&slow, *options, reterr_why) : 0;
+            if (slow.runs > 0 && sim_verdict_of(&slow.required[i], one->below) != SIM_PASS) {
+                missing = SIM_MISSING_DURATIONS;
+            }
+        }
+        add_judgement(assessment, one, judge_count(options, estimate, i, missing));
+    }
+    return rc;
+}
+
+/* ---- worst cases ---- */
+
+/* The search needs snapshots, which only the heap engine has. Where shared links make runs longer,
+ * it can refute a limit on the duration, but not confirm it. */
+static struct sim_judgement judge_without_links(const struct sim_requirement *requirement,
+                                                const char *subject)
+{
+    char limit[CAU_UNIT_MAX];
+    CAU_TEXT(command);
+    cau_text_say(&command, "caucus forecast ");
+    cau_text_word(&command, subject);
+    cau_text_printf(
+        &command, " --require 'P(longer:%s)<1%%'",
+        cau_duration_write((requirement->limit + 1) / VERIFY_SECOND * VERIFY_SECOND, limit));
+    return sim_judge(false, true, "no violation was found",
+                     "the delay on shared links, which the fault search does not model",
+                     command.data);
+}
+
+void sim_assess_findings(struct sim_assessment *assessment,
+                         const struct sim_estimate_options *options,
+                         const struct verify_worst *worst)
+{
+    const struct verify_search *search = &worst->timings.search;
+    for (uint32_t i = 0; i < search->requirement_count; i++) {
+        const struct sim_requirement *one = &search->requirements[i];
+        const struct sim_judgement *found = &worst->judgements[i];
+        bool passed = found->verdict == SIM_PASS;
+        if (passed && one->quantity == SIM_DURATION && strcmp(options->engine, "heap") != 0) {
+            add_judgement(assessment, one, judge_without_links(one, options->subject.name));
+        } else {
+            add_judgement(assessment, one,
+                          sim_judge(found->verdict == SIM_FAIL, passed, found->detail,
+                                    found->missing, found->command));
+        }
+    }
+}
+
+struct verify_space_options sim_quick_search(const struct scenario *scenario, uint64_t seed)
+{
+    return (struct verify_space_options){.seed = seed,
+                                         .kinds = verify_kinds_without_run(),
+                                         .permanent = true,
+                                         .singles_max = QUICK_BUDGET / scenario->node_count};
+}
+
+static void count_run(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
+{
+    (void)ctx;
+    (void)row;
+    (void)done;
+    (void)total;
+    cau_run_count_add();
+}
+
+int sim_assess_worst(struct sim_assessment *assessment, const struct sim_estimate_options *options,
+                     const struct sim_requirements *required, bool quick, char **reterr_why)
+{
+    if (required->worst_count == 0) {
+        return 0;
+    }
+    const struct verify_space_options space =
+        quick ? sim_quick_search(options->scenario, options->seed)
+              : (struct verify_space_options){.seed = options->seed, .kinds = VERIFY_ALL_KINDS};
+    const struct verify_search search = {.faults = 1,
+                                         .jobs = options->jobs,
+                                         .requirements = required->worst,
+                                         .requirement_count = required->worst_count,
+                                         .required_faults = 1,
+                                         .report = count_run};
+    CAU_AT_END(verify_worst_done) struct verify_worst worst;
+    int rc = verify_worst_search(&worst, options->scenario, &space, &search, options->subject,
+                                 reterr_why);
+    if (rc == 0) {
+        sim_assess_findings(assessment, options, &worst);
+    }
+    return rc;
+}
