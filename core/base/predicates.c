@@ -71,11 +71,12 @@ bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
            core->plan.policy.pause != CAU_PAUSE_NO_DRAIN;
 }
 
-/* By the facts: a suspend that was only sent may be refused as well. */
+/* By the facts: a suspend that was only sent may be refused as well. A node that lost its turn when
+ * it went down returns outside of any turn [SPEC 5.11]. */
 static bool is_out_or_returning(const struct cau_node *node)
 {
-    return node->epoch.in_turn &&
-           (node->facts.standby == CAU_STANDBY_OURS || node->state == CAU_NODE_RESUMING);
+    return (node->epoch.in_turn && node->facts.standby == CAU_STANDBY_OURS) ||
+           node->state == CAU_NODE_RESUMING;
 }
 
 bool cau_service_would_refuse(const struct cau_core *core, const struct cau_node *node)
@@ -90,7 +91,7 @@ bool cau_service_would_refuse(const struct cau_core *core, const struct cau_node
 /* Unlike is_out_or_returning(), this includes a suspend that is on its way. */
 static bool may_be_out_or_returning(const struct cau_node *node)
 {
-    return node->epoch.in_turn && (node->stored.suspended || node->state == CAU_NODE_RESUMING);
+    return (node->epoch.in_turn && node->stored.suspended) || node->state == CAU_NODE_RESUMING;
 }
 
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
