@@ -6,7 +6,8 @@
 #include <string.h>
 #include <strings.h>
 
-#define SCORE_INFINITY 1000000L
+#define SCORE_INFINITY  1000000L
+#define DURATION_MAX_MS ((double)30 * 24 * 3600 * 1000)
 
 static const xmlNode *find_by_id(const xmlNode *parent, const char *element, const char *id)
 {
@@ -79,6 +80,38 @@ bool nvpair_is_true(const char *value)
         }
     }
     return false;
+}
+
+/* ISO 8601, "P1DT2H30M", without years and months. */
+static double parse_period(const char *text)
+{
+    static const char units[] = "WDHMS";
+    static const double seconds[] = {604800, 86400, 3600, 60, 1};
+    double sum = 0;
+    for (char *end;; text = end + 1) {
+        text += *text == 'T';
+        double number = strtod(text, &end);
+        const char *unit = end == text || *end == '\0' ? NULL : strchr(units, *end);
+        if (unit == NULL) {
+            return 1000 * sum;
+        }
+        sum += number * seconds[unit - units];
+    }
+}
+
+cau_msec nvpair_duration(const char *text)
+{
+    char *unit;
+    double ms = strtod(text != NULL ? text : "", &unit);
+    unit += strspn(unit, " ");
+    if (*unit == 'P') {
+        ms = parse_period(unit + 1);
+    } else if (strncasecmp(unit, "us", 2) == 0) {
+        ms /= 1000;
+    } else if (strncasecmp(unit, "ms", 2) != 0) {
+        ms *= *unit == 'h' || *unit == 'H' ? 3600000 : *unit == 'm' || *unit == 'M' ? 60000 : 1000;
+    }
+    return ms > 0 ? (cau_msec)(ms < DURATION_MAX_MS ? ms : DURATION_MAX_MS) : 0;
 }
 
 const xmlNode *nvpair_permanent(const xmlNode *cib, const char *node)

@@ -2,6 +2,7 @@
 #ifndef REAL_NVPAIR_H
 #define REAL_NVPAIR_H
 
+#include "core/plan.h"
 #include "real-backend/seam/xml.h"
 
 #define HEALTH_PREFIX "#health" /* of the attributes that Pacemaker adds up */
@@ -23,5 +24,8 @@ const xmlNode *nvpair_resolve(const xmlNode *element);
 
 /* Any of Pacemaker's spellings of true; NULL is false. */
 bool nvpair_is_true(const char *value);
+
+/* "90", "90s", "500ms", "2min", "1h" or a period; 0 for NULL and for nonsense. */
+cau_msec nvpair_duration(const char *text);
 
 #endif

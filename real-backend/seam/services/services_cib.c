@@ -15,42 +15,6 @@
 #include <strings.h>
 
 #define DEFAULT_TIMEOUT_MS 20000
-#define DURATION_MAX_MS    ((double)30 * 24 * 3600 * 1000)
-
-/* ---- values ---- */
-
-/* ISO 8601, "P1DT2H30M", without years and months. */
-static double parse_period(const char *text)
-{
-    static const char units[] = "WDHMS";
-    static const double seconds[] = {604800, 86400, 3600, 60, 1};
-    double sum = 0;
-    for (char *end;; text = end + 1) {
-        text += *text == 'T';
-        double number = strtod(text, &end);
-        const char *unit = end == text || *end == '\0' ? NULL : strchr(units, *end);
-        if (unit == NULL) {
-            return 1000 * sum;
-        }
-        sum += number * seconds[unit - units];
-    }
-}
-
-/* "90", "90s", "500ms", "2min", "1h" or a period; 0 for NULL and for nonsense. */
-static cau_msec parse_duration(const char *text)
-{
-    char *unit;
-    double ms = strtod(wire_text(text), &unit);
-    unit += strspn(unit, " ");
-    if (*unit == 'P') {
-        ms = parse_period(unit + 1);
-    } else if (strncasecmp(unit, "us", 2) == 0) {
-        ms /= 1000;
-    } else if (strncasecmp(unit, "ms", 2) != 0) {
-        ms *= *unit == 'h' || *unit == 'H' ? 3600000 : *unit == 'm' || *unit == 'M' ? 60000 : 1000;
-    }
-    return ms > 0 ? (cau_msec)(ms < DURATION_MAX_MS ? ms : DURATION_MAX_MS) : 0;
-}
 
 /* ---- resources ---- */
 
@@ -107,7 +71,7 @@ static cau_msec default_timeout(const xmlNode *op_defaults)
         EACH(pair, set, "nvpair")
         {
             if (xml_attribute_is(pair, "name", "timeout")) {
-                longest = cau_msec_max(longest, parse_duration(xml_attribute(pair, "value")));
+                longest = cau_msec_max(longest, nvpair_duration(xml_attribute(pair, "value")));
                 unconditional = unconditional || xml_child(set, "rule") == NULL;
             }
         }
@@ -124,7 +88,7 @@ static cau_msec timeout_in(const xmlNode *element, const char *name)
         if (xml_attribute_is(op, "name", name)) {
             const char *timeout = xml_attribute(op, "timeout");
             timeout = timeout != NULL ? timeout : nvpair_value(op, "meta_attributes", "timeout");
-            longest = cau_msec_max(longest, parse_duration(timeout));
+            longest = cau_msec_max(longest, nvpair_duration(timeout));
         }
     }
     return longest;
@@ -154,7 +118,7 @@ static cau_msec monitor_in(const xmlNode *element, bool promoted)
     EACH(op, xml_child(element, "operations"), "op")
     {
         const char *enabled = xml_attribute(op, "enabled");
-        cau_msec interval = parse_duration(xml_attribute(op, "interval"));
+        cau_msec interval = nvpair_duration(xml_attribute(op, "interval"));
         bool of_promoted =
             xml_attribute_is(op, "role", "Promoted") || xml_attribute_is(op, "role", "Master");
         if (xml_attribute_is(op, "name", "monitor") && of_promoted == promoted && interval > 0 &&
@@ -463,7 +427,7 @@ static char **hosts_for(struct service *service, const xmlNode *failure)
         return &service->failed_on;
     }
     bool crashed = xml_attribute_is(failure, "operation", "monitor") &&
-                   parse_duration(xml_attribute(failure, "interval")) > 0 &&
+                   nvpair_duration(xml_attribute(failure, "interval")) > 0 &&
                    !xml_attribute_is(failure, "rc-code", "190") &&
                    !xml_attribute_is(failure, "rc-code", "191");
     return crashed ? &service->crashed_on : NULL;
