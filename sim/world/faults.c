@@ -300,6 +300,7 @@ static void cut_sites(struct sim_world *w, uint32_t fault, uint32_t node, bool o
     (void)node;
     w->obstacles += one(on);
     sim_sites_update(w);
+    sim_clients_sites_changed(w);
     ways_changed(w, on);
 }
 
@@ -312,6 +313,7 @@ static void isolate(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
     w->obstacles += one(on);
     if (n->isolated == (on ? 1u : 0u)) {
         sim_engine_ops(w)->isolate(w->ports->engine, node, on);
+        sim_clients_node_changed(w, node);
     }
     sim_touch_all(w);
     ways_changed(w, on);

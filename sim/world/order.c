@@ -30,7 +30,7 @@ static unsigned ahead_of(struct sim_world *w, uint32_t role)
     case SIM_ROLE_STOPPING:
         return r->target != NONE ? STOPS | STARTS : STOPS | follows;
     case SIM_ROLE_RUNNING:
-        if (!sim_quorate(w, r->node) || sim_part(w, r->node) == NONE) {
+        if (!sim_manages(w, r->node) || sim_part(w, r->node) == NONE) {
             return 0;
         }
         return sim_role_wish(w, role, &stop) != NONE ? STOPS | STARTS : stop ? STOPS | follows : 0;

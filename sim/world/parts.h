@@ -91,6 +91,26 @@ bool sim_ring_broken(const struct sim_world *w,
                      uint32_t node); /* somebody is gone, not yet missed */
 bool sim_quorate(const struct sim_world *w, uint32_t node);
 
+/* fencing.c */
+/* Both are called after each change of membership or quorum, in this order. */
+void sim_fencing_choose_partition(struct sim_world *w);
+void sim_fencing_decide(struct sim_world *w);
+
+/* May Pacemaker start and stop roles on the node? */
+static inline bool sim_manages(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+
+    return n->running && n->timer_fence == NONE &&
+           (sim_quorum(w, node)->quorate || (w->scenario->no_quorum_policy == NO_QUORUM_IGNORE &&
+                                             sim_part(w, node) == w->strongest));
+}
+
+/* clients.c */
+void sim_clients_node_changed(struct sim_world *w, uint32_t node); /* it was lost, or cut off */
+void sim_clients_choose_site(struct sim_world *w);
+void sim_clients_sites_changed(struct sim_world *w);
+
 /* placement.c */
 #define SIM_ANYWHERE (UINT32_MAX - 1) /* the world's own simple rule decides */
 /* Does a role leave its node when that one is out, or would be? */
@@ -154,6 +174,7 @@ void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback);
 
 /* services.c */
 bool sim_service_up(const struct sim_world *w, uint32_t service);
+bool sim_service_has_minimum(const struct sim_world *w, uint32_t service);
 void sim_service_recount(struct sim_world *w, uint32_t role); /* after any change of the role */
 /* By the coordinator's options. */
 bool sim_service_may_stop(const struct sim_world *w, uint32_t coordinator, uint32_t service);
@@ -171,6 +192,8 @@ void sim_promotion_action_ended(struct sim_world *w, uint32_t role);
 void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind);
 /* Would replica `a` be promoted rather than `b`, which may be NONE? */
 bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b);
+/* Has a role that goes with the primary failed to start on this replica's node? */
+bool sim_promotion_strands_follower(const struct sim_world *w, uint32_t role);
 /* No primary stays, and a replica can take over. */
 bool sim_promotion_is_due(struct sim_world *w, uint32_t service);
 /* Of a primary that stays: `preferred` if it has one, else the first; or NONE. */

@@ -10,7 +10,7 @@ static bool is_out(const struct sim_world *w, uint32_t node)
 {
     const struct scenario_node *s = &w->scenario->nodes[node];
     const struct node *n = &nodes(w)[node];
-    bool there = n->running && sim_part(w, node) != NONE && sim_quorate(w, node) &&
+    bool there = n->running && sim_part(w, node) != NONE && sim_manages(w, node) &&
                  (n->standby == CAU_STANDBY_NO || n->maintenance);
 
     return s->online && !s->standby && s->kind == CAU_KIND_MEMBER && !there;
@@ -87,34 +87,35 @@ static uint32_t guess(const struct sim_world *w, uint32_t role)
     return best;
 }
 
-/* By the move if it fits exactly, else (NULL) by a guess. The scheduler was not asked about a start
- * that has failed. */
-static uint32_t next_wish(const struct sim_world *w, const struct scenario_move *move,
+/* By the move if it begins exactly where everything is, else by a guess; `move` may be NULL. A
+ * guess finds no place for a role that had none with the same nodes out. The scheduler was not
+ * asked about a start that has failed. */
+static uint32_t next_wish(const struct sim_world *w, const struct scenario_move *move, bool exact,
                           uint32_t role)
 {
     uint32_t is = wishes(w)[role];
-    bool stays = is < w->scenario->node_count && !sim_set_has(absent(w), is);
-    uint32_t to = move != NULL ? w->scenario->places[move->to].at[role]
-                  : stays      ? is
-                               : guess(w, role);
+    uint32_t to = move != NULL ? w->scenario->places[move->to].at[role] : SIM_ANYWHERE;
 
+    if (!exact && (to != NONE || w->scenario->roles[role].clone)) {
+        to = is < w->scenario->node_count && !sim_set_has(absent(w), is) ? is : guess(w, role);
+    }
     return to < w->scenario->node_count && !w->scenario->roles[role].clone &&
                    !sim_role_allowed(w, role, to)
                ? SIM_ANYWHERE
                : to;
 }
 
-static void follow(struct sim_world *w, const struct scenario_move *move)
+static void follow(struct sim_world *w, const struct scenario_move *move, bool exact)
 {
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        uint32_t node = next_wish(w, move, i);
+        uint32_t node = next_wish(w, move, exact, i);
 
         if (wishes(w)[i] != node) {
             wishes(w)[i] = node;
             sim_set_add(restless(w), i);
         }
     }
-    for (uint32_t i = 0; move != NULL && i < move->restart_count; i++) {
+    for (uint32_t i = 0; exact && i < move->restart_count; i++) {
         struct role *r = &roles(w)[move->restarts[i]];
 
         r->restart |= r->state == SIM_ROLE_RUNNING;
@@ -127,7 +128,7 @@ static void decide(struct sim_world *w)
     uint32_t apart;
     const struct scenario_move *move = nearest(w, CAU_NO_NODE, &apart);
 
-    follow(w, apart == 0 ? move : NULL);
+    follow(w, move, apart == 0);
     if (apart > 0) {
         sim_happen(w, (struct sim_event){.kind = SIM_PLACEMENT_GUESSED,
                                          .node = CAU_NO_NODE,
@@ -161,7 +162,7 @@ void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out)
     const struct scenario_move *move = nearest(w, CAU_NO_NODE, &apart);
 
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        supposed(w)[i] = next_wish(w, apart == 0 ? move : NULL, i);
+        supposed(w)[i] = next_wish(w, move, apart == 0, i);
     }
     set_absent(w, node, !out);
 }
@@ -180,7 +181,7 @@ bool sim_placement_fail_back(struct sim_world *w, uint32_t node)
     const struct scenario_move *move = nearest(w, node, &apart);
 
     if (apart == 0) {
-        follow(w, move);
+        follow(w, move, true);
     }
     return apart == 0;
 }

@@ -38,6 +38,7 @@ static void stack_ends(struct sim_world *w, uint32_t node, bool orderly)
     cau_quorum_stop(quorum(w), node);
     sim_stack_changed(w, node);
     sim_settle_in(w, orderly ? 0 : w->scenario->detection);
+    sim_clients_node_changed(w, node);
 }
 
 void sim_power_stop_stack(struct sim_world *w, uint32_t node)
@@ -309,7 +310,7 @@ void sim_power_join(struct sim_world *w, uint32_t node)
     sim_settle_in(w, 0);
 }
 
-/* The fencing device answers: off for sure. What is not broken is switched on again. */
+/* The fencing device answers: off for sure. The action reboot starts what is not broken. */
 void sim_power_fence(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
@@ -326,6 +327,7 @@ void sim_power_fence(struct sim_world *w, uint32_t node)
     sim_roles_of_node_missed(w, node);
     w->roles_dirty = true;
     sim_touch(w, node);
+    n->broken |= w->scenario->fencing_action == FENCING_OFF;
     if (!n->broken && n->power == SIM_OFF) {
         sim_power_boot(w, node);
     }

@@ -1,67 +1,6 @@
-/* What hangs on quorum: who is fenced, whose roles stop, and when a window of last_man_standing
+/* What hangs on quorum: whose roles stop, and when a window of last_man_standing
  * ends. Called after each settling of the membership (member.c). */
 #include "sim/world/truth.h"
-
-/* The partition that may fence: its first member is quorate, most members, lowest first member. */
-static uint32_t strongest(const struct sim_world *w)
-{
-    uint32_t best = NONE;
-
-    for (uint32_t i = 0; i < w->part_count; i++) {
-        const struct part *p = &parts(w)[i], *b = best == NONE ? NULL : &parts(w)[best];
-
-        if (p->size > 0 && sim_quorate(w, p->first) &&
-            (b == NULL || p->size > b->size || (p->size == b->size && p->first < b->first))) {
-            best = i;
-        }
-    }
-    return best;
-}
-
-static void set_clean(struct sim_world *w, uint32_t node, bool clean)
-{
-    if (nodes(w)[node].left_clean == clean) {
-        return;
-    }
-    nodes(w)[node].left_clean = clean;
-    sim_touch(w, node);
-}
-
-/* Those who are outside of the strongest partition, if there is one, and not known to hold nothing
- * are fenced. */
-static void decide_fencing(struct sim_world *w)
-{
-    uint32_t best = strongest(w), all = w->scenario->node_count;
-
-    for (uint32_t n = 0; (n = sim_set_next(moved(w), all, n)) < all; n++) {
-        sim_set_add(outside(w), n);
-    }
-    if (best != w->strongest) {
-        sim_set_fill(outside(w), all);
-    }
-    w->strongest = best;
-    for (uint32_t i = 0; (i = sim_set_next(outside(w), all, i)) < all; i++) {
-        struct node *n = &nodes(w)[i];
-        bool inside = best != NONE && n->running && sim_part(w, i) == best;
-
-        if (inside) {
-            set_clean(w, i, false);
-            sim_set_drop(outside(w), i);
-        }
-        if (best == NONE || inside || n->left_clean) {
-            if (n->timer_fence != NONE) {
-                w->fencing--;
-            }
-            sim_timer_drop(w, &n->timer_fence);
-        } else if (!w->scenario->fencing) {
-            set_clean(w, i, true);
-        } else if (n->timer_fence == NONE) {
-            n->timer_fence = sim_timer_put(w, sim_later(w->now, w->scenario->fencing_delay),
-                                           TIMER_FENCE, i, i, 0);
-            w->fencing += n->timer_fence != NONE;
-        }
-    }
-}
 
 /* What a member does about having quorum, or not; who keeps it where it was has nothing to do. */
 static void member_acts(struct sim_world *w, uint32_t node, bool has)
@@ -110,7 +49,11 @@ void sim_quorum_changed(struct sim_world *w, bool all)
                           : cau_quorum_deadline(quorum(w), w->scenario->node_count);
 
     w->membership++;
-    members_act(w, all);
+    uint32_t strongest = w->strongest;
+
+    sim_fencing_choose_partition(w);
+    members_act(
+        w, all || (strongest != w->strongest && w->scenario->no_quorum_policy != NO_QUORUM_STOP));
     for (uint32_t i = 0; i < w->part_count; i++) {
         any |= parts(w)[i].size > 0 && parts(w)[i].quorate > 0;
     }
@@ -119,7 +62,8 @@ void sim_quorum_changed(struct sim_world *w, bool all)
         w->timer_window = sim_timer_put(w, sim_later(0, (window - w->scenario->start_ms) * 1000000),
                                         TIMER_WINDOW, NONE, CAU_NO_NODE, 0);
     }
-    decide_fencing(w);
+    sim_fencing_decide(w);
+    sim_clients_choose_site(w);
     w->roles_dirty = true;
     sim_touch_cluster(w);
     sim_happen(w, (struct sim_event){

@@ -157,8 +157,8 @@ void sim_roles_init(struct sim_world *w)
                                     .leader = sim_role_find_leader(w->scenario, i),
                                     .state = SIM_ROLE_OFF};
         w->has_unmanaged |= !w->scenario->roles[i].managed;
-        w->roles_nowhere += !sim_quorate(w, node);
-        if (sim_quorate(w, node)) {
+        w->roles_nowhere += !sim_manages(w, node);
+        if (sim_manages(w, node)) {
             put_on(w, i, node);
             roles(w)[i].state = SIM_ROLE_RUNNING;
             count(w, i, node, true);
@@ -291,7 +291,7 @@ static void run_running(struct sim_world *w, uint32_t role)
     uint32_t from = r->node, target;
     bool stop;
 
-    if (r->phase != REPLICA_UNPROMOTED || !sim_quorate(w, from) || sim_part(w, from) == NONE ||
+    if (r->phase != REPLICA_UNPROMOTED || !sim_manages(w, from) || sim_part(w, from) == NONE ||
         !sim_role_may_act(w, from)) {
         return;
     }
@@ -325,7 +325,7 @@ static void look_at(struct sim_world *w, uint32_t role)
     if (r->state == SIM_ROLE_LOST) {
         const struct node *n = &nodes(w)[r->node];
 
-        if (!n->left_clean && !sim_quorate(w, r->node)) {
+        if (!n->left_clean && !sim_manages(w, r->node)) {
             return;
         }
         if (n->maintenance) {
@@ -365,18 +365,19 @@ static bool is_restless(const struct sim_world *w, uint32_t role)
 void sim_roles_run(struct sim_world *w)
 {
     uint32_t all = w->scenario->role_count;
+    bool active = w->quorate || w->strongest != NONE;
 
-    if (w->quorate) {
+    if (active) {
         sim_placement_renew(w);
     }
     if (w->has_replicas) {
         sim_promotion_run(w, false);
     }
-    if (w->quorate) {
+    if (active) {
         sim_order_restart(w);
         sim_waiting_begin(w);
     }
-    for (uint32_t i = 0; w->quorate && (i = sim_set_next(restless(w), all, i)) < all; i++) {
+    for (uint32_t i = 0; active && (i = sim_set_next(restless(w), all, i)) < all; i++) {
         look_at(w, i);
         if (!is_restless(w, i)) {
             sim_set_drop(restless(w), i);
@@ -384,7 +385,7 @@ void sim_roles_run(struct sim_world *w)
         sim_waiting_looked_at(w, i);
     }
     if (w->has_replicas) {
-        sim_promotion_run(w, w->quorate);
+        sim_promotion_run(w, active);
     }
     w->roles_dirty = false; /* what waits for free hands waits for an action's end */
 }
@@ -543,14 +544,40 @@ void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node)
     }
 }
 
-/* no-quorum-policy=stop. The others may not start them before they know: so they are held. */
+static void demote_or_stop(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    if (r->state != SIM_ROLE_RUNNING) {
+        return;
+    }
+    if (!s->promotable || r->broken_off) {
+        take_off(w, role, SIM_ROLE_LOST);
+    } else if (r->phase != REPLICA_UNPROMOTED) {
+        sim_promotion_set(w, role, REPLICA_UNPROMOTED);
+        sim_service_recount(w, role);
+    }
+}
+
+/* Applies the no-quorum-policy. To a partition that carries on without the node, its roles are lost
+ * under any policy, and nobody may start them before the node is fenced. */
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node)
 {
-    if (nodes(w)[node].roles == 0) {
+    bool excluded = w->strongest != NONE && sim_part(w, node) != w->strongest;
+    uint8_t policy = excluded ? NO_QUORUM_STOP : w->scenario->no_quorum_policy;
+
+    if (nodes(w)[node].roles == 0 || policy == NO_QUORUM_FREEZE || policy == NO_QUORUM_IGNORE) {
         return;
     }
     sim_roles_of_node_down(w, node);
-    sim_roles_of_node_missed(w, node);
+    if (policy != NO_QUORUM_DEMOTE) {
+        sim_roles_of_node_missed(w, node);
+        return;
+    }
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        demote_or_stop(w, i);
+    }
 }
 
 void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback)

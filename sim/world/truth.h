@@ -7,6 +7,7 @@
  *     updates.c  what a node lacks  agent.c    operations on a node
  *     store.c    lock replicas      ops.c      messages, results, deadlines
  *     observe.c  views              faults.c   faults, triggers, requests
+ *     fencing.c  who is fenced      clients.c  what clients see of a service
  *     services/  instances, replicas, and the facts for the service guard
  *     world.c    the block, the dispatcher, the read-only face
  */
@@ -119,7 +120,8 @@ struct node {
     bool fresh;      /* its stack is new, not yet in any partition; it may still be missed in one */
     bool leaving;    /* it left the membership in an orderly way just now */
     bool had_quorum; /* at the last settling */
-    bool flag;       /* have-quorum, as its copy of the store believes */
+    bool resets_itself;            /* timer_fence is its own reaction to the loss of quorum */
+    bool flag;                     /* have-quorum, as its copy of the store believes */
     bool counted_out, counted_bad; /* in the world's `out` and `storage_bad` */
     bool startup_done, resyncing, maintenance, restart_needed;
     bool drained; /* reported */
@@ -316,6 +318,7 @@ struct sim_world {
     uint64_t membership; /* rises whenever a node's stack, ring, quorum or standby has changed */
     uint32_t part_count, part_free; /* partitions in use at most, and the first free one of them */
     uint32_t strongest;             /* the one that may fence, or NONE */
+    uint32_t client_site;           /* see clients.c */
     uint32_t replica_free;
     uint32_t out; /* members that are not running or suspended by a run */
     uint32_t absent_count;

@@ -212,7 +212,8 @@ struct sim_role_truth {
 };
 
 /* An instance counts from the end of its start or promotion to the beginning of its stop or
- * demotion, or until the loss of its node is noticed. A live migration changes nothing. */
+ * demotion, or until the loss of its node is noticed. A live migration changes nothing.
+ * `node`, `available` and `spare` are what clients see: they count only instances within reach. */
 struct sim_service_truth {
     uint32_t running, promoted;
     uint32_t ready; /* promoted, or promotable by its score and by the probe; if the service is not

@@ -176,8 +176,25 @@ static bool is_called_back(const struct sim_world *w, uint32_t role)
     return roles(w)[role].go_home || roles(w)[role].outranks || is_forced_back(w, role);
 }
 
+bool sim_promotion_strands_follower(const struct sim_world *w, uint32_t role)
+{
+    const struct scenario *s = w->scenario;
+    uint32_t node = roles(w)[role].node != NONE ? roles(w)[role].node : s->roles[role].node;
+
+    for (uint32_t i = 0; nodes(w)[node].has_failures && i < s->role_count; i++) {
+        if (sim_role_followed(w, i) == s->roles[role].service &&
+            (sim_failures_of(w, node)[s->roles[i].service] & START_FAILED)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b)
 {
+    if (b != NONE && sim_promotion_strands_follower(w, a) != sim_promotion_strands_follower(w, b)) {
+        return sim_promotion_strands_follower(w, b);
+    }
     if (b != NONE && is_forced_back(w, a) != is_forced_back(w, b)) {
         return is_forced_back(w, a);
     }
@@ -249,7 +266,7 @@ static bool may_demote(struct sim_world *w, uint32_t role)
             return false;
         }
     }
-    return sim_quorate(w, node) && sim_role_may_act(w, node);
+    return sim_manages(w, node) && sim_role_may_act(w, node);
 }
 
 static void begin(struct sim_world *w, uint32_t role, enum replica_phase phase)
@@ -294,7 +311,19 @@ static void elect(struct sim_world *w, const struct scenario_service *service)
     }
 }
 
-/* A failback makes one primary give way, if all places are taken. */
+/* The ban of a role that has failed to start outweighs any score or hold of its primary. */
+static bool displaces(const struct sim_world *w, uint32_t replica, uint32_t primary)
+{
+    bool strands = sim_promotion_strands_follower(w, primary);
+
+    if (strands != sim_promotion_strands_follower(w, replica)) {
+        return strands;
+    }
+    return is_called_back(w, replica) &&
+           (is_forced_back(w, replica) || !sim_primary_is_held(w, primary));
+}
+
+/* A failback or a failed start makes one primary give way, if all places are taken. */
 static void choose_who_yields(struct sim_world *w, const struct scenario_service *service)
 {
     uint32_t best = best_candidate(w, service), last = NONE, staying = 0;
@@ -310,9 +339,8 @@ static void choose_who_yields(struct sim_world *w, const struct scenario_service
                        : last;
         }
     }
-    if (best != NONE && last != NONE && is_called_back(w, best) &&
-        staying >= service->promoted_count &&
-        (is_forced_back(w, best) || !sim_primary_is_held(w, last))) {
+    if (best != NONE && last != NONE && staying >= service->promoted_count &&
+        displaces(w, best, last)) {
         roles(w)[last].yields = true;
     }
 }
@@ -326,7 +354,8 @@ static bool is_stable(struct sim_world *w, const struct scenario_service *servic
         const struct role *r = &roles(w)[service->roles[i]];
 
         if (r->away_from != NONE || r->go_home || r->outranks ||
-            (r->phase != REPLICA_UNPROMOTED && !stays_promoted(w, service->roles[i]))) {
+            (r->phase != REPLICA_UNPROMOTED &&
+             (nodes(w)[r->node].has_failures || !stays_promoted(w, service->roles[i])))) {
             return false;
         }
         primaries += r->phase != REPLICA_UNPROMOTED;

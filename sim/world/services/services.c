@@ -48,12 +48,11 @@ static uint32_t count_serving(const struct sim_world *w, uint32_t service)
     return count;
 }
 
-/* Has it `more` instances beyond its minimum? */
-static bool has_minimum(const struct sim_world *w, uint32_t service, uint32_t more)
+bool sim_service_has_minimum(const struct sim_world *w, uint32_t service)
 {
     uint32_t minimum = services(w)[service].minimum;
 
-    return minimum <= 1 || count_serving(w, service) >= minimum + more;
+    return minimum <= 1 || count_serving(w, service) >= minimum;
 }
 
 static enum cau_fact measure_replica(const struct sim_world *w, uint32_t role)
@@ -111,7 +110,7 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
     service->now.promoted += change(before, now, COUNTS_PROMOTED);
     service->now.ready += change(before, now, COUNTS_READY);
     service->current += change(before, now, COUNTS_CURRENT);
-    if (sim_service_up(w, s->service) && has_minimum(w, s->service, 0)) {
+    if (sim_service_up(w, s->service) && sim_service_has_minimum(w, s->service)) {
         service->failed = false;
     } else {
         service->failed |= r->state == SIM_ROLE_LOST || nodes(w)[r->node].power != SIM_ON;
@@ -124,29 +123,6 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
         sim_baseline_touch(w, s->service);
     }
     sim_happen_node(w, SIM_SERVICE_CHANGED, r->node, s->service);
-}
-
-void sim_world_service(const struct sim_world *w, uint32_t index, struct sim_service_truth *ret)
-{
-    const struct scenario_service *s = &w->scenario->services[index];
-    const struct service *service = &services(w)[index];
-    uint8_t serves = s->promoted_count > 0 ? COUNTS_PROMOTED : COUNTS_RUNNING;
-    bool up = sim_service_up(w, index);
-
-    *ret =
-        (struct sim_service_truth){.running = service->now.running,
-                                   .promoted = service->now.promoted,
-                                   .ready = service->now.ready,
-                                   .node = CAU_NO_NODE,
-                                   .failed = service->failed,
-                                   .up = up,
-                                   .available = up && has_minimum(w, index, 0),
-                                   .spare = up && service->current > 1 && has_minimum(w, index, 1)};
-    for (uint32_t i = 0; up && ret->node == CAU_NO_NODE; i++) {
-        if (roles(w)[s->roles[i]].counted & serves) {
-            ret->node = roles(w)[s->roles[i]].node;
-        }
-    }
 }
 
 bool sim_service_may_stop(const struct sim_world *w, uint32_t coordinator, uint32_t service)

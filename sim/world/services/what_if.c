@@ -68,7 +68,7 @@ static bool would_have_score(const struct sim_world *w, const struct question *q
 static uint32_t primary(const struct sim_world *w, const struct question *q, uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
-    uint32_t best = NONE;
+    uint32_t best = NONE, present = NONE;
 
     for (uint32_t i = 0; s->promoted_count > 0 && i < s->role_count; i++) {
         const struct role *r = &roles(w)[s->roles[i]];
@@ -78,14 +78,18 @@ static uint32_t primary(const struct sim_world *w, const struct question *q, uin
             continue;
         }
         if (node == r->node && (r->phase == REPLICA_PROMOTED || r->phase == REPLICA_PROMOTING)) {
-            return s->roles[i];
+            present = s->roles[i];
+            if (!sim_promotion_strands_follower(w, present)) {
+                return present;
+            }
         }
         if ((node == r->node || q->patient) && would_have_score(w, q, s->roles[i]) &&
             sim_promotion_prefers(w, s->roles[i], best)) {
             best = s->roles[i];
         }
     }
-    return best;
+    return present != NONE && (best == NONE || sim_promotion_strands_follower(w, best)) ? present
+                                                                                        : best;
 }
 
 static uint32_t future_node(const struct sim_world *w, const struct question *q, uint32_t role)
