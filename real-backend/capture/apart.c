@@ -4,7 +4,10 @@
 #include "core/util/owned.h"
 #include "real-backend/capture/describe.h"
 
+#include <string.h>
+
 #define GROUPS_MAX 32
+#define SETS_MAX   5000 /* of one size; each answer keeps a CIB in memory */
 
 /* What came of it when the member left alone; NULL: nobody knows. */
 static const struct move *alone(const struct table *table, uint32_t member)
@@ -68,25 +71,26 @@ static bool share(const struct table *table, uint32_t a, uint32_t b)
     return false;
 }
 
-/* With one out another one leaves as well; then, of few, the first one returns. */
-static void ask_pairs(struct table *table, struct question *questions, bool few)
+/* With one out another one leaves as well; then the first one may return. */
+static void ask_pairs(struct table *table, struct question *questions, enum table_pairs pairs)
 {
+    bool returns = pairs == PAIRS_AND_RETURNS;
     uint32_t all = table->up_count, count = 0;
     for (uint32_t i = 0; i < all * all; i++) {
         uint32_t a = i / all, b = i % all;
         const struct move *move = alone(table, a);
-        if (a != b && move != NULL && (few || share(table, a, b))) {
+        if (a != b && move != NULL && (pairs != PAIRS_SHARING || share(table, a, b))) {
             questions[count++] = (struct question){move->rest, move->to, {a, b}, 2};
         }
     }
     table_ask(table, questions, count);
-    for (uint32_t i = 0; few && i < count; i++) {
+    for (uint32_t i = 0; returns && i < count; i++) {
         const struct move *move = table_find(table, &questions[i]);
         uint32_t b = questions[i].out[1];
         questions[i] = move == NULL ? (struct question){.from = NOWHERE}
                                     : (struct question){move->rest, move->to, {b, b}, 1};
     }
-    table_ask(table, questions, few ? count : 0);
+    table_ask(table, questions, returns ? count : 0);
 }
 
 static bool is_barred(const struct table *table, uint32_t a, uint32_t b)
@@ -99,14 +103,14 @@ static bool is_barred(const struct table *table, uint32_t a, uint32_t b)
            loses(table, one->to, other->to, both->to);
 }
 
-uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes)
+uint32_t *table_apart(struct table *table, enum table_pairs pairs, struct cau_text *notes)
 {
     uint32_t all = table->up_count;
     uint32_t *by_node = xcalloc(table->snapshot->node_count, sizeof *by_node);
     CAU_OWNED uint32_t *groups = xcalloc(all, sizeof *groups);
     CAU_OWNED struct question *questions = xcalloc((size_t)all * all, sizeof *questions);
     CAU_OWNED bool *barred = xcalloc((size_t)all * all, sizeof *barred);
-    ask_pairs(table, questions, few);
+    ask_pairs(table, questions, pairs);
     for (uint32_t i = 0; i < all * all; i++) {
         uint32_t a = i / all, b = i % all;
         barred[i] = a != b && (is_barred(table, a, b) || is_barred(table, b, a));
@@ -128,4 +132,42 @@ uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes)
         by_node[snapshot_find_node(table->snapshot, table->up[i])->facts.node] = groups[i];
     }
     return by_node;
+}
+
+/* Extends each answer about `size` - 1 members in ascending order by each later member. */
+static bool ask_larger_sets(struct table *table, uint32_t size)
+{
+    CAU_OWNED struct question *questions = NULL;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < table->move_count; i++) {
+        const struct move *move = &table->moves[i];
+        if (move->out_count != size - 1 || move->out[0] > move->out[1]) {
+            continue;
+        }
+        struct question question = {.cib = move->rest, .from = move->to, .out_count = size};
+        memcpy(question.out, move->out, sizeof question.out);
+        for (uint32_t next = move->out[size - 2] + 1; next < table->up_count; next++) {
+            question.out[size - 1] = next;
+            *ARRAY_APPEND(questions, count) = question;
+        }
+        if (count > SETS_MAX) {
+            return false;
+        }
+    }
+    capture_progress(table->scheduler, "%u sets of %u nodes", count, size);
+    table_ask(table, questions, count);
+    return true;
+}
+
+void table_ask_sets(struct table *table, uint32_t nodes_out, struct cau_text *notes)
+{
+    for (uint32_t size = 3; size <= nodes_out && size < table->up_count; size++) {
+        if (!ask_larger_sets(table, size)) {
+            cau_text_printf(notes,
+                            "placement: estimates with %u or more nodes out, since there are more "
+                            "such sets than the limit of %d\n",
+                            size, SETS_MAX);
+            return;
+        }
+    }
 }

@@ -33,7 +33,8 @@ struct request {
     const char *cluster, *cib, *corosync, *out, *plugin, *credential;
     const char *sites[SITES_MAX]; /* "NODE=SITE", see item_size */
     size_t site_count;
-    uint32_t questions;
+    cau_msec fencing_time;
+    uint32_t questions, nodes_out;
     bool questions_given;
     const char *home; /* where this host keeps its runs, or NULL */
 };
@@ -104,6 +105,12 @@ static const struct cau_flag flags[] = {
      "default one [depends on the size of the cluster]",
      .given_offset = offsetof(struct request, questions_given),
      CAU_FLAG_NUMBER(request, questions, 0, QUESTIONS_MAX)},
+    {"--nodes-out", "N",
+     "ask the scheduler about every set of up to N nodes that are out of service together",
+     CAU_FLAG_NUMBER(request, nodes_out, 1, CAPTURE_OUT_MAX)},
+    {"--fencing-time", "DURATION",
+     "how long a fence device takes, without configured delays; for SBD, its msgwait",
+     CAU_FLAG_TIME, CAU_FLAG_AT(request, fencing_time)},
     {"--plugin", "NAME", "the plug-in to ask for updates [the nodes' package manager]",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, plugin)},
     {"--credential", "USER[:KEYFILE]", "the ssh user and key for logging in to the nodes",
@@ -130,6 +137,7 @@ static struct capture_scheduler asking(const struct request *request, const char
 {
     return (struct capture_scheduler){.budget = request->questions,
                                       .has_budget = request->questions_given,
+                                      .nodes_out = request->nodes_out,
                                       .shows_progress = capture_is_slow(cib)};
 }
 
@@ -223,6 +231,7 @@ static void assume_quorum(struct capture *capture)
         &capture->notes,
         "votes and quorum: one vote per node, %s; use --corosync-conf for the actual settings\n",
         members == 2 ? "and one of the two is enough" : "a simple majority");
+    cau_text_say(&capture->notes, "token and consensus timeouts: Corosync's defaults\n");
 }
 
 /* ---- a live cluster ---- */
@@ -329,6 +338,7 @@ static int write_down(struct capture *capture)
                                             .cib = capture->rest,
                                             .scans = &scan,
                                             .scan_count = 1,
+                                            .fencing_time = request->fencing_time,
                                             .asking = asking(request, capture->rest)};
     char *why = NULL;
     CAU_OWNED char *text = capture_describe(&subject, &capture->notes, &why);

@@ -69,6 +69,7 @@ static void rename_options(const xmlNode *config)
     static const char *const names[][2] = {
         {"fencing-enabled", "stonith-enabled"},
         {"fencing-action", "stonith-action"},
+        {"fencing-reaction", "fence-reaction"},
         {"fencing-timeout", "stonith-timeout"},
         {"fencing-max-attempts", "stonith-max-attempts"},
         {"fencing-watchdog-timeout", "stonith-watchdog-timeout"},

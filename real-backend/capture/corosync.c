@@ -1,6 +1,6 @@
 /* See corosync.h. Sections nest: their names, and for nodes a number, make the key
  * (corosync.conf(5), cmap_keys(8)). What Corosync would add by itself, as the running token time,
- * is the configured one here. */
+ * is missing. */
 #include "real-backend/capture/corosync.h"
 
 #include "core/util/strv.h"
@@ -34,10 +34,6 @@ static void say(struct cau_text *text, const char *key, const char *name, size_t
 {
     cau_text_printf(text, "%s%.*s (str) = %.*s\n", key, (int)name_size, name, (int)value_size,
                     value);
-    if (strcmp(key, "totem.") == 0) {
-        cau_text_printf(text, "runtime.config.totem.%.*s (str) = %.*s\n", (int)name_size, name,
-                        (int)value_size, value);
-    }
 }
 
 char *capture_corosync(const char *conf, char **reterr_why)

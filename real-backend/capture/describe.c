@@ -3,6 +3,7 @@
 
 #include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
+#include "real-backend/capture/config/cluster_options.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/placement.h"
 #include "real-backend/capture/roles.h"
@@ -84,6 +85,15 @@ static void note_qdevice(const struct snapshot *snapshot, struct cau_text *notes
     }
 }
 
+static void note_ignored_options(struct strv *ret, const xmlNode *config, struct cau_text *notes)
+{
+    capture_list_ignored_options(ret, config);
+    if (ret->count > 0) {
+        CAU_OWNED char *list = strv_join(ret, ", ");
+        cau_text_printf(notes, "cluster options: the simulation ignores %s\n", list);
+    }
+}
+
 /* How long a resync takes, where one is under way; else NULL. */
 static const char *assume_resync(const struct snapshot *snapshot, struct cau_text *notes)
 {
@@ -133,7 +143,15 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
         .replication = subject->cluster != NULL ? capture_members_replication : NULL,
         .ctx = &members};
     CAU_OWNED char *roles = capture_roles(&folded, &rules, subject->cib, &placement, notes);
+    XML_OWNED *doc = xml_parse(wire_text(subject->cib));
+    const xmlNode *config = xml_child(xml_root(doc), "configuration");
+    CAU_AT_END(capture_fencing_clear) struct capture_fencing fencing;
+    capture_fencing_read(&fencing, config, subject->fencing_time, notes);
+    STRV ignored = {0};
+    note_ignored_options(&ignored, config, notes);
     const struct capture_more more = {.resync = resync,
+                                      .fencing = &fencing,
+                                      .ignored_options = &ignored,
                                       .placement = placement.json,
                                       .conflicts = placement.conflicts,
                                       .members = members.list,

@@ -17,7 +17,8 @@
 #include <string.h>
 
 /* The default budget of further questions is WORK divided by the number of roles, since each role
- * makes each answer dearer, and none for more than FEW members. */
+ * makes each answer dearer, and none for more than FEW members. Where roles contend for
+ * places, that budget pays for all pairs, however many members there are. */
 #define FEW       6
 #define WORK      8000
 #define TRIES_MAX 48 /* questions after which, by default, no further place is gone on from */
@@ -101,12 +102,22 @@ static void hand_on_scores(const struct table *table, const uint32_t *before, co
 
 /* ---- moves ---- */
 
+static bool is_out(const struct question *question, uint32_t member)
+{
+    for (uint32_t i = 0; i < question->out_count; i++) {
+        if (question->out[i] == member) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool same(const struct question *question, uint32_t from, const uint32_t *out,
                  uint32_t count)
 {
     bool is = question->from == from && question->out_count == count;
     for (uint32_t k = 0; k < count; k++) {
-        is = is && (question->out[0] == out[k] || question->out[1] == out[k]);
+        is = is && is_out(question, out[k]);
     }
     return is;
 }
@@ -138,13 +149,12 @@ static void take_answer(struct table *table, const struct question *question,
                         struct node_settle *one)
 {
     uint32_t *at = where(table, one);
-    struct move move = {.from = question->from,
-                        .out = {question->out[0], question->out[1]},
-                        .out_count = question->out_count,
-                        .failback = NOWHERE};
+    struct move move = {
+        .from = question->from, .out_count = question->out_count, .failback = NOWHERE};
     if (at == NULL) {
         return;
     }
+    memcpy(move.out, question->out, sizeof move.out);
     if (question->from < table->place_count) { /* else it is home itself */
         hand_on_scores(table, table->places[question->from].at, at, &one->rest);
         move.restarts = table_learn_order(table, one->graph, table->places[question->from].at, at);
@@ -182,15 +192,17 @@ static void settle(struct table *table, struct node_settle *tries, uint32_t coun
 static char *cib_for_question(const struct table *table, const struct question *question)
 {
     const struct snapshot *snapshot = table->snapshot;
-    const char *names[] = {table->up[question->out[0]], table->up[question->out[1]]};
-    char *cib = capture_cib_without(question->cib, names, question->out_count);
+    STRV names = {0};
+    for (uint32_t i = 0; i < question->out_count; i++) {
+        strv_add(&names, table->up[question->out[i]]);
+    }
+    char *cib = capture_cib_without(question->cib, (const char *const *)names.list, names.count);
     for (uint32_t i = 0; cib != NULL && question->out_count > 0 && i < snapshot->role_count; i++) {
         const struct service *service =
             snapshot->roles[i].promoted ? capture_service_of(snapshot, i) : NULL;
         uint32_t at = table->places[question->from].at[i];
-        const char *node = at != NOWHERE ? snapshot->nodes[at].name : NULL;
-        if (service != NULL && service->elects_late &&
-            (streq(node, names[0]) || streq(node, names[question->out_count - 1]))) {
+        const char *node = at != NOWHERE ? snapshot->nodes[at].name : "";
+        if (service != NULL && service->elects_late && strv_contains(&names, node)) {
             cau_replace(&cib, capture_cib_elected(cib, service->primitive));
         }
     }
@@ -414,7 +426,7 @@ static void follow_run(struct table *table)
     }
     qsort(order, table->up_count, sizeof *order, by_activity);
     for (uint32_t i = 0, place = 0; i < table->up_count && place != NOWHERE; i++) {
-        if (!table->places[0].done) {
+        if (!table->places[0].done || table->limits == LIMITS_CONTENTION) {
             table->left_from[order[i].member] = place;
         }
         capture_progress(table->scheduler, "node %u of %u, %s", i + 1, table->up_count,
@@ -488,6 +500,18 @@ static char *ask_locations(struct table *table, const char *cib)
     return scores;
 }
 
+/* Is every pair asked about, although the budget does not cover the returns? */
+static bool needs_all_pairs(const struct table *table)
+{
+    const struct capture_scheduler *scheduler = table->scheduler;
+    uint64_t all = table->up_count;
+    uint64_t budget =
+        scheduler->has_budget ? scheduler->budget : WORK / (table->snapshot->role_count + 1);
+    uint64_t singles = scheduler->has_budget || all <= FEW ? 2 * all : 0;
+    return scheduler->nodes_out >= 2 ||
+           (table->limits == LIMITS_CONTENTION && singles + all * (all - 1) <= budget);
+}
+
 /* Further questions come in three steps, each of which is asked as a whole or not at all: each
  * member leaves first and returns; each two are out together; on from the places that come up. */
 static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
@@ -505,19 +529,23 @@ static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
     follow_run(table);
     uint32_t for_run = table->tries - before_run;
     capture_progress(table->scheduler, "nodes that are out of service together");
-    uint32_t *conflicts = table_apart(table, each_pair, notes);
+    enum table_pairs asked = each_pair                ? PAIRS_AND_RETURNS
+                             : needs_all_pairs(table) ? PAIRS_ALL
+                                                      : PAIRS_SHARING;
+    uint32_t *conflicts = table_apart(table, asked, notes);
     if (each_pair) {
         uint64_t tries_max = 1 + for_run + budget; /* the first question was about home */
         allow_returns(table);
         ask_on(table,
                table->scheduler->has_budget || tries_max < TRIES_MAX ? tries_max : TRIES_MAX);
-    } else {
+    } else if (asked == PAIRS_SHARING) {
         cau_text_printf(notes,
                         "placement: Pacemaker's answers for the default order, estimates for "
                         "others; `caucus capture --questions %" PRIu64
                         "` also checks every pair of nodes\n",
                         singles + pairs);
     }
+    table_ask_sets(table, table->scheduler->nodes_out, notes);
     return conflicts;
 }
 
@@ -530,6 +558,7 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
     struct table table = {
         .snapshot = snapshot, .scheduler = scheduler, .stops_to_move = ret->stops_to_move};
     if (begin(&table, cib)) {
+        table.limits = capture_find_limits(cib);
         ret->conflicts = ask_within_budget(&table, notes);
     }
     if (table.why == NULL && !table.failed && table.place_count > 0) {
@@ -551,7 +580,7 @@ uint32_t *capture_apart(const struct snapshot *snapshot, const char *cib,
     uint32_t *groups = NULL;
     if (begin(&table, cib)) {
         table_ask_each(&table, 0, false);
-        groups = table_apart(&table, false, notes);
+        groups = table_apart(&table, PAIRS_SHARING, notes);
     }
     table_done(&table);
     *reterr_why = table.why;

@@ -117,7 +117,10 @@ static void append_order(struct cau_text *text, const struct table *table)
 char *table_json(const struct table *table)
 {
     CAU_TEXT(text);
-    cau_text_say(&text, "{\n  \"places\": [");
+    cau_text_printf(&text, "{\n  \"limits\": \"%s\",\n  \"places\": [",
+                    table->limits == LIMITS_CONTENTION     ? "contention"
+                    : table->limits == LIMITS_DEPENDENCIES ? "dependencies"
+                                                           : "none");
     for (uint32_t i = 0; i < table->place_count; i++) {
         append_place(&text, table, i);
     }

@@ -21,7 +21,7 @@ struct place {
 };
 
 struct move {
-    uint32_t from, to, out[2], out_count;
+    uint32_t from, to, out[CAPTURE_OUT_MAX], out_count;
     uint32_t failback; /* the node whose roles are drawn home, or NOWHERE */
     char *rest;        /* the CIB of the cluster at rest */
     bool *restarts;    /* by role: it restarts in place, and no order says so; or NULL */
@@ -37,6 +37,7 @@ struct table {
     const char **up;              /* names of the members that are there */
     uint32_t *left_from;          /* by member: the place that it was asked to leave alone */
     uint32_t place_count, move_count, order_count, up_count;
+    enum scenario_limits limits;
     uint32_t tries; /* how often the scheduler was asked */
     char *scores;   /* its answer about home, with a score for each resource and node */
     char *why;      /* its first failure */
@@ -46,7 +47,7 @@ struct table {
 /* One question: the members that are out, in a cluster that was at rest before. */
 struct question {
     const char *cib; /* NULL: there is none, and nothing is asked */
-    uint32_t from, out[2], out_count;
+    uint32_t from, out[CAPTURE_OUT_MAX], out_count;
 };
 
 /* The answer to a question that was asked; NULL: there is none. */
@@ -61,10 +62,20 @@ struct question table_leaves(const struct table *table, uint32_t place, uint32_t
 /* Each member leaves, and then if `back` returns. */
 void table_ask_each(struct table *table, uint32_t place, bool back);
 
+enum table_pairs {
+    PAIRS_SHARING, /* those that share a role which the scores let run on no other member */
+    PAIRS_ALL,
+    PAIRS_AND_RETURNS, /* all, and the first one then returns */
+};
+
 /* By node of the snapshot a bit for each group of members that must not be out as one, since a role
- * would have no place; malloc'd. Asks about each two of few members, and of many about those that
- * share a role which the scores let run on no other. `few`: all, and the first one returns then. */
-uint32_t *table_apart(struct table *table, bool few, struct cau_text *notes);
+ * would have no place; malloc'd. Asks about the given pairs. */
+uint32_t *table_apart(struct table *table, enum table_pairs pairs, struct cau_text *notes);
+
+/* After all pairs: asks about every set of three to `nodes_out` members. */
+void table_ask_sets(struct table *table, uint32_t nodes_out, struct cau_text *notes);
+
+enum scenario_limits capture_find_limits(const char *cib);
 
 /* Adds what a transition graph (or NULL) says about the order of roles, which it takes from the
  * nodes `before` to those `after` (or NULL). Returns the `restarts` of that move, malloc'd. */

@@ -226,6 +226,18 @@ static void say_quorum(struct json_writer *json, const struct real_answer *answe
     json_end(json);
 }
 
+/* The token timeout that Corosync derives from its configuration. */
+static uint64_t configured_token(const struct real_answer *answer)
+{
+    uint64_t members = 0;
+    for (uint32_t i = 0; i < answer->snapshot.node_count; i++) {
+        members += answer->snapshot.nodes[i].facts.kind == CAU_KIND_MEMBER;
+    }
+    return cmap_number(answer->totem, "totem.token", 3000) +
+           (members > 2 ? members - 2 : 0) *
+               cmap_number(answer->totem, "totem.token_coefficient", 650);
+}
+
 /* Corosync's times: how long until a loss is noticed, and until a membership has settled. */
 static void say_times(struct json_writer *json, const struct real_answer *answer)
 {
@@ -233,9 +245,11 @@ static void say_times(struct json_writer *json, const struct real_answer *answer
         json_put_string(json, "lock_settle", "0s");
         return;
     }
-    uint64_t token = cmap_number(answer->totem, "runtime.config.totem.token", 3000);
+    uint64_t token =
+        cmap_number(answer->totem, "runtime.config.totem.token", configured_token(answer));
     uint64_t consensus =
-        cmap_number(answer->totem, "runtime.config.totem.consensus", token + token / 5);
+        cmap_number(answer->totem, "runtime.config.totem.consensus",
+                    cmap_number(answer->totem, "totem.consensus", token + token / 5));
     capture_put_duration(json, "detection", (cau_msec)(token + consensus));
     capture_put_duration(json, "lock_settle", (cau_msec)(token + consensus + 2000));
 }
@@ -296,6 +310,9 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
     json_put_string(&json, "feature_set", set != 0 ? version : "");
     if (more != NULL && more->conflicts != NULL && more->conflicts[facts->node] != 0) {
         say_bits(&json, "conflict_groups", more->conflicts[facts->node]);
+    }
+    if (more != NULL && !remote) {
+        capture_fencing_put_node(&json, more->fencing, node->name);
     }
     if (more != NULL && more->members[facts->node].sbd_lost) {
         json_put_string(&json, "impaired", "sbd_disk");
@@ -418,6 +435,28 @@ static void say_excluded(struct cau_text *text, const struct snapshot *snapshot)
     }
 }
 
+static void append_cluster(struct cau_text *text, const struct real_answer *answer,
+                           const char *name, const struct capture_more *more)
+{
+    struct json_writer cluster = begin_key(text, "cluster");
+    json_begin_object(&cluster, NULL);
+    json_put_string(&cluster, "name", name);
+    if (more == NULL || !append_quorum_without_qdevice(&cluster, &answer->snapshot)) {
+        say_quorum(&cluster, answer);
+    }
+    say_times(&cluster, answer);
+    if (answer->snapshot.enable_soft_reboot) {
+        json_put_bool(&cluster, "enable_soft_reboot", true);
+    }
+    if (more != NULL) {
+        capture_fencing_put_cluster(&cluster, more->fencing);
+    }
+    if (more != NULL && more->ignored_options->count > 0) {
+        capture_put_names(&cluster, "ignored_options", more->ignored_options);
+    }
+    json_end(&cluster);
+}
+
 char *capture_text(const struct real_answer *answer, char *const *plugins, uint32_t plugin_count,
                    const struct capture_more *more, char **reterr_why)
 {
@@ -433,17 +472,7 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
         cau_text_quote(&text, more->note);
     }
     cau_text_say(&text, more != NULL ? ",\n\"measured\": {}" : "");
-    struct json_writer cluster = begin_key(&text, "cluster");
-    json_begin_object(&cluster, NULL);
-    json_put_string(&cluster, "name", name);
-    if (more == NULL || !append_quorum_without_qdevice(&cluster, &answer->snapshot)) {
-        say_quorum(&cluster, answer);
-    }
-    say_times(&cluster, answer);
-    if (answer->snapshot.enable_soft_reboot) {
-        json_put_bool(&cluster, "enable_soft_reboot", true);
-    }
-    json_end(&cluster);
+    append_cluster(&text, answer, name, more);
     say_sites(&text, &answer->snapshot);
     say_nodes(&text, &answer->snapshot, more);
     if (more == NULL) {
@@ -452,8 +481,9 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
         cau_text_printf(&text, ",\n%s", more->roles);
     }
     append_other_services(&text, &answer->snapshot.services, more != NULL);
-    if (more != NULL && more->placement != NULL) {
-        cau_text_printf(&text, ",\n\"placement\": %s", more->placement);
+    if (more != NULL) { /* an empty one records that the scheduler did not answer */
+        cau_text_printf(&text, ",\n\"placement\": %s",
+                        more->placement != NULL ? more->placement : "{}");
     }
     if (more != NULL && more->resync != NULL) {
         cau_text_printf(&text, ",\n\"storage\": {\"resync\": \"%s\"}", more->resync);

@@ -8,6 +8,7 @@
 
 #include "core/util/json_write.h"
 #include "core/util/strv.h"
+#include "real-backend/capture/config/fencing.h"
 #include "real-backend/capture/members.h"
 #include "real-backend/seam/real.h"
 #include "scenarios/format/scenario.h"
@@ -20,6 +21,8 @@ struct capture_more {
     const char *roles;         /* of roles.h */
     const char *updates;       /* the value of the key "updates" */
     const struct capture_member *members; /* as in snapshot.nodes */
+    const struct capture_fencing *fencing;
+    const struct strv *ignored_options;
     const char *note;
 };
 

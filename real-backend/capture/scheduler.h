@@ -7,12 +7,15 @@
 
 #include <stdint.h>
 
+#define CAPTURE_OUT_MAX 16 /* nodes that are out in one question */
+
 /* Who answers. Zeroes: the tools of this machine. */
 struct capture_scheduler {
     const struct real_cluster *cluster;
     const char *contact; /* a destination of it, whose helper is asked */
     uint32_t budget;     /* questions beyond those about the default order, */
     bool has_budget;     /* unless the size of the cluster decides */
+    uint32_t nodes_out;  /* every set of up to so many nodes is asked about, whatever the budget */
     bool shows_progress;
 };
 

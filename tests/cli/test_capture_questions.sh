@@ -19,12 +19,12 @@ END
 chmod +x bin/crm_simulate
 PATH=$tmp/bin:$PATH
 
-ends 0 capture --cib large.xml --out fast.json
+ends 0 capture --cib large.xml --questions 0 --out fast.json
 want "only the first placement is simulated in full" [ "$(grep -c -e --simulate calls)" -le 2 ]
 want "progress names each node" [ "$(grep -c "scheduler: node [1-7] of 7, n0[1-7]\$" err)" = 7 ]
 want "what was not asked is named" grep -q 'default order, estimates for others; .* --questions 98`' err
 : >slow
-ends 0 capture --cib large.xml --out slow.json
+ends 0 capture --cib large.xml --questions 0 --out slow.json
 rm slow
 want "the shortcuts change nothing" cmp fast.json slow.json
 

@@ -77,6 +77,10 @@ static char *check_node(const struct scenario *s, uint32_t i)
             "nodes[%u].%s: must be left out on a testbed; only `caucus simulate` supports it", i,
             n->eligible_after > 0 ? "eligible_after" : "impaired");
     }
+    if (n->fencing_delay > 0) {
+        return xasprintf(
+            "nodes[%u].fencing_delay: must be left out on a testbed; use cluster.fencing.delay", i);
+    }
     if (n->conflict_groups != 0) {
         return xasprintf("nodes[%u].conflict_groups: must be empty on a testbed: a cluster does "
                          "not know them",
@@ -247,6 +251,10 @@ char *tb_check(const struct scenario *s)
     }
     if (s->storage_resync.law != LAW_FIXED || s->storage_resync.a > 0) {
         return xasprintf("storage.resync: must be 0 on a testbed, which has no storage to sync");
+    }
+    if (s->watchdog > 0 || s->priority_delay > 0) {
+        return xasprintf("cluster.fencing.%s: must be left out on a testbed",
+                         s->watchdog > 0 ? "watchdog" : "priority_delay");
     }
     char *why = check_each(s, s->node_count, check_node);
     why = why == NULL ? check_each(s, s->role_count, check_role) : why;

@@ -44,6 +44,13 @@ static void add_config(struct cau_text *text, const struct scenario *s,
     add_pair(text, own, "stonith-enabled", "%s", s->fencing && !setup->bare ? "true" : "false");
     add_pair(text, own, "startup-fencing", "false");
     add_pair(text, own, "dc-deadtime", "2s");
+    if (s->fencing_action == FENCING_OFF) {
+        add_pair(text, own, "stonith-action", "off");
+    }
+    if (s->no_quorum_policy != NO_QUORUM_STOP) {
+        static const char *const policies[] = {"stop", "freeze", "ignore", "demote", "suicide"};
+        add_pair(text, own, "no-quorum-policy", "%s", policies[s->no_quorum_policy]);
+    }
     if (s->enable_soft_reboot) {
         add_pair(text, own, "caucus-enable-soft-reboot", "true");
     }

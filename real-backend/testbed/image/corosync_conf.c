@@ -1,7 +1,7 @@
 /* corosync.conf of a scenario.
  *
- * token_coefficient 0: a loss is noticed after 2.2 s, whatever the number of nodes. Namespaces have
- * no realtime scheduling and no root cgroup. */
+ * token_coefficient 0: a loss is noticed after the scenario's `detection`, whatever the number of
+ * nodes. Namespaces have no realtime scheduling and no root cgroup. */
 #include "real-backend/testbed/image/made.h"
 #include "real-backend/testbed/testbed.h"
 
@@ -87,14 +87,15 @@ static void add_quorum(struct cau_text *text, const struct scenario *s, unsigned
 
 void tb_add_corosync(struct cau_text *text, const struct scenario *s, const struct tb_setup *setup)
 {
+    cau_msec token = s->detection / 2200000; /* consensus adds 1.2 times as much */
     cau_text_say(text, "totem {\n  version: 2\n");
     if (!setup->bare) {
         cau_text_printf(text, "  cluster_name: %s\n", s->cluster);
     }
     cau_text_printf(text,
                     "  transport: knet\n  crypto_cipher: none\n  crypto_hash: none\n"
-                    "  token: 1000\n  token_coefficient: 0\n}\n%s",
-                    before);
+                    "  token: %" PRId64 "\n  token_coefficient: 0\n}\n%s",
+                    token > 1000 ? token : 1000, before);
     add_quorum(text, s, setup->first_id);
     cau_text_say(text, "nodelist {\n");
     for (uint32_t i = 0; i < s->node_count; i++) {

@@ -1,0 +1,253 @@
+/* See fencing.h. Where the configuration allows a range of times, the longest one counts. */
+#include "real-backend/capture/config/fencing.h"
+
+#include "real-backend/capture/config/cluster_options.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/seam/nvpair.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#define DEVICE_MS       5000  /* assumed */
+#define TIMEOUT_MS      60000 /* the default of stonith-timeout, and of fence_kdump's timeout */
+#define SBD_WATCHDOG_MS INT64_C(5000) /* the default of SBD_WATCHDOG_TIMEOUT */
+
+static bool equals(const char *value, const char *word)
+{
+    return value != NULL && strcasecmp(value, word) == 0;
+}
+
+/* ---- devices ---- */
+
+/* Returns the template of a primitive, or the primitive itself. */
+static const xmlNode *definition_of(const xmlNode *primitive)
+{
+    const char *id = xml_attribute(primitive, "template");
+    const xmlNode *config = xml_child(xml_root(primitive->doc), "configuration");
+    return id == NULL ? primitive : xml_find(xml_child(config, "resources"), "template", "id", id);
+}
+
+static const char *parameter(const xmlNode *device, const char *name)
+{
+    const char *value = nvpair_value(device, "instance_attributes", name);
+    return value != NULL ? value : nvpair_value(definition_of(device), "instance_attributes", name);
+}
+
+static bool has_type(const xmlNode *device, const char *type)
+{
+    return xml_attribute_is(definition_of(device), "type", type);
+}
+
+static void find_devices(struct capture_fencing *fencing, const xmlNode *parent)
+{
+    for (const xmlNode *at = parent == NULL ? NULL : parent->children; at != NULL; at = at->next) {
+        if (equals(nvpair_value(at, "meta_attributes", "target-role"), "Stopped")) {
+            continue;
+        }
+        if (!xml_is(at, "primitive")) {
+            find_devices(fencing, at);
+        } else if (xml_attribute_is(definition_of(at), "class", "stonith") &&
+                   !has_type(at, "fence_watchdog")) {
+            *ARRAY_APPEND(fencing->devices, fencing->device_count) = at;
+        }
+    }
+}
+
+/* Finds a node in "a b" or "a:1;b:2". Returns what follows its name, or NULL. */
+static const char *find_host(const char *list, const char *node)
+{
+    for (const char *at = wire_text(list); *at != '\0'; at += strcspn(at, ";, \t")) {
+        at += strspn(at, ";, \t");
+        size_t size = strcspn(at, ":=;, \t");
+        if (size == strlen(node) && strncasecmp(at, node, size) == 0) {
+            return at + size;
+        }
+    }
+    return NULL;
+}
+
+/* A device without a static list is assumed to know every node. */
+static bool can_fence(const xmlNode *device, const char *node)
+{
+    const char *list = parameter(device, "pcmk_host_list");
+    const char *map = parameter(device, "pcmk_host_map");
+    const char *check = parameter(device, "pcmk_host_check");
+    bool is_static = check != NULL ? equals(check, "static-list")
+                                   : *wire_text(list) != '\0' || *wire_text(map) != '\0';
+    return !is_static || find_host(list, node) != NULL || find_host(map, node) != NULL;
+}
+
+static cau_msec base_delay(const xmlNode *device, const char *node)
+{
+    const char *base = wire_text(parameter(device, "pcmk_delay_base"));
+    const char *own = skip_prefix(wire_text(find_host(base, node)), ":");
+    CAU_OWNED char *value = own != NULL ? xstrndup(own, strcspn(own, "; \t")) : NULL;
+    return nvpair_duration(strchr(base, ':') != NULL ? value : base);
+}
+
+/* pcmk_delay_max includes the base delay. fence_kdump waits in vain for a node without power. */
+static cau_msec device_delay(const xmlNode *device, const char *node)
+{
+    cau_msec longest = nvpair_duration(parameter(device, "pcmk_delay_max"));
+    cau_msec delay = longest > 0 ? longest : base_delay(device, node);
+    if (has_type(device, "fence_kdump")) {
+        cau_msec timeout = nvpair_duration(parameter(device, "timeout"));
+        delay += timeout > 0 ? timeout : TIMEOUT_MS;
+    }
+    return delay + nvpair_duration(parameter(device, "delay"));
+}
+
+/* ---- the cluster ---- */
+
+static bool has_sbd_disk(const struct capture_fencing *fencing)
+{
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        if (has_type(fencing->devices[i], "fence_sbd") ||
+            has_type(fencing->devices[i], "external/sbd")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool leaves_node_off(const struct capture_fencing *fencing)
+{
+    const char *action = capture_option(fencing->config, "stonith-action");
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        if (equals(action, "off") || equals(action, "poweroff") ||
+            equals(parameter(fencing->devices[i], "pcmk_reboot_action"), "off")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static cau_msec longest_timeout(const struct capture_fencing *fencing)
+{
+    cau_msec timeout = nvpair_duration(capture_option(fencing->config, "stonith-timeout"));
+    timeout = timeout > 0 ? timeout : TIMEOUT_MS;
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        const xmlNode *device = fencing->devices[i];
+        timeout = cau_msec_max(timeout, nvpair_duration(parameter(device, "pcmk_reboot_timeout")));
+        timeout = cau_msec_max(timeout, nvpair_duration(parameter(device, "pcmk_off_timeout")));
+    }
+    return timeout;
+}
+
+static void assume_device_time(struct capture_fencing *fencing, struct cau_text *notes)
+{
+    bool sbd = has_sbd_disk(fencing);
+    fencing->delay = sbd ? longest_timeout(fencing) : DEVICE_MS;
+    fencing->unknown = sbd ? 0 : longest_timeout(fencing);
+    cau_text_printf(notes, "fencing: %s %" PRId64 " s; use --fencing-time for the actual time\n",
+                    sbd ? "SBD's msgwait is as long as the timeout," : "a device takes",
+                    fencing->delay / 1000);
+}
+
+/* The watchdog also stands in for a device that has lost power with its node. */
+static void read_watchdog(struct capture_fencing *fencing, cau_msec measured,
+                          struct cau_text *notes)
+{
+    const char *text = wire_text(capture_option(fencing->config, "stonith-watchdog-timeout"));
+    bool automatic = strtol(text, NULL, 10) < 0;
+    cau_msec timeout = !automatic     ? nvpair_duration(text)
+                       : measured > 0 ? measured
+                                      : 2 * SBD_WATCHDOG_MS;
+    if (timeout == 0 || !nvpair_is_true(capture_option(fencing->config, "have-watchdog"))) {
+        return;
+    }
+    fencing->by_watchdog = true;
+    fencing->delay = cau_msec_max(fencing->delay, timeout);
+    fencing->watchdog = has_sbd_disk(fencing) ? 0 : timeout / 2;
+    if (automatic && measured == 0) {
+        fencing->unknown = longest_timeout(fencing);
+        cau_text_say(notes, "fencing: SBD_WATCHDOG_TIMEOUT is 5 s; use --fencing-time for twice "
+                            "its actual value\n");
+    }
+}
+
+void capture_fencing_read(struct capture_fencing *ret, const xmlNode *config, cau_msec measured,
+                          struct cau_text *notes)
+{
+    const char *enabled = capture_option(config, "stonith-enabled");
+    *ret = (struct capture_fencing){.config = config,
+                                    .enabled = config != NULL &&
+                                               (enabled == NULL || nvpair_is_true(enabled)),
+                                    .delay = measured};
+    if (!ret->enabled) {
+        return;
+    }
+    find_devices(ret, xml_child(config, "resources"));
+    if (ret->device_count > 0 && measured == 0) {
+        assume_device_time(ret, notes);
+    }
+    read_watchdog(ret, measured, notes);
+}
+
+void capture_fencing_clear(struct capture_fencing *fencing)
+{
+    free(fencing->devices);
+}
+
+/* ---- the scenario's keys ---- */
+
+static void put_unless_zero(struct json_writer *json, const char *key, cau_msec ms)
+{
+    if (ms > 0) {
+        capture_put_duration(json, key, ms);
+    }
+}
+
+/* Pacemaker treats any other value as "stop". */
+static void put_no_quorum_policy(struct json_writer *json, const xmlNode *config)
+{
+    static const char *const policies[] = {"freeze", "ignore", "demote", "fence"};
+    const char *value = capture_option(config, "no-quorum-policy");
+    for (size_t i = 0; i < ARRAY_SIZE(policies); i++) {
+        if (equals(equals(value, "suicide") ? "fence" : value, policies[i])) {
+            json_put_string(json, "no_quorum_policy", policies[i]);
+        }
+    }
+}
+
+void capture_fencing_put_cluster(struct json_writer *json, const struct capture_fencing *fencing)
+{
+    if (fencing->config == NULL) {
+        return;
+    }
+    json_begin_object(json, "fencing");
+    json_put_bool(json, "enabled", fencing->enabled);
+    put_unless_zero(json, "delay", fencing->delay);
+    put_unless_zero(json, "unknown", fencing->unknown > fencing->delay ? fencing->unknown : 0);
+    put_unless_zero(json, "priority_delay",
+                    nvpair_duration(capture_option(fencing->config, "priority-fencing-delay")));
+    put_unless_zero(json, "watchdog", fencing->watchdog);
+    if (leaves_node_off(fencing)) {
+        json_put_string(json, "action", "off");
+    }
+    json_end(json);
+    put_no_quorum_policy(json, fencing->config);
+}
+
+/* With a topology, all devices of the node may be used, one after the other. */
+void capture_fencing_put_node(struct json_writer *json, const struct capture_fencing *fencing,
+                              const char *node)
+{
+    bool in_series =
+        xml_child(xml_child(fencing->config, "fencing-topology"), "fencing-level") != NULL;
+    bool possible = fencing->by_watchdog;
+    cau_msec total = 0;
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        if (can_fence(fencing->devices[i], node)) {
+            cau_msec delay = device_delay(fencing->devices[i], node);
+            total = in_series ? total + delay : cau_msec_max(total, delay);
+            possible = true;
+        }
+    }
+    if (fencing->enabled && !possible) {
+        json_put_string(json, "fencing_delay", "never");
+    }
+    put_unless_zero(json, "fencing_delay", total);
+}

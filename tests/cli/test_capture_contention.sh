@@ -1,0 +1,40 @@
+#!/bin/sh
+# Where services contend for places or depend on each other, verdicts follow Pacemaker's scheduler.
+. tests/golden/rig.sh
+. tests/cli/capture/cib.sh
+cd "$tmp"
+fence=$(device fence fence_ipmilan)
+
+# asked EXPECTED [FLAG]...: the limits, and how many different pairs and triples have an answer
+asked() {
+    expected=$1
+    shift
+    ends 0 capture --cib cib.xml --fencing-time 5s --out c.json "$@"
+    found=$(jq -r '.placement | [.limits, ((2, 3) as $size | [.moves[].out | select(length == $size) | sort] |
+        unique | length)] | join(" ")' c.json)
+    want "expected $expected, found $found" [ "$found" = "$expected" ]
+}
+
+cluster 7 "$fence$(machines 2)" ""
+asked "none 0 0"
+cluster 7 "$fence$(machines 12)" "" placement-strategy=balanced
+asked "contention 21 0"
+ends 1 verify ./c.json --nodes n1 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=1h'
+want "seven nodes have no room for the loss of two" grep -q FAIL out
+
+cluster 4 "$fence$(machines 2)" "$(apart 2)"
+asked "contention 0 0" --questions 0
+asked "contention 6 4" --questions 0 --nodes-out 3
+ends 64 capture --cib cib.xml --nodes-out 17
+
+cluster 3 "$fence$(machines 1)<clone id='dbs'>$(attributes meta_attributes meta promotable=true)
+    <primitive id='db' class='ocf' provider='pacemaker' type='Stateful'/></clone>" \
+    "<rsc_colocation id='with' rsc='vm1' with-rsc='dbs' with-rsc-role='Master' score='INFINITY'/>"
+asked "dependencies 3 0"
+jq '.updates[0].breaks = ["vm1"]' c.json >broken.json
+without_pictures
+run broken ./broken.json
+want "the start fails on both updated nodes" [ "$(grep -c '"start_failed"' broken/world.ndjson)" = 2 ]
+want "the promotion returns to the node that was not updated" [ "$(jq -s '[.[] | select(.Service == "vm1")] |
+    last.State == "Up" and last.Node == first.Node' broken/services.ndjson)" = true ]
+finish "placement is asked"

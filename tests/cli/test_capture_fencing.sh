@@ -1,0 +1,58 @@
+#!/bin/sh
+# `caucus capture` reads what decides the length of a failover, and accounts for every cluster option of Pacemaker.
+. tests/golden/rig.sh
+. tests/cli/capture/cib.sh
+table=$PWD/real-backend/capture/config/cluster_options.def
+cd "$tmp"
+
+capture() { ends 0 capture --cib cib.xml --questions 0 --out c.json "$@"; }
+has() { # FILTER JSON
+    want "$1 must be $2, is $(jq -c "$1" c.json)" [ "$(jq "($1) == $2" c.json)" = true ]
+}
+
+cluster 3 "$(machines 1)" "" stonith-enabled=no no-quorum-policy=Freeze
+capture
+has '.cluster | [.fencing.enabled, .no_quorum_policy, .ignored_options]' '[false, "freeze", null]'
+has .cluster.detection '"8030ms"' # the third node adds 650 ms to the token
+printf 'totem {\ntoken: 30000\ntoken_coefficient: 1000\nconsensus: 40000\n}\n' >corosync.conf
+capture --corosync-conf corosync.conf
+has .cluster.detection '"71000ms"'
+
+cluster 5 "$(machines 1)" "" have-watchdog=true stonith-watchdog-timeout=2min
+capture
+has .cluster.fencing '{enabled: true, delay: "120000ms", watchdog: "60000ms"}'
+ends 1 verify ./c.json --faults 1 --jobs 1 --fault-kinds crash --require 'down<=2m'
+want "the watchdog timeout is downtime" grep -q FAIL out
+
+cluster 4 "$(device a fence_ipmilan 'pcmk_host_list=n1 n2' 'pcmk_delay_base=n1:7s;n2:0' delay=1
+    device b fence_apc 'pcmk_host_map=n3:1,2;n44:3' pcmk_delay_base=5 pcmk_delay_max=30)" "" \
+    fencing-action=off priority-fencing-delay=15 stonith-timeout=90 no-quorum-policy=suicide
+capture
+has '[.nodes[].fencing_delay]' '["8000ms", "1000ms", "30000ms", "never"]'
+has .cluster.fencing '{enabled: true, delay: "5000ms", unknown: "90000ms", priority_delay: "15000ms", action: "off"}'
+has .cluster.no_quorum_policy '"fence"'
+capture --fencing-time 12s
+has '.cluster.fencing | [.delay, .unknown]' '["12000ms", null]'
+ends 64 capture --cib cib.xml --fencing-time soon
+
+cluster 2 "$(device sbd fence_sbd)" "" have-watchdog=true stonith-timeout=144 \
+    transition-delay=20s shutdown-lock=on start-failure-is-fatal=yes cluster-recheck-interval=900 enable-acl=false
+capture
+has .cluster.fencing '{enabled: true, delay: "144000ms"}'
+has .cluster.ignored_options '["shutdown-lock=on", "transition-delay=20s"]'
+want "ignored options are named" grep -q 'ignores shutdown-lock=on, transition-delay=20s$' err
+
+# The table against the installed daemons. The default of concurrent-fencing depends on the build.
+for daemon in /usr/lib*/pacemaker/pacemaker-schedulerd /usr/lib*/pacemaker/pacemaker-controld \
+    /usr/lib*/pacemaker/pacemaker-based; do
+    [ -x "$daemon" ] || { finish "Pacemaker's daemons are missing" && exit 77; }
+    "$daemon" metadata | awk -F '"' '/<parameter name=/ { name = $2 } /<content / { print name, $4 }' >>options
+done
+need 40 "cluster options" "$(wc -l <options)"
+while read -r name default; do
+    name=$(echo "$name" | sed 's/^fencing-reaction/fence-reaction/; s/^fencing-/stonith-/')
+    [ "$name" != concurrent-fencing ] || default=true
+    want "$name, default $default, must be in the table once" \
+        [ "$(grep -c -F -e "(\"$name\")" -e "(\"$name\", \"$default\")" "$table")" = 1 ]
+done <options
+finish "capture reads fencing and cluster options"
