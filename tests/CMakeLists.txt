@@ -183,7 +183,7 @@ caucus_test_long(report.accessibility report
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access
                         architectures packages upgrade role windows receivers check stack postgres services
-                        tools minor_release large_cib verify margin questions databases)
+                        tools minor_release large_cib verify margin questions databases outages crowded)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
 caucus_test_long(verify.audit verify $<TARGET_FILE:audit>)
