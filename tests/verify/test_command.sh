@@ -48,7 +48,7 @@ want "and has one fault" [ "$(jq '.faults | length' found/case-01.json)" -eq 1 ]
 ends 0 verify three.json --budget 600 --jobs 1
 says "the first line is the answer" '^Worst case after one fault, quorum is lost for 1m[34][0-9]s and db is'
 says "what was covered" 'Covered all [0-9,]+ single faults: .* A sample of [0-9]+ of [0-9,]+ pairs'
-want "it fits a screen" [ "$(wc -l <out)" -le 40 ]
+want "it fits a page" [ "$(wc -l <out)" -le 60 ]
 want "it promises nothing" [ "$(grep -ci safe out)" -eq 0 ]
 mv out one
 ends 0 verify three.json --budget 600 --jobs 3
@@ -61,8 +61,8 @@ says "nothing but failovers" '^Worst case no single fault adds more than a failo
 want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
 says "the failure" 'FAIL quorum: quorum is lost'
-says "the remedy is the option" 'May help: update fewer nodes in parallel'
-says "when the harm is possible" "For [0-9ms]+ of the run's [0-9ms]+, harm of this kind, or less, can result from: crash[.]"
+says "the remedy is the option" 'Remedy: .--min-spare-votes 1. avoids this loss of quorum'
+says "the table" '# Fault Effect Without a run Possible 1 node. loses power.* quorum lost.* quorum holds.* [0-9ms]+ of'
 
 # No requirement finds a longer outage than the worst case has.
 ends 1 verify "$top/scenarios/two-sites.json" --faults 1 --fault-kinds site_power --max-parallel-nodes 1 \
@@ -71,7 +71,7 @@ has "the same figure" '(.Cases[0].WithRun.DownSeconds - .Requirements[0].WorstSe
 
 # Requirements apply to pairs only where --faults says so.
 ends 0 verify five.json --budget 2000 --fault-kinds crash --require quorum
-says "pairs are shown all the same" '2 faults quorum is lost'
+says "pairs are shown all the same" 'after two faults, .*quorum is lost'
 ends 1 verify five.json --faults 2 --budget 2000 --fault-kinds crash --require quorum --format json \
     --require 'quorum survives any one fault'
 has "a sentence about one fault stays that" '.Requirements[1] | .Holds and .Faults == 1'
@@ -87,7 +87,7 @@ jq '.sites = [{name: "east"}, {name: "west"}] |
     .nodes = [range(4) | {name: "node\(. + 1)", site: (["east", "west"][. % 2])}]' five.json >sites.json
 ends 0 verify sites.json --faults 1 --fault-kinds site_power,site_link
 says "not the run's fault" '^Worst case after one fault, with or without a run, quorum is lost permanently'
-says "its remedy" 'The same happens outside a run. May help: a witness'
+says "its remedy" 'whole run .* May help .not simulated.: a witness'
 jq '.cluster.quorum.witness = {algorithm: "ffsplit"}' sites.json >witness.json
 ends 0 verify witness.json --faults 1 --fault-kinds site_power --format json
 has "with a witness only the run makes it dangerous" '[.Cases[].Harm] | index("QuorumLost") and

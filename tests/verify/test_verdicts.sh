@@ -1,0 +1,89 @@
+#!/bin/sh
+# The verdicts of `caucus verify`: timings, missing evidence, the table and its remedies.
+. tests/golden/rig.sh
+without_pictures
+CAUCUS=$plain
+cd "$tmp" || exit 1
+
+has() { # WHAT FILTER
+    want "$1: $(jq -c 'del(.Timeline)' out)" jq -e "$2" out >/dev/null
+}
+search() { # CODE FILE KINDS ARGUMENT...
+    search_code=$1 file=$2 kinds=$3
+    shift 3
+    ends "$search_code" verify "$file" --faults 1 --fault-kinds "$kinds" --format json "$@"
+}
+loses_quorum() { # the case of the first requirement
+    jq '.Requirements[0].Case.Scenario' out >case.json
+    "$CAUCUS" simulate case.json --engine heap --force --out replay >/dev/null 2>&1 || true
+    want "the case replays" grep -q quorum_lost replay/world.ndjson
+}
+
+# Five votes, two nodes at once. With these speeds no two restarts overlap, but the policy allows it.
+jq -n '{caucus: 1, cluster: {name: "c", quorum: {witness: {algorithm: "ffsplit"}}},
+    nodes: [range(4) | {name: "n\(.)", speed: [1, 0.7, 1, 1][.], boot: "30s"}], roles: [{name: "app", node: "n3"}],
+    updates: [{id: "kernel", install: "20m", restart: true}], policy: {max_parallel_nodes: 2}}' >lucky.json
+search 1 lucky.json witness_lost --require quorum --require 'down<=1m'
+has "only the overlap loses quorum" '.Covered.Singles.ByHarm.QuorumLost == 0 and
+    (.Requirements[0] | .Verdict == "FAIL" and .Case.Timing == "overlap")'
+has "its long restarts are no downtime" '.Requirements[1] | .Verdict == "PASS" and (.Detail | test("can cost quorum"))'
+has "a simulated remedy with its price" '.Cases[0] | .RemedySimulated and
+    (.Remedy | test("^.--min-spare-votes 1. avoids this loss of quorum; the run takes 1h[0-9]+m instead of [0-9]+m$"))'
+has "a case omits defaults" '.Requirements[0].Case.Scenario.policy | has("install_limit") | not'
+loses_quorum
+search 0 lucky.json witness_lost --require quorum --min-spare-votes 1
+search 1 lucky.json witness_lost --require quorum --stop-after 70m
+has "no remedy that leaves nodes without the update" '.Cases[0].RemedySimulated | not'
+search 1 lucky.json witness_lost --require quorum --canary 1 --canary-soak 1s --reboot-timeout-minutes 2
+search 0 lucky.json witness_lost --require quorum --vary max_parallel_nodes=1,2
+has "--vary uses the same search" '[.Rows[].Verdict] == ["PASS", "FAIL"]'
+ends 0 forecast lucky.json --runs 10
+want "so does forecast: $(cat out)" grep -q 'overlap timing' out
+
+# A vote is also missing while the cluster software is replaced.
+jq '.updates = [{id: "lib", install: "20m"}, {id: "corosync", install: "5s", cluster_stack: true, requires: ["lib"]}]' \
+    lucky.json >stack.json
+search 1 stack.json witness_lost --require quorum
+loses_quorum
+
+# Each batch has one voter, so two votes are missing only if one voter is overtaken.
+jq '.nodes = [range(7) | {name: "n\(.)", votes: (1 - . % 2)}] | .roles = [] | .policy.node_order = [.nodes[].name]' \
+    lucky.json >uneven.json
+search 1 uneven.json witness_lost --require quorum
+has "a straggler" '.Requirements[0].Case.Timing == "straggler"'
+loses_quorum
+
+# Three votes: a fault during a restart stops app until the node is back, which takes 99 % of 600 s at worst.
+jq '.nodes = [range(2) | {name: "n\(.)", boot: {uniform: {min: "10s", max: "600s"}}}] | .roles[0].node = "n0" |
+    .updates[0].install = "1m" | del(.policy)' lucky.json >pair.json
+search 1 pair.json witness_lost --require 'down<=590s' --require 'duration<=10m'
+has "the slow timing" '.Requirements[0] | .Case.Timing == "slow" and .WorstSeconds > 599'
+has "the table has it" '.Cases[0].WithRun.DownSeconds > .Requirements[0].WorstSeconds - 1'
+has "the duration" '.Requirements[1].Detail | test("^the run takes")'
+
+# Missing evidence.
+jq '.nodes[0].online = false | .policy.require_all_nodes_online = true' lucky.json >refused.json
+search 1 refused.json crash --require quorum
+has "a refused run" '.Requirements[0] | .Verdict == "INCONCLUSIVE" and (.Holds | not) and
+    .Command == "caucus simulate refused.json"'
+jq '.roles[0].unknown = {stop: "5m"} | del(.policy)' lucky.json >unknown.json
+search 1 unknown.json stop --require 'down<=1m' --require 'down<=1h' --require 'down<=1s' --require quorum
+has "an unknown duration counts where it could change the verdict" \
+    '[.Requirements[].Verdict] == ["INCONCLUSIVE", "PASS", "FAIL", "PASS"] and (.Requirements[0].Missing | test("app"))'
+ends 1 verify unknown.json --faults 1 --fault-kinds stop --require 'down<=1m'
+want "the verdict comes first" [ "$(head -c 21 out)" = 'INCONCLUSIVE down<=1m' ]
+
+# db is lost only while one of its two nodes is out; app can be down for long during the other turns.
+jq '.nodes = [range(4) | {name: "n\(.)"}] | .updates[0].install = "10m" | del(.policy) |
+    .roles = [{name: "app", node: "n3", nodes: ["n2", "n3"]},
+              (range(2) | {name: "db\(.)", service: "db", node: "n\(.)", promotable: true, promoted: (. == 0), catch_up: "10s"})]' \
+    lucky.json >replicas.json
+search 0 replicas.json hang,crash
+has "the exposure is that of the effect shown" '.NoFault.DurationSeconds as $all | .Cases[0] |
+    .Row.Effect == "db down permanently" and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
+
+# The run adds most to app, but slow is down longest, even without a fault.
+jq '.roles = [.roles[0], {name: "slow", node: "n0", start: "20m"}] | .updates[0].install = "1m"' replicas.json >slow.json
+search 1 slow.json hang --require 'down<=1s'
+has "nothing worse is left out" '([.Cases[].WithRun.DownSeconds] | max) > .Requirements[0].WorstSeconds - 1'
+finish "verify's verdicts rest on evidence"
