@@ -202,7 +202,7 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       plugin.effect_zypper swarm.mutants cli.stop_waiting cli.replication cli.capture_questions
                       cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt cli.campaign cli.wrong_inputs
                       cli.tune released.waiting_run real.verdicts cli.replication_local cli.capabilities_lost
-                      cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight)
+                      cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts)
     math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})

@@ -90,7 +90,9 @@ static void print_head(const struct request *request, const struct scenario *sce
     CAU_OWNED char *assumed = scenario_assumptions(scenario);
     CAU_TEXT(verdicts);
     sim_assessment_append(&verdicts, "", &request->assessment, &request->required);
-    printf("%s%s", verdicts.data, verdicts.size > 0 ? "\n" : "");
+    cau_text_say(&verdicts, verdicts.size > 0 ? "\n" : "");
+    sim_append_ignored_options(&verdicts, "Ignored   ", scenario);
+    fputs(verdicts.data, stdout);
     printf("Scenario  %s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s\n", scenario->name, runs,
            request->question.seed, engine);
     if (request->question.who.rival == NULL) {

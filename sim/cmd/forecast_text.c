@@ -340,6 +340,7 @@ void forecast_append_assumptions(struct cau_text *text, const struct scenario *s
     if (assumed != NULL) {
         cau_text_printf(text, "Assumed    %s\n", assumed);
     }
+    sim_append_ignored_options(text, "Ignored    ", scenario);
     const struct cau_options *options = &scenario->options;
     struct cau_window first;
     char left[CAU_UNIT_MAX];

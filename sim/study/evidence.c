@@ -15,6 +15,17 @@ bool sim_lacks_rates(const struct scenario *scenario)
     return scenario->captured;
 }
 
+void sim_append_ignored_options(struct cau_text *text, const char *label,
+                                const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->ignored_option_count; i++) {
+        cau_text_printf(text, "%s%s", i == 0 ? label : ", ", scenario->ignored_options[i]);
+    }
+    cau_text_say(text, scenario->ignored_option_count > 0
+                           ? " (set in the cluster, but not simulated)\n"
+                           : "");
+}
+
 static bool has_unmeasured_operation(const struct scenario_role *role)
 {
     const struct scenario_unknown *u = &role->unknown;

@@ -23,6 +23,10 @@ struct sim_subject {
 /* Is it a captured cluster in which no node, link or witness ever fails at random? */
 bool sim_lacks_rates(const struct scenario *scenario);
 
+/* Appends a line that names the cluster options that the model ignores, if there are any. */
+void sim_append_ignored_options(struct cau_text *text, const char *label,
+                                const struct scenario *scenario);
+
 /* As sim_judge, with the texts for what is missing. `nodes_out` is for SIM_MISSING_PLACEMENTS. */
 struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *detail,
                                         enum sim_missing missing, uint32_t nodes_out,

@@ -63,7 +63,7 @@ want "the same files from three processes, and no stale picture" diff -r first a
 
 # shellcheck disable=SC2086
 small 1 $soak --require 'P(down:db>1s)<1%'
-want "a requirement that no policy meets" stays
+want "a requirement that no policy meets" grep -q '^No recommendation: the present policy fails a requirement' out
 want "is named" grep -q '^Rejected .* because it fails the limit P(down:db>1s)<1% (100 % against 100 % now' out
 # shellcheck disable=SC2086
 small 1 $soak --require 'P(canceled)<1e-6' --out unproven

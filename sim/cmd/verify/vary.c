@@ -116,6 +116,7 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
         faults,
         search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
                            : "");
+    sim_append_ignored_options(&details, "Ignored    ", sample.scenario);
     code = code == 0 ? vary_table_answer(table, details.data, &json) : code;
     vary_table_clear(table);
     return code;

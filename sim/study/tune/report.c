@@ -241,6 +241,7 @@ static void append_notes(struct cau_text *text, const struct tune *tune)
     if (assumed != NULL) {
         cau_text_printf(text, "Assumed    %s\n", assumed);
     }
+    sim_append_ignored_options(text, "Ignored    ", space->base);
     if (room != NULL) {
         cau_text_printf(text, "Note       %s\n", room);
     }
