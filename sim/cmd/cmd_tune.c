@@ -147,6 +147,26 @@ static int answer(const struct tune *tune, struct question *question, const char
     return code != 0 ? code : tune->best == 0;
 }
 
+/* Considers the present policy, and the candidate whose transfers overlap most. */
+static void choose_engine(struct tune *tune, const struct question *question,
+                          struct cau_text *notes)
+{
+    struct tune_candidate widest = tune_candidate_present();
+    for (uint32_t i = 0; i < tune->space->count; i++) {
+        const struct tune_knob *knob = &tune->space->knobs[i];
+        if (knob->free && streq(knob->option->name, "max_parallel_nodes")) {
+            widest.values[i] = tune_knob_value(knob, 1);
+        }
+    }
+    CAU_OWNED char *why = NULL;
+    struct scenario *scenario = tune_candidate_scenario(tune->space, &widest, &why);
+    question_choose_engine(question, question->scenario, &tune->again.engine, notes);
+    if (scenario != NULL) {
+        question_choose_engine(question, scenario, &tune->again.engine, notes);
+    }
+    scenario_free(scenario);
+}
+
 /* The directory is created first, so that a long search is not lost at its end. */
 static int search(struct tune *tune, struct question *question)
 {
@@ -157,7 +177,7 @@ static int search(struct tune *tune, struct question *question)
         return CAU_EXIT_INPUT;
     }
     CAU_TEXT(notes);
-    question_choose_engine(question, question->scenario, &tune->again.engine, &notes);
+    choose_engine(tune, question, &notes);
     if (question->engine == NULL && !streq(tune->again.engine, "heap")) {
         cau_say("tune", "shared links change the duration, so SimGrid is used; --engine heap "
                         "ignores them, and is 30 to 50 times faster");
@@ -201,16 +221,17 @@ static int execute(void *request)
     CAU_AT_END(tune_space_done) struct tune_space space;
     tune_space_init(&space, question->scenario);
     CAU_AT_END(tune_done)
-    struct tune tune = {.space = &space,
-                        .required = &arguments->required,
-                        .subject = {question->subject, question_is_live(question)},
-                        .quantile = arguments->quantile,
-                        .candidates = arguments->candidates,
-                        .runs = arguments->runs,
-                        .test_runs = arguments->held_out,
-                        .jobs = question->jobs,
-                        .again = question_again(question),
-                        .stop = &stopped};
+    struct tune tune = {
+        .space = &space,
+        .required = &arguments->required,
+        .subject = {question->subject, question_is_live(question), question->command_line},
+        .quantile = arguments->quantile,
+        .candidates = arguments->candidates,
+        .runs = arguments->runs,
+        .test_runs = arguments->held_out,
+        .jobs = question->jobs,
+        .again = question_again(question),
+        .stop = &stopped};
     tune.again.seed = question->seed;
     tune.again.engine = "heap";
     tune_limits_init(&tune.limits, arguments->required.sampled, arguments->required.sampled_count);

@@ -22,11 +22,18 @@ uint32_t question_processors(void)
 int question_run(const struct cau_command *command, struct question *question, char **args)
 {
     CAU_OWNED char *name = xstrndup(command->name, strcspn(command->name, " "));
+    CAU_TEXT(line);
+    cau_text_printf(&line, "caucus %s", command->name);
+    for (char **arg = args; *arg != NULL; arg++) {
+        cau_text_say(&line, " ");
+        cau_text_word(&line, *arg);
+    }
+    question->command_line = line.data;
     question->command = name;
     question->decider = "core";
     question->jobs = question_processors();
     int code = cau_command_run(command, question, args);
-    question->command = NULL;
+    question->command = question->command_line = NULL;
     scenario_free(question->scenario);
     sim_over_done(&question->over);
     return code;

@@ -11,8 +11,9 @@
 
 /* Must be the first member of what a command's flags are read into. */
 struct question {
-    struct sim_over over; /* must be first */
-    const char *command;  /* for messages */
+    struct sim_over over;     /* must be first */
+    const char *command;      /* for messages */
+    const char *command_line; /* all of it, quoted for a shell */
     const char *subject, *out;
     const char *engine;  /* NULL: question_engine chooses */
     const char *decider; /* as given */

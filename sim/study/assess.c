@@ -183,10 +183,14 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
     CAU_TEXT(detail);
     describe_count(&detail, &options->requirements[index], count, estimate, complete);
     if (complete && verdict == SIM_INCONCLUSIVE) {
-        CAU_OWNED char *runs =
-            xasprintf("a larger sample; more %s may decide it",
-                      count->roots > 0 ? "--roots of `caucus policy rare`" : options->runs_flag);
-        return sim_judge(false, false, detail.data, runs, NULL);
+        const char *runs =
+            count->roots > 0 ? "a larger sample; more --roots of `caucus policy rare` may decide it"
+                             : "a larger sample";
+        uint32_t more = sim_runs_needed(&options->requirements[index], 1, 4 * estimate->runs);
+        CAU_OWNED char *command =
+            xasprintf("%s %s %" PRIu32, options->subject.command_line, options->runs_flag, more);
+        return sim_judge(false, false, detail.data, runs,
+                         count->roots == 0 && more > estimate->runs ? command : NULL);
     }
     if (complete && verdict == SIM_PASS && !sim_has_failures(options->scenario)) {
         cau_text_say(&detail, "; no faults were simulated, since the scenario has none");
@@ -287,6 +291,7 @@ int sim_assess_worst(struct sim_assessment *assessment, const struct sim_estimat
                                          .requirements = required->worst,
                                          .requirement_count = required->worst_count,
                                          .required_faults = 1,
+                                         .stop = options->stop,
                                          .report = count_run};
     CAU_AT_END(verify_worst_done) struct verify_worst worst;
     int rc = verify_worst_search(&worst, options->scenario, &space, &search, options->subject,

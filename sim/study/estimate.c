@@ -245,6 +245,7 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                       .requirements = options->requirements,
                                       .requirement_count = options->requirement_count,
                                       .row_size = sizeof(struct sim_run_figures),
+                                      .stop = options->stop,
                                       .next = next,
                                       .open = open_cell,
                                       .measure = options->courses ? measure_with_course : NULL,

@@ -8,6 +8,7 @@
 #include "sim/study/requirement.h"
 
 #include <errno.h>
+#include <signal.h>
 
 #define SIM_CONFIDENCE 0.95 /* of each bound by itself */
 #define SIM_RUNS_MAX   10000000u
@@ -41,6 +42,7 @@ struct sim_estimate_options {
     const char *runs_flag;      /* as is the name of the flag that sets `runs` */
     uint64_t seed, first_run;
     uint32_t runs, jobs;
+    const volatile sig_atomic_t *stop; /* as in struct sim_pool, or NULL */
     bool courses;
     /* With `courses`: memory shared with the workers, for the downtime of each service (ms) in each
      * of the first `detailed` runs. */

@@ -37,7 +37,11 @@ static void list_unmeasured(struct cau_text *list, const struct scenario *scenar
     uint32_t services = 0;
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct scenario_service *service = &scenario->services[i];
-        if (has_unmeasured_operation(&scenario->roles[service->roles[0]]) && services++ == 0) {
+        bool unmeasured = false;
+        for (uint32_t k = 0; k < service->role_count; k++) {
+            unmeasured |= has_unmeasured_operation(&scenario->roles[service->roles[k]]);
+        }
+        if (unmeasured && services++ == 0) {
             cau_text_printf(list, "operations of %s", service->name);
         }
     }
@@ -71,8 +75,9 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         command = xasprintf("caucus %s %s", subject.live ? "check" : "simulate", name.data);
         break;
     case SIM_MISSING_RATES:
-        what = xstrdup("failure rates, which a capture does not have");
-        command = xasprintf("caucus forecast %s --assume typical", name.data);
+        what = xstrdup("failure rates, which a capture does not have. Add yours to its \"faults\", "
+                       "or use example rates");
+        command = xasprintf("%s --assume typical", subject.command_line);
         break;
     case SIM_MISSING_PLACEMENTS:
         what = xasprintf("where the scheduler puts services with %" PRIu32 " node%s out", nodes_out,

@@ -17,7 +17,8 @@ enum sim_missing {
 /* What the user asked about. */
 struct sim_subject {
     const char *name;
-    bool live; /* a cluster, not a file */
+    bool live;                /* a cluster, not a file */
+    const char *command_line; /* for a shell; needed to judge probabilities */
 };
 
 /* Is it a captured cluster in which no node, link or witness ever fails at random? */

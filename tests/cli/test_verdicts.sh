@@ -34,7 +34,10 @@ for command in 'forecast --runs=100' 'policy validate --runs=100 --on' 'policy r
     ends 1 $command captured.json --require 'P(quorum_lost)<10%'
     line 1 'INCONCLUSIVE: .*Missing: failure rates.* --assume typical'
 done
-ends 0 forecast captured.json --runs 100 --require 'P(quorum_lost)<10%' --assume typical
+ends 1 forecast captured.json --runs 10 --require 'P(quorum_lost)<10%' --format json
+for code in 1 0; do # the advice supplies the rates, and then enough runs
+    eval "ends $code $(jq -r '.Requirements[0].Command | ltrimstr("caucus ")' out)"
+done
 ends 1 forecast captured.json --runs 100 --require 'P(longer:1m)<10%'
 line 1 ': FAIL: '
 ends 1 forecast captured.json --runs 100 --require 'P(quorum_lost)<10%' --vary soak=0s,5m

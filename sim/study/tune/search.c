@@ -189,7 +189,8 @@ static void assess(struct tune *tune, uint32_t index, bool quick)
                                                  .requirements = tune->required->sampled,
                                                  .requirement_count = tune->required->sampled_count,
                                                  .subject = tune->subject,
-                                                 .runs_flag = "--held-out runs",
+                                                 .runs_flag = "--held-out",
+                                                 .stop = tune->stop,
                                                  .seed = tune->again.seed,
                                                  .first_run = TEST_FIRST,
                                                  .runs = tune->test_runs,
@@ -204,6 +205,7 @@ static void assess(struct tune *tune, uint32_t index, bool quick)
         sim_estimate_from(&estimate, &options, trial->samples[TUNE_TEST].rows);
         tune->rc = sim_assess_sample(&trial->assessment, &options, &estimate, &tune->why);
     }
+    tune->rc = tune->stop != NULL && *tune->stop != 0 ? 1 : tune->rc;
     scenario_free(scenario);
 }
 

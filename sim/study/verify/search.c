@@ -131,6 +131,7 @@ int verify_search_run(const struct verify_search *search, struct verify_findings
     const struct sim_pool pool = {.ctx = &level,
                                   .jobs = search->jobs,
                                   .row_size = sizeof(struct verify_row),
+                                  .stop = search->stop,
                                   .next = next,
                                   .make = make,
                                   .took = took};

@@ -5,6 +5,8 @@
 
 #include "sim/study/verify/findings.h"
 
+#include <signal.h>
+
 struct verify_search {
     struct verify_space *space;
     uint32_t faults; /* at most so many in one run */
@@ -13,7 +15,8 @@ struct verify_search {
     uint32_t shard, shards; /* only this part, from 0, of so many; 0 shards: all */
     const struct sim_requirement *requirements;
     uint32_t requirement_count;
-    uint32_t required_faults; /* the requirements apply to placements of up to so many */
+    uint32_t required_faults;          /* the requirements apply to placements of up to so many */
+    const volatile sig_atomic_t *stop; /* if set, the search fails without a message; or NULL */
     void *ctx;
     /* After each number; may be NULL. `row` is NULL if the simulation crashed. */
     void (*report)(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total);
