@@ -19,7 +19,7 @@ cluster 7 "$fence$(machines 2)" ""
 asked "none 0 0"
 cluster 7 "$fence$(machines 12)" "" placement-strategy=balanced
 asked "contention 21 0"
-ends 1 verify ./c.json --nodes n1 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=1h'
+ends 1 verify ./c.json --nodes n1 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=1m'
 want "seven nodes have no room for the loss of two" grep -q FAIL out
 
 cluster 4 "$fence$(machines 2)" "$(apart 2)"

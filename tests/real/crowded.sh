@@ -27,11 +27,12 @@ compare() { # NAME NODES SPARE
     { list_stopped "$2" 2 && list_stopped "$2" "$2"; } >all
     sort -u all >stopped
     need $((2 - $3)) "stopped services" "$(wc -l <stopped)"
-    ends 0 capture --cib cib.xml --fencing-time 5s --out c.json
+    ends 0 capture --cib cib.xml --fencing-time 5s --out captured.json
+    jq 'del(.measured, .roles[].unknown)' captured.json >c.json # only placement is in question, not durations
     set -- verify ./c.json --nodes "$updated" --faults 1 --fault-kinds crash --jobs 1
-    [ -s stopped ] || ends 0 "$@" --require 'down<=1h'
+    [ -s stopped ] || ends 0 "$@" --require 'down<=1m'
     while read -r service; do
-        ends 1 "$@" --require "down:$service<=1h"
+        ends 1 "$@" --require "down:$service<=1m"
         want "$name: $service must fail" grep -q FAIL out
     done <stopped
     echo "$name: Pacemaker can leave $(wc -l <stopped) services stopped; $failures differences so far"

@@ -100,8 +100,11 @@ inject() { # NAME UPDATED STATE AFTER KIND TARGET LENGTH: sets `outage`
     until_true 300 "$2 is $3" has_entered "$1" "$2" "$3"
     sleep "$4"
     "$caucus" testbed fault "$6" "$5" >/dev/null
-    if [ "$5" = hang ]; then sleep 60; else sleep "$7"; fi
-    "$caucus" testbed heal >/dev/null
+    case $5 in
+    crash) sleep "$7" && "$caucus" testbed order on "$6" >/dev/null ;;
+    isolate) sleep "$7" && "$caucus" testbed order join "$6" >/dev/null ;;
+    hang) sleep 40 ;;
+    esac
     run_wait "$pid"
     settle
     on node1 rm /run/client

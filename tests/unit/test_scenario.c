@@ -1,5 +1,6 @@
 /* Reader and writer of scenarios. The first argument is the top of the checkout. */
 #include "core/driver/turn.h"
+#include "core/util/text.h"
 #include "scenarios/format/format.h"
 #include "scenarios/format/plan.h"
 #include "scenarios/format/write.h"
@@ -123,6 +124,47 @@ static void test_brief_omits_defaults(void)
                            "  \"coordinators\": [{\"name\": \"c1\", \"start\": \"0s\"}]\n}\n");
     free(brief);
     scenario_free(scenario);
+}
+
+/* The fewest nodes out that lack an answer, in a capture of four nodes; 0: none do. */
+static uint32_t first_unasked(const char *limits, const char *sets)
+{
+    CAU_TEXT(text);
+
+    cau_text_printf(
+        &text,
+        "{\"caucus\": 1, \"measured\": {}, \"cluster\": {\"name\": \"c\"}, \"nodes\": 4, "
+        "\"roles\": [{\"name\": \"r\", \"node\": \"node1\", \"nodes\": [\"node1\"]}], "
+        "\"placement\": {\"limits\": \"%s\", \"places\": [{}], "
+        "\"moves\": [{\"from\": 0, \"to\": 0, \"out\": [",
+        limits);
+    for (const char *at = sets; *at != '\0'; at++) {
+        if (*at == ' ') {
+            cau_text_say(&text, "]}, {\"from\": 0, \"to\": 0, \"out\": [");
+        } else {
+            cau_text_printf(&text, "\"node%c\"%s", *at, at[1] > ' ' ? ", " : "");
+        }
+    }
+    cau_text_say(&text, "]}]}}");
+    struct scenario *scenario = must_read(text.data);
+    uint32_t first = 0;
+
+    for (uint32_t out = 5; out > 0; out--) {
+        first = scenario_placement_is_unasked(scenario, out) ? out : first;
+    }
+    CU_ASSERT_EQUAL(scenario_fencing_is_unread(scenario), strcmp(limits, "unknown") == 0);
+    scenario_free(scenario);
+    return first;
+}
+
+static void test_unasked_placements(void)
+{
+    CU_ASSERT_EQUAL(first_unasked("none", "1"), 0);
+    CU_ASSERT_EQUAL(first_unasked("unknown", "1 2 3 4"), 2);
+    CU_ASSERT_EQUAL(first_unasked("dependencies", "1 2 3 4"), 3);
+    CU_ASSERT_EQUAL(first_unasked("contention", "1 2 3 4 12 13 14 23 24 21"), 2);
+    CU_ASSERT_EQUAL(first_unasked("contention", "1 2 3 4 12 13 14 23 24 43"), 3);
+    CU_ASSERT_EQUAL(first_unasked("contention", "1 2 3 4 12 13 14 23 24 34 123 124 134 234"), 0);
 }
 
 static void test_examples_have_plans(void)
@@ -481,6 +523,7 @@ int main(int argc, char **argv)
     static const struct unit_test tests[] = {
         {"examples round trip", test_examples_round_trip},
         {"brief round trip", test_brief_round_trip},
+        {"unasked placements", test_unasked_placements},
         {"brief omits defaults", test_brief_omits_defaults},
         {"examples have plans", test_examples_have_plans},
         {"wrong input", test_wrong_input},
