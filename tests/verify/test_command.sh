@@ -57,7 +57,7 @@ want "the answer does not depend on the processes" diff -u one out
 # Five nodes survive one fault, unless two of them restart at once.
 ends 0 verify five.json --faults 1 --fault-kinds crash --require 'quorum survives any one fault' \
     --require 'no single fault takes db down for more than 2 minutes' --require 'out<=1'
-says "nothing but failovers" '^Worst case no single fault adds more than a failover'
+says "nothing but failovers" ' Worst case no single fault adds more than a failover'
 want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
 says "the failure" 'FAIL quorum: quorum is lost'

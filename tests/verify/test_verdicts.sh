@@ -47,9 +47,10 @@ search 1 stack.json witness_lost --require quorum
 loses_quorum
 
 # Each batch has one voter, so two votes are missing only if one voter is overtaken.
-jq '.nodes = [range(7) | {name: "n\(.)", votes: (1 - . % 2)}] | .roles = [] | .policy.node_order = [.nodes[].name]' \
+jq '.nodes = [range(9) | {name: "n\(.)", votes: (1 - . % 2)}] | del(.roles, .cluster.quorum) |
+    .policy.node_order = [.nodes[].name]' \
     lucky.json >uneven.json
-search 1 uneven.json witness_lost --require quorum
+search 1 uneven.json hang --require quorum
 has "a straggler" '.Requirements[0].Case.Timing == "straggler"'
 loses_quorum
 
