@@ -91,8 +91,8 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         break;
     case SIM_MISSING_DURATIONS:
         list_unmeasured(&unmeasured, scenario);
-        what = xasprintf("the duration of %s. The requirement fails at their timeouts, and a "
-                         "capture learns from real runs",
+        what = xasprintf("the duration of %s, at whose timeouts the requirement fails. A capture "
+                         "has durations only after real runs",
                          unmeasured.data);
         command = xasprintf("caucus capture %s%s --out new.json", cluster,
                             scenario->fencing_unknown > 0 ? " --fencing-time DURATION" : "");

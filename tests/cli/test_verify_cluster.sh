@@ -35,6 +35,7 @@ want "the limits on failures are those that a run on three nodes has" \
     is '.policy | [.max_failed_nodes, .max_lost_nodes] == [1, 1]' found/captured.json
 want "it begins now" is '(.start[:19] + "Z" | fromdate) - now | fabs < 3600' found/captured.json
 want "the cluster is as it was" cmp cib.before "$paper/cib"
+want "the result names the assumptions" is '.Covered.Text | test("made assumptions.*sites")' found/verify.json
 updated ''
 search 0 found/captured.json --out again
 want "the kept scenario gives the same answer" cmp live.txt out

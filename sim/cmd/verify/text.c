@@ -255,6 +255,20 @@ static void append_timings(struct cau_text *text, const struct verify_timings *t
     }
 }
 
+/* A capture's note has a line for each assumption, which begins with its subject and a colon. */
+static void append_assumptions(struct cau_text *text, const struct scenario *scenario)
+{
+    const char *separator = ". The capture made assumptions (see its \"note\") about: ";
+    for (const char *line = scenario->note; scenario->captured && line != NULL && *line != '\0';) {
+        size_t size = strcspn(line, "\n"), subject = strcspn(line, ":");
+        if (subject < size) {
+            cau_text_printf(text, "%s%.*s", separator, (int)subject, line);
+            separator = "; ";
+        }
+        line += size + (line[size] != '\0');
+    }
+}
+
 char *verify_basis_text(const struct verify_answer *answer)
 {
     const struct verify_base *base = &answer->search->space->base;
@@ -264,6 +278,7 @@ char *verify_basis_text(const struct verify_answer *answer)
                     base->removed_faults ? ", without the scenario's own faults and failure rates"
                                          : "");
     append_timings(&text, &answer->worst->timings);
+    append_assumptions(&text, &base->scenario);
     for (uint32_t i = 0; i < base->scenario.ignored_option_count; i++) {
         cau_text_printf(&text, "%s%s", i == 0 ? ". The model ignores the cluster's " : ", ",
                         base->scenario.ignored_options[i]);
