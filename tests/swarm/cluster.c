@@ -29,8 +29,11 @@ static const struct row quorum_rows[] = {
 };
 
 static const struct row cluster_rows[] = {
-    {50, "fencing", "{'delay':'<1-30>s'}|{'delay':'<1-30>s'}|{'delay':'1m'}|{'enabled':false}"},
-    {20, "detection", "'<1-4>s'"},
+    {50, "fencing",
+     "{'delay':'<1-30>s'}|{'delay':'<1-30>s'}|{'delay':'1m'}|{'enabled':false}|"
+     "{'action':'off'}|{'priority_delay':'<5-30>s'}|{'delay':'<20-120>s','watchdog':'<5-20>s'}"},
+    {20, "no_quorum_policy", "'freeze'|'ignore'|'demote'|'fence'"},
+    {20, "detection", "'<1-4>s'|'<1-4>s'|'<5-30>s'"},
     {15, "enable_soft_reboot", "true"},
     {0},
 };
@@ -44,6 +47,7 @@ static const struct row node_rows[] = {
     {2, "storage_degraded", "true"},
     {1, "ignores_restart", "true"},
     {2, "votes", "0|2"},
+    {4, "fencing_delay", "'<1-60>s'|'<1-60>s'|'never'"},
     {1, "impaired", "'hosting'|'fencing'|'qdevice'|'units'|'second_copy'|'sbd_disk'"},
     {4, "eligible_after", "'<1-90>s'"},
     {2, "feature_set", "'3.19.0'|''"},
