@@ -253,6 +253,7 @@ struct cau_core {
     cau_msec rest_until; /* CAU_NEVER: until another coordinator goes on */
     cau_msec recover_at; /* a whole view of this moment or later is awaited */
     cau_msec left_at;    /* when a member was last seen to leave, or 0 */
+    cau_msec overdue_at; /* when a restart that timed out unseen will be judged, or 0 */
     uint64_t next_op;
     uint64_t report_op;
     uint64_t level_op;

@@ -229,12 +229,25 @@ enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_no
     return why;
 }
 
+static bool any_restart_pending(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        if (cau_node_at(core, cau_active(core)[i])->stored.restart_given) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum cau_reason cau_guard_suspend(const struct cau_core *core, const struct cau_node *node)
 {
     if (cau_stopping(core)) {
         return CAU_WHY_STOPPING;
     }
     enum cau_reason why = guard_out(core, node, false);
+    if (why == CAU_WHY_NONE && core->now < core->overdue_at && any_restart_pending(core)) {
+        why = CAU_WHY_NO_VIEW; /* that node may be lost, which may stop the run [SPEC 5.10] */
+    }
     uint32_t back = cau_tally_between(core, node, true);
     if (why == CAU_WHY_NONE && back > 0 &&
         core->turn_count + back > core->plan.policy.max_parallel_nodes) {

@@ -9,7 +9,7 @@ void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_a
 {
     bool blind = core->observer_count == 0;
     if (blind && core->plan.node_count > 1) { /* the facts are old: judged later [SPEC 5.6] */
-        node->step.limit = core->now + CAU_OBSERVE_MS;
+        core->overdue_at = node->step.limit = core->now + CAU_OBSERVE_MS;
         return;
     }
     bool up = !blind && cau_is_up(node);
