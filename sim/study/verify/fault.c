@@ -93,6 +93,10 @@ static void add(const struct builder *builder, enum verify_kind kind, uint32_t t
 
 static void add_each_duration(const struct builder *builder, enum verify_kind kind, uint32_t target)
 {
+    if ((kind == VERIFY_ISOLATE || kind == VERIFY_SITE_LINK) && builder->scenario->fencing &&
+        builder->catalog->duration_count > 1) {
+        add(builder, kind, target, 0, verify_rejoining_cut(builder->scenario));
+    }
     for (uint32_t i = 0; i < builder->catalog->duration_count; i++) {
         add(builder, kind, target, 0, builder->catalog->durations[i]);
     }

@@ -58,6 +58,13 @@ extern const struct verify_kind_info verify_kinds[VERIFY_KINDS];
 /* The bits of the kinds that also harm a cluster that is not being updated. */
 uint32_t verify_kinds_without_run(void);
 
+/* A node that is cut off for this long rejoins before it is fenced, so its loss must be detected a
+ * second time. */
+static inline sim_nsec verify_rejoining_cut(const struct scenario *scenario)
+{
+    return scenario->detection + VERIFY_SECOND / 1000;
+}
+
 /* A point in a run, and the node state that describes it best. */
 struct verify_when {
     sim_nsec at;

@@ -61,6 +61,10 @@ void verify_judge_init(struct verify_judge *ret, const struct verify_base *base,
         }
         free(idle.down);
     }
+    /* A failover may include a second detection; see verify_rejoining_cut. */
+    for (uint32_t i = 0; scenario->fencing && i < scenario->service_count; i++) {
+        ret->failover[i] += ret->failover[i] > 0 ? scenario->detection : 0;
+    }
 }
 
 void verify_judge_done(struct verify_judge *judge)
