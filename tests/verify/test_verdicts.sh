@@ -3,10 +3,11 @@
 . tests/golden/rig.sh
 without_pictures
 CAUCUS=$plain
+old_capture=$PWD/tests/released/255a3ab3/captured.json
 cd "$tmp" || exit 1
 
 has() { # WHAT FILTER
-    want "$1: $(jq -c 'del(.Timeline)' out)" jq -e "$2" out >/dev/null
+    want "$1: $(jq -c 'del(.Timeline)' out)" [ "$(jq "$2" out)" = true ]
 }
 search() { # CODE FILE KINDS ARGUMENT...
     search_code=$1 file=$2 kinds=$3
@@ -62,11 +63,19 @@ has "the slow timing" '.Requirements[0] | .Case.Timing == "slow" and .WorstSecon
 has "the table has it" '.Cases[0].WithRun.DownSeconds > .Requirements[0].WorstSeconds - 1'
 has "the duration" '.Requirements[1].Detail | test("^the run takes")'
 
+# In the slow timing, the deadline comes before the turn of n1.
+jq '.nodes[0].boot = "10s" | .updates[0].install = {lognormal: {median: "1m", sigma: 1}} |
+    .policy = {node_order: ["n0", "n1"], begin_until: "15m"}' pair.json >deadline.json
+search 1 deadline.json witness_lost --require 'down<=590s'
+
 # Missing evidence.
 jq '.nodes[0].online = false | .policy.require_all_nodes_online = true' lucky.json >refused.json
 search 1 refused.json crash --require quorum
 has "a refused run" '.Requirements[0] | .Verdict == "INCONCLUSIVE" and (.Holds | not) and
     .Command == "caucus simulate refused.json"'
+jq '.nodes[].votes = 1 | .cluster.quorum.witness = {algorithm: "lms"}' "$old_capture" >old.json
+search 1 old.json witness_lost --require 'down<=10h'
+has "an old capture" '.Requirements[0].Missing | test("fencing settings")'
 jq '.roles[0].unknown = {stop: "5m"} | del(.policy)' lucky.json >unknown.json
 search 1 unknown.json stop --require 'down<=1m' --require 'down<=1h' --require 'down<=1s' --require quorum
 has "an unknown duration counts where it could change the verdict" \
@@ -84,7 +93,8 @@ has "the exposure is that of the effect shown" '.NoFault.DurationSeconds as $all
     .Row.Effect == "db down permanently" and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
 
 # The run adds most to app, but slow is down longest, even without a fault.
-jq '.roles = [.roles[0], {name: "slow", node: "n0", start: "20m"}] | .updates[0].install = "1m"' replicas.json >slow.json
+jq '.roles = [.roles[0], {name: "slow", node: "n0", nodes: ["n0", "n1"], stop: "8m"}] |
+    .nodes[2, 3].boot = "12m" | .updates[0].install = "1m"' replicas.json >slow.json
 search 1 slow.json hang --require 'down<=1s'
 has "nothing worse is left out" '([.Cases[].WithRun.DownSeconds] | max) > .Requirements[0].WorstSeconds - 1'
 finish "verify's verdicts rest on evidence"

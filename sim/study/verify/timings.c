@@ -47,7 +47,8 @@ static bool add_slower(struct verify_timings *timings, const struct scenario *sc
 /* Otherwise only the number of overlapping restarts matters, and not whose they are. */
 static bool voters_differ(const struct scenario *scenario)
 {
-    bool differ = scenario->site_count > 1 || scenario_tie_breaker(scenario) != CAU_NO_NODE;
+    bool differ = scenario->site_count > 1 || scenario->quorum.auto_tie_breaker ||
+                  scenario->quorum.device != CAU_QUORUM_DEVICE_NONE;
     for (uint32_t i = 1; i < scenario->node_count; i++) {
         differ |= scenario->nodes[i].votes != scenario->nodes[0].votes;
     }
