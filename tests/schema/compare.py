@@ -26,7 +26,7 @@ STRUCTURE = re.compile(
     r"|must not be null|unknown key"
     r"|must be -?[0-9]+\.\.[0-9]+, is [^ ]*$|cannot be used with this kind)")
 # Sentences of that look which need more than one value to be seen, or are about the inside of a text.
-SEMANTIC = re.compile(r"with [0-9]+ nodes?|\.why: must be given|faults\[[0-9]+\]\.nodes: must be given"
+SEMANTIC = re.compile(r"with [0-9]+ nodes?|\.why: must be given|faults\[[0-9]+\]\.(nodes|per): must be given"
                       r"|^cell [0-9]+ |, as range\.from is$|^policies\[[0-9]+\]\.settings\.|policy\.(gate|notify): must be one of")
 
 with open(SCHEMA, encoding="utf-8") as file:
