@@ -309,6 +309,9 @@ static void isolate(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
     struct node *n = &nodes(w)[node];
 
     (void)fault;
+    if (on && n->running) {
+        sim_fencing_node_lost(w, node);
+    }
     n->isolated += one(on);
     w->obstacles += one(on);
     if (n->isolated == (on ? 1u : 0u)) {

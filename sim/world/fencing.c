@@ -74,6 +74,14 @@ static void schedule(struct sim_world *w, uint32_t node, sim_nsec delay, bool re
     sim_offer(w, node);
 }
 
+/* Another node that joins or leaves meanwhile does not bring recovery forward. */
+void sim_fencing_node_lost(struct sim_world *w, uint32_t node)
+{
+    if (w->strongest != NONE && sim_part(w, node) == w->strongest) {
+        nodes(w)[node].missed_at = sim_later(w->now, w->scenario->detection);
+    }
+}
+
 static bool has_majority(const struct sim_world *w)
 {
     uint32_t members = 0;
@@ -88,8 +96,10 @@ static sim_nsec fencing_time(const struct sim_world *w, uint32_t node)
 {
     const struct scenario *s = w->scenario;
     sim_nsec priority = s->priority_delay > 0 && !has_majority(w) ? s->priority_delay : 0;
+    sim_nsec undetected = nodes(w)[node].missed_at > w->now ? nodes(w)[node].missed_at - w->now : 0;
 
-    return sim_later(sim_later(s->fencing_delay, priority), s->nodes[node].fencing_delay);
+    return sim_later(sim_later(undetected + s->fencing_delay, priority),
+                     s->nodes[node].fencing_delay);
 }
 
 /* The time until a node that nobody fences resets itself, or SIM_NEVER. */

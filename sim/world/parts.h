@@ -92,6 +92,7 @@ bool sim_ring_broken(const struct sim_world *w,
 bool sim_quorate(const struct sim_world *w, uint32_t node);
 
 /* fencing.c */
+void sim_fencing_node_lost(struct sim_world *w, uint32_t node);
 /* Both are called after each change of membership or quorum, in this order. */
 void sim_fencing_choose_partition(struct sim_world *w);
 void sim_fencing_decide(struct sim_world *w);

@@ -32,6 +32,9 @@ static void stack_ends(struct sim_world *w, uint32_t node, bool orderly)
     if (!n->running) {
         return;
     }
+    if (!orderly) {
+        sim_fencing_node_lost(w, node);
+    }
     n->running = false;
     n->leaving = orderly;
     n->left_clean = orderly || n->left_clean;

@@ -318,6 +318,14 @@ static void run_off(struct sim_world *w, uint32_t role)
     }
 }
 
+/* If a node is fenced while it is a member, the news stalls until its loss has been noticed. */
+static bool is_confirmed_off(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+
+    return n->left_clean && w->now >= n->missed_at;
+}
+
 static void look_at(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
@@ -325,7 +333,7 @@ static void look_at(struct sim_world *w, uint32_t role)
     if (r->state == SIM_ROLE_LOST) {
         const struct node *n = &nodes(w)[r->node];
 
-        if (!n->left_clean && !sim_manages(w, r->node)) {
+        if (!is_confirmed_off(w, r->node) && !sim_manages(w, r->node)) {
             return;
         }
         if (n->maintenance) {

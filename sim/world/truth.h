@@ -96,6 +96,7 @@ struct node {
     uint64_t known_epoch;
     struct cau_guid known_owner;
     sim_nsec slow;       /* the next boot takes so much longer */
+    sim_nsec missed_at;  /* the end of the detection time after its last loss */
     cau_msec fenced_at;  /* last, by the cluster's clock; 0: never */
     uint64_t noted_at;   /* the world's `sequence` when its baseline was written; 0: it has none */
     uint32_t drained_by; /* the coordinator whose may_stop counts here, or NONE */

@@ -1,5 +1,5 @@
 #!/bin/bash
-# outages.sh [SEED] - a blind test of predicted outages against a client of real nodes, in about 35 minutes.
+# outages.sh [SEED] - a blind test of predicted outages against a client of real nodes, in about 40 minutes.
 #
 # A testbed is calibrated and captured. Twelve single faults are drawn from SEED, each during the update of one node,
 # and all predictions are printed before the first fault is injected. The client's outage must be within 5 s or 25 %
@@ -39,7 +39,7 @@ prepare() {
             -X "<rsc_location id='ip-${place%:*}' rsc='ip' node='${place%:*}' score='${place#*:}'/>"
     done
     remember_packages
-    run_start calibration --nodes node3,node5
+    run_start calibration --max-parallel-nodes 2 # a duration needs five measurements
     run_wait "$pid"
     [ "$code" = 0 ] || { show_run calibration; fail "the calibrating run ended with $code"; }
     forget_updates

@@ -51,6 +51,9 @@ static void test_detection_is_downtime(void)
     }
     prepare(3, FAULT_ISOLATE, host, 1)->lasts.a = SEC(1); /* the cluster never notices */
     CU_ASSERT(is_down_for(1));
+    prepare(5, FAULT_CRASH, host, 1);
+    rig_fault(&rig, FAULT_POWER_OFF, SEC(11), others, 1); /* a new membership, before the timeout */
+    CU_ASSERT(is_down_for(8.2));
 }
 
 static void split_sites(uint32_t first_of_second, uint32_t nodes)
@@ -77,8 +80,8 @@ static void test_delays(void)
     prepare(3, FAULT_CRASH, host, 1);
     rig.scenario.fencing = false;
     CU_ASSERT(is_down_for(3.2));
-    prepare(3, FAULT_ISOLATE, host, 1)->lasts.a = SEC(3); /* its return cancels nothing */
-    CU_ASSERT(is_down_for(8.2));
+    prepare(3, FAULT_ISOLATE, host, 1)->lasts.a = SEC(3); /* it returns, and is lost again */
+    CU_ASSERT(is_down_for(2.2 + 5 + 2.2 + 1));
     for (uint32_t nodes = 2; nodes <= 3; nodes++) {
         prepare(nodes, FAULT_CRASH, host, 1);
         rig.scenario.quorum.two_node = nodes == 2;
