@@ -16,7 +16,7 @@ char *sim_axis_parse(struct sim_axis *ret, const char *argument)
     const char *values = argument + size + strspn(argument + size, " ");
     CAU_OWNED char *name = xstrndup(argument, size);
     *ret = (struct sim_axis){.option = cau_option_find_any(name + strspn(name, "-"))};
-    if (*values != '=' || values[1] == '\0') {
+    if (size == 0 || *values != '=' || values[1] == '\0') {
         return xasprintf("must be OPTION=VALUES, like max_failed_nodes=0..3, is %s", argument);
     }
     if (ret->option == NULL) {

@@ -103,13 +103,13 @@ call 0 validate --on "$fc1" --require 'P(quorum_lost)<0.3%' --format json
 says "no event in a thousand runs" '"quorum_lost":{"Runs":0,"FirstRun":null,"Low":0,"High":0.00299125}'
 says "the requirement" '"Text":"P(quorum_lost)<0.3%","Shown":true,'
 call 1 validate --on "$fc1" --require 'P(quorum_lost)<0.29%' --runs 1000
-says "one run in a thousand too few" '^P(quorum_lost)<0.29%: INCONCLUSIVE: 0 of 1000 runs, so between 0 % and 0.3 %; more --runs may decide it$'
+says "one run in a thousand too few" '^P(quorum_lost)<0.29%: INCONCLUSIVE: 0 of 1000 runs, so between 0 % and 0.3 %[.] Missing: a larger sample; run .* --runs 4000.$'
 call 0 validate --on "$fc1" --require ' P( quorum_lost ) < 0.29 %'
-says "as many runs as it needs" '^ P( quorum_lost ) < 0.29 %: PASS: 0 of 10[0-9][0-9] runs, so less than 0.29 %$'
+says "as many runs as it needs" '^ P( quorum_lost ) < 0.29 %: PASS: 0 of 10[0-9][0-9] runs, so less than 0.29 %; no faults were'
 call 1 validate --on "$fc1" --runs 50 --require 'P(longer:1s)<0.5' \
     --require 'P(failed)<0.1'
 says "what always happens" '^P(longer:1s)<0.5: FAIL: 50 of 50 runs do not finish in time, so more than 0.94$'
-says "what never happens" '^P(failed)<0.1: PASS: 0 of 50 runs, so less than 0.059$'
+says "what never happens" '^P(failed)<0.1: PASS: 0 of 50 runs, so less than 0.059; no faults were'
 
 call 0 validate --on "$scenarios/cases/two-nodes-plain.json" --runs 50 --format json
 says "what always happens, exactly" '"failed":{"Runs":50,"FirstRun":0,"Low":0.941845,"High":1}'

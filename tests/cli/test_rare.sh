@@ -35,7 +35,7 @@ want "what is false is called so" grep -q '^P(failed)<1e-5: FAIL: about .* by im
 want "the levels are told" grep -q '^ *4  *[0-9]* *[0-9]*  0\.' out
 # shellcheck disable=SC2086
 call 1 $twelve --require 'P(quorum_lost)<1e-5' --roots 100
-want "what never happened is bounded as if it were counted" grep -q 'INCONCLUSIVE: .* between 0 and 0.037;' out
+want "what never happened is bounded as if it were counted" grep -q 'INCONCLUSIVE: .* between 0 and 0.037[.] Missing' out
 seven="--on seven-that-seldom-crash.json"
 # shellcheck disable=SC2086
 call 0 $seven --require 'P(quorum_lost)<1e-2' --roots 2000 --seed 2 --format json

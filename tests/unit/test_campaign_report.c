@@ -271,6 +271,25 @@ static void test_option(void)
     write_plan(NULL);
 }
 
+/* One run in a hundred of `fast` has a long outage, which is too rare to decide. */
+static void test_worse_worst_case(void)
+{
+    CAU_OWNED char *path = xasprintf("%s/results.csv", folder);
+    FILE *file = fopen(path, "w");
+    CU_ASSERT_PTR_NOT_NULL_FATAL(file);
+    fputs("cell,policy,seed,run,weather,outcome,length_ms,nodes_failed,quorum_losses,"
+          "left_suspended,services_lost,worst_service_down_ms\n",
+          file);
+    for (int run = 0; run < 200; run++) {
+        bool fast = run >= 100;
+        fprintf(file, "%d,%s,1,%d,%d,Succeeded,%d,0,0,0,0,%d\n", fast, fast ? "fast" : "slow",
+                run % 100, run % 100, fast ? 600000 : 900000, run == 100 ? 300000 : 60000);
+    }
+    fclose(file);
+    answers("Choose fast: it is faster than with slow (10m against 15m). The worst case is worse "
+            "with fast than with slow: a service is down for up to 5m, against 1m.\n");
+}
+
 /* A condition cannot be chosen, and one run of each case gives no interval. */
 static void test_sweep(void)
 {
@@ -558,6 +577,7 @@ int main(void)
         {"reasons are about the choice", test_reasons_are_about_the_choice},
         {"aborting is no merit", test_aborting_is_no_merit},
         {"an option", test_option},
+        {"a worse worst case", test_worse_worst_case},
         {"a sweep", test_sweep},
         {"effects in space", test_effects_in_space},
         {"effects in a grid", test_effects_in_a_grid},
