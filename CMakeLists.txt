@@ -133,7 +133,8 @@ else()
     set(have_simgrid TRUE)
 endif()
 caucus_library(rivals sim/rivals LINK caucus_cli caucus_driver)
-set(simulated sim/engine sim/world sim/world/services sim/checker sim/run sim/study sim/study/verify)
+set(simulated sim/engine sim/world sim/world/services sim/checker sim/run sim/study sim/study/verify
+    sim/study/assess)
 if(have_simgrid)
     caucus_library(sim ${simulated} LINK caucus_rivals caucus_stats caucus_scenarios
                    PkgConfig::SIMGRID PkgConfig::GSL ${MATH_LIBRARY})

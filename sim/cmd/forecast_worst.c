@@ -3,7 +3,7 @@
 
 #include "core/util/owned.h"
 #include "sim/cmd/forecast_text.h"
-#include "sim/study/assess.h"
+#include "sim/study/assess/assess.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/verify/describe.h"
 #include "sim/study/verify/worst.h"

@@ -4,7 +4,7 @@
 
 #include "core/util/json_write.h"
 #include "sim/cmd/question.h"
-#include "sim/study/assess.h"
+#include "sim/study/assess/assess.h"
 
 #define REQUIRED_PROBABILITY_HELP                                                                  \
     "'P(EVENT)<X' requires, with 95 % confidence, that the probability of EVENT is less than X, "  \

@@ -4,7 +4,7 @@
 
 #include "sim/cmd/required.h"
 #include "sim/cmd/vary.h"
-#include "sim/study/compare.h"
+#include "sim/study/assess/compare.h"
 
 struct vary_table {
     const struct question *question;

@@ -3,7 +3,7 @@
 #ifndef TUNE_SEARCH_H
 #define TUNE_SEARCH_H
 
-#include "sim/study/assess.h"
+#include "sim/study/assess/assess.h"
 #include "sim/study/tune/faults.h"
 #include "sim/study/tune/limit.h"
 #include "sim/study/tune/space.h"

@@ -1,5 +1,5 @@
 /* See assess.h. */
-#include "sim/study/assess.h"
+#include "sim/study/assess/assess.h"
 
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"

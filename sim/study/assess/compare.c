@@ -1,5 +1,5 @@
 /* See compare.h. */
-#include "sim/study/compare.h"
+#include "sim/study/assess/compare.h"
 
 #include "core/util/alloc.h"
 #include "core/util/owned.h"

@@ -2,7 +2,7 @@
 #ifndef SIM_COMPARE_H
 #define SIM_COMPARE_H
 
-#include "sim/study/assess.h"
+#include "sim/study/assess/assess.h"
 #include "sim/study/stats/choice.h"
 #include "sim/study/verify/costs.h"
 
