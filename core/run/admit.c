@@ -206,7 +206,8 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
         } else if (leaves && cau_plan_node_at(core, order[i])->coordinates) {
             rest = CAU_WHY_HAND_OVER;
         } else if (offer_turn(core, node, taken_out, ret)) {
-            others_first |= node->state == CAU_NODE_WAITING && !cau_canary_blocks(core, node);
+            others_first |=
+                node->state == CAU_NODE_WAITING && !(taken_out && cau_canary_blocks(core, node));
         } else {
             return;
         }
