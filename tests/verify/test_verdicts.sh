@@ -93,8 +93,8 @@ has "the exposure is that of the effect shown" '.NoFault.DurationSeconds as $all
     .Row.Effect == "db down permanently" and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
 
 # The run adds most to app, but slow is down longest, even without a fault.
-jq '.roles = [.roles[0], {name: "slow", node: "n0", nodes: ["n0", "n1"], stop: "8m"}] |
-    .nodes[2, 3].boot = "12m" | .updates[0].install = "1m"' replicas.json >slow.json
-search 1 slow.json hang --require 'down<=1s'
+jq '.nodes = [{name: "n0", speed: 0.05}, {name: "n1"}] | .policy.may_stop = ["slow"] |
+    .roles = [{name: "app", node: "n0", stop: "1m"}, {name: "slow", node: "n0", nodes: ["n0"]}]' pair.json >slow.json
+search 1 slow.json witness_lost --require 'down<=1s'
 has "nothing worse is left out" '([.Cases[].WithRun.DownSeconds] | max) > .Requirements[0].WorstSeconds - 1'
 finish "verify's verdicts rest on evidence"
