@@ -282,6 +282,31 @@ static void test_requirements(void)
     close_space();
 }
 
+/* The run adds most to the downtime in the first row, but the second has the longer outage. */
+static void test_the_longest_outage_is_shown(void)
+{
+    const struct verify_row rows[] = {{.result = {.placement.count = 1,
+                                                  .harm = VERIFY_OUTAGE,
+                                                  .with_run.down = 300 * VERIFY_SECOND},
+                                       .longest = 300 * VERIFY_SECOND},
+                                      {.result = {.placement.count = 1,
+                                                  .harm = VERIFY_OUTAGE,
+                                                  .with_run.down = 100 * VERIFY_SECOND},
+                                       .longest = 900 * VERIFY_SECOND}};
+    struct verify_cases cases;
+    open_space(KIND(CRASH), true, 0);
+    pass.findings = verify_findings_new(&pass.space);
+    for (uint64_t i = 0; i < 2; i++) {
+        verify_findings_add(pass.findings, &pass.space, (struct verify_id){i, 1}, &rows[i], 0);
+    }
+    verify_cases_select(&(struct verify_timings){{.faults = 1}, &pass, 1}, &cases);
+    CU_ASSERT_EQUAL_FATAL(cases.count, 2);
+    CU_ASSERT_EQUAL(cases.list[0].id.number, 1);
+    free(cases.list);
+    free(pass.findings);
+    close_space();
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -293,6 +318,7 @@ int main(void)
          test_a_budget_keeps_the_moments_when_nodes_are_out},
         {"a crash costs one placement", test_a_crash_costs_one_placement},
         {"moments of a pause and of many roles", test_moments_of_a_pause_and_of_many_roles},
+        {"the longest outage is shown", test_the_longest_outage_is_shown},
         {"each kind of successor", test_each_kind_of_successor},
         {"a case keeps only the faults that it needs",
          test_a_case_keeps_only_the_faults_that_it_needs},

@@ -92,9 +92,10 @@ search 0 replicas.json hang,crash
 has "the exposure is that of the effect shown" '.NoFault.DurationSeconds as $all | .Cases[0] |
     .Row.Effect == "db down permanently" and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
 
-# The run adds most to app, but slow is down longest, even without a fault.
+# The longest outage comes from a wait for the witness, and not from a loss of quorum.
 jq '.nodes = [{name: "n0", speed: 0.05}, {name: "n1"}] | .policy.may_stop = ["slow"] |
     .roles = [{name: "app", node: "n0", stop: "1m"}, {name: "slow", node: "n0", nodes: ["n0"]}]' pair.json >slow.json
 search 1 slow.json witness_lost --require 'down<=1s'
 has "nothing worse is left out" '([.Cases[].WithRun.DownSeconds] | max) > .Requirements[0].WorstSeconds - 1'
+has "nor from the headline" '.WorstCase | test("quorum is lost.*a different fault takes slow down for")'
 finish "verify's verdicts rest on evidence"

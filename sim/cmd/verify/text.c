@@ -96,6 +96,29 @@ static void append_worst_pair(struct cau_text *text, const struct verify_answer 
     }
 }
 
+/* A loss of quorum ranks first, but need not be the longest outage. */
+static void append_longer_outage(struct cau_text *text, const struct verify_answer *answer,
+                                 const struct verify_result *worst)
+{
+    const struct verify_result *longest = worst;
+    char span[CAU_UNIT_MAX];
+    for (uint32_t i = 0; i < answer->cases->count; i++) {
+        const struct verify_case *one = &answer->cases->list[i];
+        if (verify_is_row(one) && one->id.faults == 1 &&
+            sim_timing_is_realistic(one->result.timing) &&
+            one->result.with_run.down > longest->with_run.down) {
+            longest = &one->result;
+        }
+    }
+    if (!verify_is_about_as_long(worst->with_run.down, longest->with_run.down)) {
+        sim_nsec down = longest->with_run.down;
+        cau_text_printf(text, "; a different fault takes %s down %s%s",
+                        answer->search->space->base.scenario.services[longest->service].name,
+                        down == SIM_NEVER ? "permanently" : "for ",
+                        down == SIM_NEVER ? "" : forecast_span(down, span));
+    }
+}
+
 char *verify_headline(const struct verify_answer *answer)
 {
     const struct verify_case *worst[2];
@@ -115,6 +138,7 @@ char *verify_headline(const struct verify_answer *answer)
             costliest(answer->cases, 1)->with_run.no_quorum > 0) {
             cau_text_say(&text, "; a different fault can cost quorum");
         }
+        append_longer_outage(&text, answer, &worst[0]->result);
     }
     append_worst_pair(&text, answer);
     return cau_text_take(&text);
