@@ -153,7 +153,7 @@ static int execute(void *arguments)
     int code;
     if ((code = question_check_out(question, groups)) != 0 ||
         (code = question_load(question)) != 0 ||
-        (code = required_parse(&request->required, question, false)) != 0 ||
+        (code = required_parse(&request->required, question, REQUIRED_WORST_CASES)) != 0 ||
         (code = question_create_out(question, NULL)) != 0) {
         return code;
     }

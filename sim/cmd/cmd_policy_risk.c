@@ -352,13 +352,9 @@ static int execute(void *arguments)
         cau_say(COMMAND, CAU_FLAG_REPEATED, "--profile", question->over.profile, first);
     }
     int code = question_load(question);
-    if (code != 0 || (code = required_parse(&request->required, question, false)) != 0) {
+    if (code != 0 ||
+        (code = required_parse(&request->required, question, REQUIRED_PROBABILITIES)) != 0) {
         return code;
-    }
-    if (request->required.worst_count > 0) {
-        return cau_usage_error(
-            COMMAND, "--require '%s': must be P(EVENT)<X; `caucus verify` checks worst cases",
-            request->required.worst[0].text);
     }
     code = (request->splits ? split_runs : count_runs)(request, question->scenario);
     sim_assessment_clear(&request->assessment);

@@ -215,7 +215,7 @@ static int execute(void *request)
     struct question *question = &arguments->question;
     int code = check_out(question);
     if (code != 0 || (code = question_load(question)) != 0 ||
-        (code = required_parse(&arguments->required, question, true)) != 0) {
+        (code = required_parse(&arguments->required, question, REQUIRED_OWN)) != 0) {
         return code;
     }
     CAU_AT_END(tune_space_done) struct tune_space space;

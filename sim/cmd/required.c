@@ -43,11 +43,16 @@ void required_help(const struct cau_command *command)
 }
 
 int required_parse(struct sim_requirements *required, const struct question *question,
-                   bool own_allowed)
+                   enum required_forms forms)
 {
     for (uint32_t i = 0; i < required->count; i++) {
         struct sim_requirement one = {.text = required->texts[i], .index = i};
-        CAU_OWNED char *why = sim_requirement_parse(&one, question->scenario, own_allowed);
+        CAU_OWNED char *why =
+            sim_requirement_parse(&one, question->scenario, forms == REQUIRED_OWN);
+        if (one.worst_case && forms == REQUIRED_PROBABILITIES) {
+            cau_replace(&why, xstrdup("must be P(EVENT)<X, like 'P(quorum_lost)<1e-4'; `caucus "
+                                      "verify` checks worst cases"));
+        }
         if (why != NULL) {
             return cau_usage_error(question->command, "--require '%s': %s", one.text, why);
         }

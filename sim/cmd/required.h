@@ -24,10 +24,13 @@ int required_add(void *into, const struct cau_flag *flag, const char *text);
 /* For cau_command.print_flags: the flags, and the list of events. */
 void required_help(const struct cau_command *command);
 
-/* Parses the texts, which may have the limit `own` if that is allowed. Returns 0, or an exit code
+/* What a command accepts; each includes those before it. */
+enum required_forms { REQUIRED_PROBABILITIES, REQUIRED_WORST_CASES, REQUIRED_OWN };
+
+/* Parses the texts. Returns 0, or an exit code
  * after a message. */
 int required_parse(struct sim_requirements *required, const struct question *question,
-                   bool own_allowed);
+                   enum required_forms forms);
 
 /* The options for simulating the question's scenario, on the heap engine and without `runs`. */
 struct sim_estimate_options required_options(const struct sim_requirements *required,

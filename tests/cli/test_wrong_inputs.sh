@@ -219,10 +219,10 @@ policy validate --on contoso-fc1.json --runs 0 | 64 | caucus policy: --runs: mus
 policy validate --on contoso-fc1.json --jobs many | 64 | caucus policy: --jobs: must be a whole number, 1..1024, is many
 policy validate --on contoso-fc1.json --seed -1 | 64 | caucus policy: --seed: must be a whole number, 0..18446744073709551615, is -1
 policy validate --on contoso-fc1.json --format csv | 64 | caucus policy: --format: must be text or json, is csv
-policy validate --on contoso-fc1.json --require quorum_lost | 64 | caucus policy: --require: must be P(EVENT)<X, like 'P(longer:4h)<5%' or 'P(quorum_lost)<1e-4', is quorum_lost
-policy validate --on contoso-fc1.json --require "P(nonsense)<1%" | 64 | caucus policy: --require: "nonsense" is not an outcome that P() can count; expected one of failed, partially_failed, canceled, refused, node_failed, quorum_lost, left_suspended, not_ended, longer:TIME, down:SERVICE>TIME
-policy validate --on contoso-fc1.json --require "P(failed)<0" | 64 | caucus policy: --require: X must be at least 1e-6 and less than 1, like 0.05 or 5%, is P(failed)<0
-policy validate --on contoso-fc1.json --require "P(longer:soon)<1%" | 64 | caucus policy: --require: longer:soon needs a duration with a unit, like longer:4h
+policy validate --on contoso-fc1.json --require quorum_lost | 64 | caucus policy: --require 'quorum_lost': must be P(EVENT)<X, like 'P(quorum_lost)<1e-4'; `caucus verify` checks worst cases
+policy validate --on contoso-fc1.json --require "P(nonsense)<1%" | 64 | caucus policy: --require 'P(nonsense)<1%': "nonsense" is not an outcome that P() can count; expected one of failed, partially_failed, canceled, refused, node_failed, quorum_lost, left_suspended, not_ended, longer:TIME, down:SERVICE>TIME
+policy validate --on contoso-fc1.json --require "P(failed)<0" | 64 | caucus policy: --require 'P(failed)<0': X must be at least 1e-6 and less than 1, like 0.05 or 5%
+policy validate --on contoso-fc1.json --require "P(longer:soon)<1%" | 64 | caucus policy: --require 'P(longer:soon)<1%': "soon" must be a duration with a unit, like 2m or 90s
 policy validate --on contoso-fc1.json --engine fast | 64 | caucus policy: --engine: must be heap or simgrid, is fast
 policy validate --on missing.json | 65 | caucus policy: missing.json: No such file or directory
 policy validate missing.json --on contoso-fc1.json | 65 | caucus policy: missing.json: No such file or directory
@@ -231,7 +231,7 @@ simulate contoso-fc1.json --decider kured --set policy.force=true | 64 | caucus 
 policy rare | 64 | caucus policy: --on: a scenario must be given
 policy rare --on contoso-fc1.json | 64 | caucus policy: --require: must be given exactly once
 policy rare --on contoso-fc1.json --require "P(failed)<1e-3" --require "P(failed)<1e-4" | 64 | caucus policy: --require: must be given exactly once
-policy rare --on contoso-fc1.json --require failed | 64 | caucus policy: --require: must be P(EVENT)<X, like 'P(longer:4h)<5%' or 'P(quorum_lost)<1e-4', is failed
+policy rare --on contoso-fc1.json --require failed | 64 | caucus policy: --require 'failed': must be P(EVENT)<X, like 'P(quorum_lost)<1e-4'; `caucus verify` checks worst cases
 policy rare --on contoso-fc1.json --half-width 0.1% | 64 | caucus policy: --half-width: must be at least 1% and less than 100%, like 20%
 policy rare --on contoso-fc1.json --half-width wide | 64 | caucus policy: --half-width: must be at least 1% and less than 100%, like 20%
 policy rare --on contoso-fc1.json --levels crashes | 64 | caucus policy: --levels: must be votes or failures, is crashes

@@ -352,7 +352,7 @@ static int verify_one(const struct request *request, const struct scenario *scen
 static int verify(struct request *request, const struct scenario *scenario)
 {
     const struct question *question = &request->question;
-    int code = required_parse(&request->required, question, false);
+    int code = required_parse(&request->required, question, REQUIRED_WORST_CASES);
     const struct verify_space_options options = {
         .seed = question->seed, .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
     uint32_t required_faults = request->faults_given ? request->faults : 1;
