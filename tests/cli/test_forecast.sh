@@ -24,7 +24,7 @@ Note       pg: how long a replica takes to catch up is not known; the run waits 
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
 Worst case with or without a run, quorum is lost permanently and pg is down permanently
              if site east loses power permanently
-           quorum is lost for 1m35s and shop is down for 1m58s
+           quorum is lost for 1m34s and shop is down for 2m5s
              if anna loses power permanently while bert restarts
            quorum can be lost if one of these fails during the run: anna, bert, cora, site east, site west
            N permanent faults of nodes and of any sites or witness were tried;
@@ -49,7 +49,7 @@ ends 0 forecast two-places.json
 sed -n 's/[0-9]* permanent faults/N permanent faults/; /^Risk/,$p' out >risk
 cat >want <<'END'
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
-Worst case disk is down for 2m6s
+Worst case disk is down for 2m8s
              if node2 loses power permanently while node1 restarts
            quorum holds after each fault
            N permanent faults of nodes and of any sites or witness were tried;
@@ -57,7 +57,7 @@ Worst case disk is down for 2m6s
 END
 want "a role without a place" diff -u want risk
 ends 0 forecast two-places.json --format json
-want "the same for scripts" [ "$(jq -c '.Losses[1] | [.While, (.DownSeconds | round)]' out)" = '["node1",126]' ]
+want "the same for scripts" [ "$(jq -c '.Losses[1] | [.While, (.DownSeconds | round)]' out)" = '["node1",128]' ]
 
 # The worst case is that of verify, and the witness is among the faults.
 cat >pair.json <<'END'
