@@ -61,7 +61,8 @@ struct cau_node_facts {
     bool electing;        /* service_down waits for a late election, and a replica runs */
     bool hold_releasable; /* a primary is held for it, and cau_hold_may_end() [SPEC 9.12] */
     bool sbd_lost;        /* sbd has disks there, and is not known to read a majority of them */
-    uint8_t zero[6];      /* in place of padding: facts are compared as bytes */
+    bool still_behind;    /* a replica on it is behind, as it was before its drain */
+    uint8_t zero[5];      /* in place of padding: facts are compared as bytes */
 };
 
 #define CAU_SCORE_INFINITY 1000000

@@ -112,6 +112,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, refusal_service, UINT),
     PLAIN(struct cau_node_facts, hold_releasable, BOOL),
     PLAIN(struct cau_node_facts, sbd_lost, BOOL),
+    PLAIN(struct cau_node_facts, still_behind, BOOL),
     PLAIN(struct cau_node_facts, fenced_at, MSEC),
     PLAIN(struct cau_node_facts, boot_id, HEX),
     PLAIN(struct cau_node_facts, lock_mark, HEX),

@@ -165,7 +165,8 @@ static enum cau_failback failback_mode(const struct cau_core *core, const struct
     }
     if (mode == CAU_FAILBACK_IMMEDIATE) { /* it promotes the replica, so that needs evidence */
         bool last_try = node->step.failback_tries == FAILBACK_TRIES - 1;
-        return is_judged(core, node) && !last_try ? mode : CAU_FAILBACK_NONE;
+        return is_judged(core, node) && !node->facts.still_behind && !last_try ? mode
+                                                                               : CAU_FAILBACK_NONE;
     }
     if (away && cau_node_will_retry(core, node)) {
         return CAU_FAILBACK_LATER; /* the next drain would move them away again */

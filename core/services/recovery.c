@@ -66,6 +66,7 @@ void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *serv
                          (service->scores_one_replica ? 0 : regained.ready);
         ret->lacks_replicas =
             now.ready < expected.ready || is_own_replica_worse(service, note, own);
+        ret->still_behind = !ret->lacks_replicas && !cau_hold_may_end(own);
     }
     ret->expected = expected;
     ret->down =

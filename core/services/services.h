@@ -193,7 +193,8 @@ void cau_peer_changes_add(struct cau_peer_changes *changes, const struct cau_ser
 struct cau_recovery {
     struct cau_counts expected; /* all zero: the service is not judged */
     bool down, lacks_instances, lacks_replicas;
-    bool own_missing; /* the node's instance is neither back nor replaced */
+    bool own_missing;  /* the node's instance is neither back nor replaced */
+    bool still_behind; /* its own replica lags, which is not waited for */
 };
 
 /* Compares the service with the note. `own` is the node's instance now. */

@@ -49,6 +49,7 @@ static const struct setting settings[] = {
     FACT(restart_needed, NULL) FACT(kernel_failed, NULL) FACT(busy, NULL) FACT(electing, NULL)
     FACT(lacks, &cau_words_reason) FACT(lacks_service, NULL) FACT(refusal, &cau_words_reason)
     FACT(refusal_service, NULL) FACT(hold_releasable, NULL) FACT(sbd_lost, NULL)
+    FACT(still_behind, NULL)
     UPDATE(id) UPDATE(plugin) UPDATE(restart) UPDATE(stack) UPDATE(fails) UPDATE(returns)
     UPDATE(after) UPDATE(brings) UPDATE(installed)
     PUPPET(observers_differ) PUPPET(silent) PUPPET(not_idle) PUPPET(maintenance)
