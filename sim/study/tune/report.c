@@ -382,6 +382,12 @@ static void append_minutes(struct cau_text *text, struct tune_sample sample,
     append_number(text, sum / sample.runs / RESULT_MINUTE);
 }
 
+/* Readers of candidates.csv rely on the positions of its columns, including the last. */
+static bool has_column(enum measure measure)
+{
+    return measure != MEASURE_NO_SPARE_COPY;
+}
+
 static void append_candidate(struct cau_text *text, const struct tune *tune, uint32_t index)
 {
     const struct tune_trial *trial = &tune->trials[index];
@@ -415,6 +421,9 @@ static void append_candidate(struct cau_text *text, const struct tune *tune, uin
         cau_csv_add(text, trial->rejected != NULL ? trial->rejected : "no better than another");
     }
     for (enum measure i = 0; i < MEASURE_DURATION; i++) {
+        if (!has_column(i)) {
+            continue;
+        }
         const struct measure_info *info = &measures[i];
         double mean = applies(tune, i) ? mean_of(i, sample) : NAN;
         append_number(text, info->inverted             ? 1 - mean
@@ -437,7 +446,9 @@ void tune_append_candidates(struct cau_text *text, const struct tune *tune)
     }
     cau_text_say(text, ",service_down_min,why_out");
     for (enum measure i = 0; i < MEASURE_DURATION; i++) {
-        cau_text_printf(text, ",%s", measures[i].key);
+        if (has_column(i)) {
+            cau_text_printf(text, ",%s", measures[i].key);
+        }
     }
     cau_text_say(text, ",rejected,objective\n");
     for (uint32_t i = 0; i < tune->count; i++) {
