@@ -93,8 +93,13 @@ static void append_quorum(struct cau_text *text, const struct collector *collect
 static void append_cases(struct cau_text *text, const struct scenario *scenario,
                          const struct verify_cases *cases)
 {
-    const struct verify_case *worst[2];
+    const struct verify_case *worst[3];
     uint32_t count = verify_worst_singles(cases, worst);
+    const struct verify_case *longer =
+        count > 0 ? verify_longer_single(cases, &worst[0]->result) : NULL;
+    if (longer != NULL && longer != worst[count - 1]) {
+        worst[count++] = longer;
+    }
     for (uint32_t i = 0; i < count; i++) {
         const struct verify_result *result = &worst[i]->result;
         cau_text_say(text, i == 0 ? "Worst case " : FORECAST_INDENT);

@@ -24,8 +24,8 @@ Note       pg: how long a replica takes to catch up is not known; the run waits 
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
 Worst case with or without a run, quorum is lost permanently and pg is down permanently
              if site east loses power permanently
-           quorum is lost for 1m34s and shop is down for 2m5s
-             if anna loses power permanently while bert restarts
+           quorum is lost for 1m34s and shop is down for 2m10s
+             if anna hangs permanently while bert restarts
            quorum can be lost if one of these fails during the run: anna, bert, cora, site east, site west
            N permanent faults of nodes and of any sites or witness were tried;
            `caucus verify` also tries bad updates, short faults and pairs

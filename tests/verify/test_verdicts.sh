@@ -30,6 +30,7 @@ has "only the overlap loses quorum" '.Covered.Singles.ByHarm.QuorumLost == 0 and
 has "its long restarts are no downtime" '.Requirements[1] | .Verdict == "PASS" and (.Detail | test("can cost quorum"))'
 has "a simulated remedy with its price" '.Cases[0] | .RemedySimulated and
     (.Remedy | test("^.--min-spare-votes 1. avoids this loss of quorum; the run takes 1h[0-9]+m instead of [0-9]+m$"))'
+has "the headline has a realistic downtime" '.WorstCase | test("quorum is lost; a different fault takes app down for")'
 has "a case omits defaults" '.Requirements[0].Case.Scenario.policy | has("install_limit") | not'
 loses_quorum
 search 0 lucky.json witness_lost --require quorum --min-spare-votes 1
@@ -97,5 +98,5 @@ jq '.nodes = [{name: "n0", speed: 0.05}, {name: "n1"}] | .policy.may_stop = ["sl
     .roles = [{name: "app", node: "n0", stop: "1m"}, {name: "slow", node: "n0", nodes: ["n0"]}]' pair.json >slow.json
 search 1 slow.json witness_lost --require 'down<=1s'
 has "nothing worse is left out" '([.Cases[].WithRun.DownSeconds] | max) > .Requirements[0].WorstSeconds - 1'
-has "nor from the headline" '.WorstCase | test("quorum is lost.*a different fault takes slow down for")'
+has "nor from the headline" '.WorstCase | test("slow is down for .*a different fault can cost quorum")'
 finish "verify's verdicts rest on evidence"

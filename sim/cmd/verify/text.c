@@ -96,21 +96,13 @@ static void append_worst_pair(struct cau_text *text, const struct verify_answer 
     }
 }
 
-/* A loss of quorum ranks first, but need not be the longest outage. */
 static void append_longer_outage(struct cau_text *text, const struct verify_answer *answer,
                                  const struct verify_result *worst)
 {
-    const struct verify_result *longest = worst;
+    const struct verify_case *one = verify_longer_single(answer->cases, worst);
     char span[CAU_UNIT_MAX];
-    for (uint32_t i = 0; i < answer->cases->count; i++) {
-        const struct verify_case *one = &answer->cases->list[i];
-        if (verify_is_row(one) && one->id.faults == 1 &&
-            sim_timing_is_realistic(one->result.timing) &&
-            one->result.with_run.down > longest->with_run.down) {
-            longest = &one->result;
-        }
-    }
-    if (!verify_is_about_as_long(worst->with_run.down, longest->with_run.down)) {
+    if (one != NULL) {
+        const struct verify_result *longest = &one->result;
         sim_nsec down = longest->with_run.down;
         cau_text_printf(text, "; a different fault takes %s down %s%s",
                         answer->search->space->base.scenario.services[longest->service].name,

@@ -106,8 +106,8 @@ uint32_t verify_longest_down(const struct scenario *scenario,
     return longest;
 }
 
-/* The service whose downtime exceeds most what the run, and a failover or `idle` (may be NULL),
- * account for; service_count if none does. */
+/* Of the services that are down for longer than the run, and a failover or `idle` (may be NULL),
+ * account for, the one with the most avoidable downtime; service_count if there is none. */
 static uint32_t worst_service(const struct verify_judge *judge,
                               const struct verify_measures *measures,
                               const struct verify_measures *idle)
@@ -118,7 +118,10 @@ static uint32_t worst_service(const struct verify_judge *judge,
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         sim_nsec usual = judge->failover[i];
         usual = idle != NULL && idle->down[i] > usual ? idle->down[i] : usual;
-        sim_nsec more = excess(excess(measures->down[i], judge->planned.down[i]), usual);
+        if (excess(excess(measures->down[i], judge->planned.down[i]), usual) <= SLACK) {
+            continue;
+        }
+        sim_nsec more = excess(measures->down[i], excess(usual, judge->failover[i]));
         if (more > most || (more == most && worst < scenario->service_count &&
                             forecast_matters_more(scenario, i, worst))) {
             worst = i;

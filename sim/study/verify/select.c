@@ -125,7 +125,7 @@ static void add_longest(struct verify_cases *cases, const struct verify_timings 
 static int compare_severity(const void *a, const void *b)
 {
     const struct verify_case *both[] = {a, b};
-    int64_t keys[2][9];
+    int64_t keys[2][8];
     for (size_t i = 0; i < 2; i++) {
         const struct verify_result *result = &both[i]->result;
         const struct verify_cost *cost = &result->with_run;
@@ -133,7 +133,6 @@ static int compare_severity(const void *a, const void *b)
                                result->harm != VERIFY_LEFT_OUT,
                                !both[i]->is_failover,
                                (cost->down == SIM_NEVER) + (cost->no_quorum == SIM_NEVER),
-                               cost->no_quorum > 0,
                                result->harm != VERIFY_LEFT_OUT ? cost->down : cost->out,
                                result->harm,
                                cost->no_quorum,
@@ -193,6 +192,23 @@ uint32_t verify_worst_singles(const struct verify_cases *cases, const struct ver
         }
     }
     return count;
+}
+
+const struct verify_case *verify_longer_single(const struct verify_cases *cases,
+                                               const struct verify_result *shown)
+{
+    const struct verify_case *longest = NULL;
+    for (uint32_t i = 0; i < cases->count; i++) {
+        const struct verify_case *one = &cases->list[i];
+        sim_nsec down = one->result.with_run.down;
+        if (verify_is_row(one) && one->id.faults == 1 && down > 0 &&
+            shows_as_much(&one->result, SIM_DOWNTIME, down) &&
+            !shows_as_much(shown, SIM_DOWNTIME, down)) {
+            longest = one;
+            shown = &one->result;
+        }
+    }
+    return longest;
 }
 
 const struct verify_case *verify_violation(const struct verify_cases *cases, uint32_t requirement)
