@@ -8,7 +8,10 @@
 bool sim_lacks_rates(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
-        if (scenario->faults[i].when.repeats) {
+        enum scenario_fault_kind kind = scenario->faults[i].kind;
+        if (scenario->faults[i].when.repeats &&
+            (kind == FAULT_CRASH || kind == FAULT_HANG || kind == FAULT_POWER_OFF ||
+             kind == FAULT_ISOLATE || kind == FAULT_PARTITION || kind == FAULT_WITNESS_LOST)) {
             return false;
         }
     }

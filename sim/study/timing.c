@@ -5,19 +5,22 @@
 #include "sim/study/forecast_services.h"
 #include "sim/world/chance.h"
 
+#include <float.h>
+#include <math.h>
 #include <sys/param.h>
 
 #define MSEC   INT64_C(1000000)
 #define SECOND (1000 * MSEC)
 
 #define SLOW_QUANTILE 0.999
+#define SPEED_MAX     1000 /* that a scenario accepts */
 #define SHORT_STEP    SECOND
 #define SHORT_INSTALL (5 * SECOND) /* of all updates together */
 #define LONG_ABSENCE  (660 * SECOND)
 #define LONGEST_LIMIT (86400 * SECOND)
 
-const char *const sim_timing_names[SIM_TIMING_KINDS] = {"typical", "slow", "overlap", "straggler",
-                                                        "unmeasured"};
+const char *const sim_timing_names[SIM_TIMING_KINDS] = {"typical", "slow",      "aligned",
+                                                        "overlap", "straggler", "unmeasured"};
 
 void sim_view_init(struct scenario *ret, const struct scenario *from)
 {
@@ -150,6 +153,47 @@ static bool apply_slow(struct scenario *s)
     return changed;
 }
 
+/* ---- aligned ---- */
+
+/* An estimate of the node's drain and restart. */
+static sim_nsec time_besides_install(const struct scenario *s, uint32_t node)
+{
+    sim_nsec drain = 0;
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        const struct scenario_role *role = &s->roles[i];
+        sim_nsec move = role->stop + (role->clone ? 0 : role->start);
+        drain = role->node == node ? MAX(drain, role->migrate > 0 ? role->migrate : move) : drain;
+    }
+    return drain + MIN(s->nodes[node].shutdown.a, LONGEST_LIMIT) +
+           MIN(s->nodes[node].boot.a, LONGEST_LIMIT);
+}
+
+/* Speeds up nodes, so that those that begin together also end their restarts together. */
+static bool apply_aligned(struct scenario *s)
+{
+    double install = 0, shortest_turn = DBL_MAX;
+    bool varies = s->captured;
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        varies |= s->updates[i].install.law != LAW_FIXED;
+    }
+    if (!varies) {
+        return false;
+    }
+    apply_slow(s);
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        install += (double)s->updates[i].install.a;
+    }
+    for (uint32_t i = 0; i < s->node_count; i++) {
+        double turn = install / s->nodes[i].speed + (double)time_besides_install(s, i);
+        shortest_turn = MIN(shortest_turn, turn);
+    }
+    for (uint32_t i = 0; install > 0 && i < s->node_count; i++) {
+        double wanted = shortest_turn - (double)time_besides_install(s, i);
+        s->nodes[i].speed = ceil(1000 * MIN(install / MAX(wanted, 1), SPEED_MAX)) / 1000;
+    }
+    return true;
+}
+
 /* ---- overlap ---- */
 
 /* Zero and SIM_NEVER have meanings of their own, and stay. */
@@ -269,6 +313,8 @@ bool sim_timing_apply(struct scenario *view, struct sim_timing timing)
     switch (timing.kind) {
     case SIM_TIMING_SLOW:
         return apply_slow(view);
+    case SIM_TIMING_ALIGNED:
+        return apply_aligned(view);
     case SIM_TIMING_OVERLAP:
     case SIM_TIMING_STRAGGLER:
         apply_overlap(view, timing.kind == SIM_TIMING_STRAGGLER ? timing.node : CAU_NO_NODE);

@@ -7,6 +7,7 @@
 enum sim_timing_kind {
     SIM_TIMING_TYPICAL, /* as the seed draws them */
     SIM_TIMING_SLOW,    /* each random duration at its 99.9th percentile, within its timeout */
+    SIM_TIMING_ALIGNED, /* the same, with installations shortened so that restarts coincide */
     /* The next two are unrealistic, and only show which votes can be missing together. */
     SIM_TIMING_OVERLAP,    /* restarts are long, and all else is short */
     SIM_TIMING_STRAGGLER,  /* only the restart of `node` is long, so the others pass it */
@@ -23,12 +24,19 @@ struct sim_timing {
 
 static inline bool sim_timing_is_realistic(struct sim_timing timing)
 {
-    return timing.kind == SIM_TIMING_TYPICAL || timing.kind == SIM_TIMING_SLOW;
+    return timing.kind == SIM_TIMING_TYPICAL || timing.kind == SIM_TIMING_SLOW ||
+           timing.kind == SIM_TIMING_ALIGNED;
 }
 
 static inline bool sim_timing_is_for_quorum(struct sim_timing timing)
 {
     return timing.kind == SIM_TIMING_OVERLAP || timing.kind == SIM_TIMING_STRAGGLER;
+}
+
+/* Is it of interest only while restarts are under way? */
+static inline bool sim_timing_is_about_restarts(struct sim_timing timing)
+{
+    return timing.kind == SIM_TIMING_ALIGNED || sim_timing_is_for_quorum(timing);
 }
 
 /* Makes `ret` a view of `from` with its own nodes, roles, plug-ins, updates and coordinators. It

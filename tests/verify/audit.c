@@ -17,6 +17,7 @@ struct tally {
     uint32_t passes, fails, safe, needed_overlap;
     uint32_t refuted, false_alarms, not_replayed, defects;
     uint32_t runs, bounded, exceeded;
+    uint32_t most_exceeded; /* in one cluster */
 };
 
 static struct sim_chance chance;
@@ -204,9 +205,11 @@ static void audit(const struct scenario *scenario, uint32_t runs, struct tally *
         const struct verify_case *one = verify_violation(&worst.cases, i);
         tally->not_replayed += one != NULL && !replays(one);
     }
+    uint32_t before = tally->exceeded;
     for (uint32_t i = 0; i < runs; i++) {
         challenge(&worst, tally);
     }
+    tally->most_exceeded = MAX(tally->most_exceeded, tally->exceeded - before);
     verify_worst_done(&worst);
 }
 
@@ -234,8 +237,9 @@ int main(int argc, char **argv)
     }
     printf("quorum: %u PASS, refuted in %u runs; %u FAIL, %u only with overlapping restarts\n"
            "%u safe by arithmetic, of which %u fail; %u cases do not replay; %u with a defect\n"
-           "downtime: exceeded in %u of the %u runs with a finite worst case (%u in all)\n",
+           "downtime: exceeded in %u of the %u runs with a finite worst case (%u in all), at most "
+           "%u in one cluster\n",
            t.passes, t.refuted, t.fails, t.needed_overlap, t.safe, t.false_alarms, t.not_replayed,
-           t.defects, t.exceeded, t.bounded, t.runs);
+           t.defects, t.exceeded, t.bounded, t.runs, t.most_exceeded);
     return errors(&t) > 0 || t.exceeded * 1000 > t.bounded || t.passes == 0 || t.fails == 0;
 }

@@ -42,6 +42,11 @@ has "--vary uses the same search" '[.Rows[].Verdict] == ["PASS", "FAIL"]'
 ends 0 forecast lucky.json --runs 10
 want "so does forecast: $(cat out)" grep -q 'overlap timing' out
 
+# With random installations, such an overlap can really happen, so its downtime counts.
+jq '.updates[0].install = {lognormal: {median: "20m", sigma: 0.2}} | .nodes[].boot = "3m"' lucky.json >random.json
+search 1 random.json witness_lost --require 'down<=2m'
+has "aligned restarts" '.Requirements[0] | .Case.Timing == "aligned" and .WorstSeconds < 240'
+
 # A vote is also missing while the cluster software is replaced.
 jq '.updates = [{id: "lib", install: "20m"}, {id: "corosync", install: "5s", cluster_stack: true, requires: ["lib"]}]' \
     lucky.json >stack.json
@@ -68,6 +73,7 @@ has "the duration" '.Requirements[1].Detail | test("^the run takes")'
 jq '.nodes[0].boot = "10s" | .updates[0].install = {lognormal: {median: "1m", sigma: 1}} |
     .policy = {node_order: ["n0", "n1"], begin_until: "15m"}' pair.json >deadline.json
 search 1 deadline.json witness_lost --require 'down<=590s'
+search 1 deadline.json witness_lost --require 'down<=590s' --begin-until 50s # and in the typical one
 
 # Missing evidence.
 jq '.nodes[0].online = false | .policy.require_all_nodes_online = true' lucky.json >refused.json
@@ -83,6 +89,11 @@ has "an unknown duration counts where it could change the verdict" \
     '[.Requirements[].Verdict] == ["INCONCLUSIVE", "PASS", "FAIL", "PASS"] and (.Requirements[0].Missing | test("app"))'
 ends 1 verify unknown.json --faults 1 --fault-kinds stop --require 'down<=1m'
 want "the verdict comes first" [ "$(head -c 21 out)" = 'INCONCLUSIVE down<=1m' ]
+
+jq '.measured = {} | .faults = [{kind: "disk_full", nodes: ["n0"], every: "1000d", lasts: "1m"}]' lucky.json >assumed.json
+search 1 assumed.json no_return --require 'duration<=2m' --require 'P(quorum_lost)<5%' --runs 100
+has "no FAIL by assumed durations, and no PASS by an unrelated rate" \
+    '[.Requirements[].Verdict] == ["INCONCLUSIVE", "INCONCLUSIVE"]'
 
 # db is lost only while one of its two nodes is out; app can be down for long during the other turns.
 jq '.nodes = [range(4) | {name: "n\(.)"}] | .updates[0].install = "10m" | del(.policy) |

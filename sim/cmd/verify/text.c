@@ -200,7 +200,7 @@ static void print_requirements(struct printer *printer)
         const struct verify_case *violation =
             searched ? verify_violation(answer->cases, r++) : NULL;
         cau_text_printf(&printer->line, "%s: ", required->texts[i]);
-        if (violation != NULL) {
+        if (violation != NULL && judgement->verdict == SIM_FAIL) {
             append_case(printer, (uint32_t)(violation - answer->cases->list));
         } else {
             sim_judgement_append_reason(&printer->line, judgement);
@@ -259,6 +259,7 @@ static void append_timings(struct cau_text *text, const struct verify_timings *t
 {
     static const char *const meanings[SIM_TIMING_KINDS] = {
         [SIM_TIMING_SLOW] = "random durations at their 99.9th percentile",
+        [SIM_TIMING_ALIGNED] = "slow restarts that coincide",
         [SIM_TIMING_OVERLAP] = "long restarts, for quorum only",
         [SIM_TIMING_STRAGGLER] = "one long restart, for quorum only",
         [SIM_TIMING_UNMEASURED] = "unknown durations at their timeouts"};

@@ -20,7 +20,7 @@ sim_nsec verify_case_exposure(const struct verify_case *one)
 {
     const struct verify_result *result = &one->result;
     if (result->placement.count != 1 || verify_kinds[result->placement.faults[0].kind].timeless ||
-        !sim_timing_is_realistic(result->timing)) {
+        sim_timing_is_about_restarts(result->timing)) {
         return SIM_NEVER;
     }
     return verify_findings_exposure(one->pass->findings, &one->pass->space, result);

@@ -268,7 +268,7 @@ static char *exposure_cell(const struct verify_case *one)
     sim_nsec exposure = verify_case_exposure(one), all = 0;
     char spans[2][CAU_UNIT_MAX];
     if (exposure == SIM_NEVER) {
-        return xstrdup(sim_timing_is_for_quorum(one->result.timing) ? "during restarts" : "-");
+        return xstrdup(sim_timing_is_about_restarts(one->result.timing) ? "during restarts" : "-");
     }
     for (uint32_t i = 0; i < moments->count; i++) {
         all += moments->list[i].width;

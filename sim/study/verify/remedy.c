@@ -172,7 +172,9 @@ int verify_remedies_find(const struct verify_timings *timings, struct verify_cas
             continue;
         }
         const struct verify_case *first = cases->list;
-        while (first->result.harm != result->harm || first->result.placement.count != 1 ||
+        while (first->result.harm != result->harm ||
+               (result->harm != VERIFY_QUORUM && verify_compare(&first->result, result) != 0) ||
+               first->result.placement.count != 1 ||
                first->result.placement.faults[0].kind != result->placement.faults[0].kind) {
             first++;
         }

@@ -138,8 +138,8 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     ret->idle = xcalloc(ret->catalog.count, sizeof *ret->idle);
     course_init(ret, &none, &ret->plain, &planned);
     verify_judge_init(&ret->judge, &ret->base, options->seed, &planned);
-    if (sim_timing_is_for_quorum(options->timing)) {
-        keep_departures(&ret->plain.moments, options->timing.kind == SIM_TIMING_STRAGGLER ? 2 : 1);
+    if (sim_timing_is_about_restarts(options->timing)) {
+        keep_departures(&ret->plain.moments, options->timing.kind == SIM_TIMING_OVERLAP ? 1 : 2);
         ret->plain.size = size_of(ret, &none, ret->plain.moments.count);
     }
     if (options->singles_max > 0 && ret->plain.size > options->singles_max &&

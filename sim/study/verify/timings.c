@@ -5,7 +5,7 @@
 
 #include <sys/param.h>
 
-#define FIXED_PASSES 6u /* all but those of stragglers */
+#define FIXED_PASSES 7u /* all but those of stragglers */
 
 static bool add_pass(struct verify_timings *timings, const struct scenario *scenario,
                      const struct verify_space_options *options, char **reterr_why)
@@ -19,17 +19,21 @@ static bool add_pass(struct verify_timings *timings, const struct scenario *scen
     return true;
 }
 
-/* If a deadline cuts the slower run short, a second pass covers the remaining nodes. */
+static bool differs(const struct scenario *scenario, struct sim_timing timing)
+{
+    CAU_AT_END(sim_view_done) struct scenario view;
+    sim_view_init(&view, scenario);
+    return sim_timing_apply(&view, timing);
+}
+
+/* If a deadline cuts the slower run short, a second pass covers the nodes that a faster one
+ * reaches. */
 static bool add_slower(struct verify_timings *timings, const struct scenario *scenario,
                        struct verify_space_options options, enum sim_timing_kind kind,
                        char **reterr_why)
 {
-    struct scenario view;
     options.timing.kind = kind;
-    sim_view_init(&view, scenario);
-    bool differs = sim_timing_apply(&view, options.timing);
-    sim_view_done(&view);
-    if (!differs) {
+    if (!differs(scenario, options.timing)) {
         return true;
     }
     if (!add_pass(timings, scenario, &options, reterr_why)) {
@@ -38,8 +42,7 @@ static bool add_slower(struct verify_timings *timings, const struct scenario *sc
     const struct cau_options *run = &scenario->coordinators[0].options;
     options.timing.no_deadlines = run->window_count > 0 || run->policy.stop_after_ms != CAU_NEVER ||
                                   run->policy.begin_until_ms != CAU_NEVER;
-    bool cut_short = timings->passes[timings->count - 1].space.judge.planned.unpatched >
-                     timings->passes[0].space.judge.planned.unpatched;
+    bool cut_short = timings->passes[timings->count - 1].space.judge.planned.unpatched > 0;
     return !options.timing.no_deadlines || !cut_short ||
            add_pass(timings, scenario, &options, reterr_why);
 }
@@ -60,13 +63,18 @@ static bool add_overlaps(struct verify_timings *timings, const struct scenario *
 {
     const struct verify_space *typical = &timings->passes[0].space;
     options.kinds = typical->catalog.kinds & verify_kinds_without_run();
-    options.timing = (struct sim_timing){.kind = SIM_TIMING_OVERLAP, .no_deadlines = true};
+    options.timing = (struct sim_timing){.kind = SIM_TIMING_ALIGNED, .no_deadlines = true};
     if (options.kinds == 0 || !typical->judge.planned.took_node_out) {
         return true;
     }
+    bool parallel = scenario->coordinators[0].options.policy.max_parallel_nodes > 1;
+    if (parallel && differs(scenario, options.timing) &&
+        !add_pass(timings, scenario, &options, reterr_why)) {
+        return false;
+    }
+    options.timing.kind = SIM_TIMING_OVERLAP;
     bool ok = add_pass(timings, scenario, &options, reterr_why);
-    if (scenario->coordinators[0].options.policy.max_parallel_nodes == 1 ||
-        !voters_differ(scenario)) {
+    if (!parallel || !voters_differ(scenario)) {
         return ok;
     }
     options.timing.kind = SIM_TIMING_STRAGGLER;

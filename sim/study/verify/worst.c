@@ -35,14 +35,22 @@ static enum sim_missing find_missing(const struct verify_timings *timings, uint3
     return needs_durations ? SIM_MISSING_DURATIONS : SIM_MISSING_NOTHING;
 }
 
-static bool overlap_costs_quorum(const struct verify_cases *cases)
+static bool overlap_costs_quorum(const struct verify_timings *timings)
 {
-    for (uint32_t i = 0; i < cases->count; i++) {
-        if (sim_timing_is_for_quorum(cases->list[i].result.timing)) {
+    for (uint32_t i = 0; i < timings->count; i++) {
+        const struct verify_pass *pass = &timings->passes[i];
+        if (sim_timing_is_for_quorum(pass->space.base.timing) &&
+            pass->findings->by_harm[1][VERIFY_QUORUM] > 0) {
             return true;
         }
     }
     return false;
+}
+
+static bool has_assumed_turns(const struct scenario *scenario)
+{
+    return scenario->captured &&
+           (scenario->measured.restarts == 0 || scenario->measured.installs == 0);
 }
 
 static void describe_no_violation(struct cau_text *text, const struct verify_worst *worst,
@@ -50,8 +58,10 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
 {
     const struct verify_search *search = &worst->timings.search;
     enum sim_quantity quantity = search->requirements[index].quantity;
-    int64_t value =
-        verify_timings_worst_value(&worst->timings, index)->findings->extremes[index].value;
+    int64_t value = 0; /* with unmeasured durations at their timeouts */
+    for (uint32_t i = 0; i < worst->timings.count; i++) {
+        value = MAX(value, worst->timings.passes[i].findings->extremes[index].value);
+    }
     char span[CAU_UNIT_MAX];
     cau_text_say(text, verify_required_faults(search, index) > 1
                            ? "holds in every run that was tried"
@@ -61,8 +71,15 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
     }
     if (search->space->judge.planned.status != CAU_STATUS_SUCCEEDED) {
         cau_text_say(text, ", but the run does not succeed even without a fault");
-    } else if (quantity == SIM_DOWNTIME && overlap_costs_quorum(&worst->cases)) {
-        cau_text_say(text, ", but with other durations a fault can cost quorum");
+    } else if (quantity == SIM_DOWNTIME && overlap_costs_quorum(&worst->timings)) {
+        cau_text_say(text, ", but a fault can cost quorum for as long as a restart takes");
+    }
+    const struct scenario *scenario = &search->space->base.scenario;
+    for (uint32_t i = 0; i < scenario->ignored_option_count; i++) {
+        cau_text_printf(text, "%s%s", i == 0 ? "; ignoring " : ", ", scenario->ignored_options[i]);
+    }
+    if (scenario->captured && scenario->note != NULL && *scenario->note != '\0') {
+        cau_text_say(text, "; under the capture's assumptions");
     }
 }
 
@@ -76,6 +93,10 @@ static struct sim_judgement judge(const struct verify_worst *worst, uint32_t ind
     CAU_TEXT(detail);
     if (violation != NULL) {
         verify_describe_case(&detail, scenario, violation);
+        if (violation->measure->quantity == SIM_DURATION && has_assumed_turns(scenario)) {
+            violation = NULL;
+            missing = SIM_MISSING_DURATIONS;
+        }
     } else if (worst->defect) {
         cau_text_say(&detail, "a fault reveals a bug in Caucus");
     } else if (missing != SIM_MISSING_NOTHING) {
