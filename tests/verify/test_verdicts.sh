@@ -34,6 +34,7 @@ has "the headline has a realistic downtime" '.WorstCase | test("quorum is lost; 
 has "a case omits defaults" '.Requirements[0].Case.Scenario.policy | has("install_limit") | not'
 loses_quorum
 search 0 lucky.json witness_lost --require quorum --min-spare-votes 1
+has "what the remedy means" '.NoFault.Text | test("at most 1 node")'
 search 1 lucky.json witness_lost --require quorum --stop-after 70m
 has "no remedy that leaves nodes without the update" '.Cases[0].RemedySimulated | not'
 search 1 lucky.json witness_lost --require quorum --canary 1 --canary-soak 1s --reboot-timeout-minutes 2
@@ -102,7 +103,11 @@ jq '.nodes = [range(4) | {name: "n\(.)"}] | .updates[0].install = "10m" | del(.p
     lucky.json >replicas.json
 search 0 replicas.json hang,crash
 has "the exposure is that of the effect shown" '.NoFault.DurationSeconds as $all | .Cases[0] |
-    .Row.Effect == "db down permanently" and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
+    (.Row.Effect | startswith("db down permanently")) and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
+
+jq 'del(.roles[].promoted)' replicas.json >headless.json
+search 0 headless.json no_return --require 'down:db<=1s'
+has "a forgotten primary" '.Requirements[0].Detail | test("db has no primary")'
 
 # The longest outage comes from a wait for the witness, and not from a loss of quorum.
 jq '.nodes = [{name: "n0", speed: 0.05}, {name: "n1"}] | .policy.may_stop = ["slow"] |

@@ -3,6 +3,7 @@
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "sim/cmd/verify/answer.h"
+#include "sim/run/room.h"
 #include "sim/study/forecast.h"
 #include "sim/study/verify/describe.h"
 
@@ -160,6 +161,8 @@ char *verify_no_fault_text(const struct verify_answer *answer)
                             ? "an unlimited time"
                             : forecast_span(planned->down[longest], span));
     }
+    CAU_OWNED char *room = sim_room_note(scenario);
+    cau_text_printf(&text, room != NULL ? "; %s" : "", room);
     return cau_text_take(&text);
 }
 
@@ -223,7 +226,7 @@ static void print_singles(struct printer *printer)
                     __builtin_popcount(catalog->kinds),
                     __builtin_popcount(catalog->kinds) == 1 ? "" : "s");
     append_number(&printer->line, "", printer->space->plain.moments.count,
-                  " moments of the run, lasting ");
+                  " moments of the typical run, lasting ");
     for (uint32_t i = 0; i < catalog->duration_count; i++) {
         cau_text_printf(&printer->line, "%s%s", list_joint(i, catalog->duration_count),
                         catalog->durations[i] == SIM_NEVER
@@ -300,7 +303,7 @@ char *verify_basis_text(const struct verify_answer *answer)
         cau_text_printf(&text, "%s%s", i == 0 ? ". The model ignores the cluster's " : ", ",
                         base->scenario.ignored_options[i]);
     }
-    cau_text_say(&text, ".");
+    cau_text_say(&text, ". Lost writes are not simulated.");
     return cau_text_take(&text);
 }
 

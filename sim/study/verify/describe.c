@@ -111,6 +111,10 @@ void verify_describe_faults(struct cau_text *text, const struct scenario *scenar
         append_fault(text, scenario, &placement->faults[i], verify_happens_anyway(result));
     }
     cau_text_say(text, placement->count == 0 ? "nothing fails" : "");
+    if (placement->count == 1 && result->harm == VERIFY_QUORUM &&
+        placement->faults[0].when.absent > 1) {
+        cau_text_printf(text, ", with %" PRIu32 " nodes down", placement->faults[0].when.absent);
+    }
     if (result->timing.kind == SIM_TIMING_STRAGGLER) {
         cau_text_printf(text, " (%s as straggler)", scenario->nodes[result->timing.node].name);
     } else if (result->timing.kind != SIM_TIMING_TYPICAL) {
@@ -258,7 +262,12 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
         cau_text_item(&text, "; ", "%" PRIu32 " node%s left out", cost->out,
                       cost->out == 1 ? "" : "s");
     }
-    cau_text_say(&text, text.size == 0 ? "no outage" : "");
+    if (text.size == 0) {
+        cau_text_say(&text, result->harm == VERIFY_LEFT_OUT ? "none left out" : "no outage");
+    }
+    if (cost == &result->with_run && result->status == CAU_STATUS_FAILED) {
+        cau_text_say(&text, "; the run fails");
+    }
     return cau_text_take(&text);
 }
 

@@ -53,7 +53,7 @@ static void mark(struct verify_moments *moments, sim_nsec at, enum verify_rank r
         moment->when.at = at;
         moment->rank = rank < moment->rank ? (uint8_t)rank : moment->rank;
         moment->locked = moments->locked;
-        moment->absent = moments->absent;
+        moment->when.absent = moments->absent;
     }
 }
 

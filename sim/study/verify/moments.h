@@ -21,9 +21,8 @@ enum verify_rank {
 
 struct verify_moment {
     struct verify_when when;
-    sim_nsec width;  /* until the next one; 0 while the run waits for a window */
-    uint32_t absent; /* nodes whose cluster software does not run */
-    uint8_t rank;    /* enum verify_rank */
+    sim_nsec width; /* until the next one; 0 while the run waits for a window */
+    uint8_t rank;   /* enum verify_rank */
     bool locked;
 };
 

@@ -107,15 +107,15 @@ static void keep_departures(struct verify_moments *moments, uint32_t least)
 {
     uint32_t kept = 0, before = 0, most = 0;
     for (uint32_t i = 0; i < moments->count; i++) {
-        most = moments->list[i].absent > most ? moments->list[i].absent : most;
+        most = moments->list[i].when.absent > most ? moments->list[i].when.absent : most;
     }
     for (uint32_t i = 0; i < moments->count; i++) {
         struct verify_moment moment = moments->list[i];
-        if (moment.absent > before && moment.absent >= least) {
-            moment.rank = moment.absent == most ? VERIFY_KEY_MOMENT : VERIFY_COARSE_MOMENT;
+        if (moment.when.absent > before && moment.when.absent >= least) {
+            moment.rank = moment.when.absent == most ? VERIFY_KEY_MOMENT : VERIFY_COARSE_MOMENT;
             moments->list[kept++] = moment;
         }
-        before = moment.absent;
+        before = moment.when.absent;
     }
     moments->count = kept;
     moments->step_count = 0;

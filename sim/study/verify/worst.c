@@ -75,6 +75,13 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
         cau_text_say(text, ", but a fault can cost quorum for as long as a restart takes");
     }
     const struct scenario *scenario = &search->space->base.scenario;
+    for (uint32_t i = 0; quantity == SIM_DOWNTIME && i < scenario->service_count; i++) {
+        const struct scenario_service *service = &scenario->services[i];
+        if (service->promotable && service->promoted_count == 0) {
+            cau_text_printf(text, "; %s has no primary, so any replica counts as up",
+                            service->name);
+        }
+    }
     for (uint32_t i = 0; i < scenario->ignored_option_count; i++) {
         cau_text_printf(text, "%s%s", i == 0 ? "; ignoring " : ", ", scenario->ignored_options[i]);
     }
