@@ -2,9 +2,11 @@
 # verify.sh CAUCUS [ROUNDS] - what the single faults of `caucus verify` cost on 8 nodes at two sites: CPU time, the
 # gain of a second process, memory against the number of pairs, and the time until the first line of progress.
 # CAPTURED names a further scenario to time, such as the capture of tests/cli/capture/large.sh 16 100.
+# OLD names another build to compare with; both then run at once on one processor. The durations are fixed, so nearly
+# all of the time goes to one timing.
 set -euo pipefail
 [ $# -ge 1 ] || { echo "usage: tests/bench/verify.sh CAUCUS [ROUNDS]" >&2; exit 64; }
-"$(dirname "$0")/build.sh" "$1"
+"$(dirname "$0")/build.sh" "$1" ${OLD:+"$OLD"}
 caucus=$1
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
@@ -22,6 +24,20 @@ measure() {
     runs=$(jq '.Covered | .Singles.Tried + (.Pairs.Tried // 0)' "$tmp/$name")
 }
 report() { awk "BEGIN { printf \"%-9s %d placements, %.1f s of CPU time, %.0f us each\n\", \"$1\", $runs, $cpu, 1e6 * $cpu / $runs }"; }
+
+pinned() { # NAME PROGRAM
+    /usr/bin/time -o "$tmp/$1" -f '%U %S %M' taskset -c 0 "$2" verify "$tmp/eight.json" --faults 1 --jobs 1 >/dev/null 2>&1
+}
+if [ -n "${OLD-}" ]; then
+    for _ in $(seq "${2:-3}"); do
+        pinned old "$OLD" &
+        pinned new "$caucus"
+        wait $!
+        paste "$tmp/old" "$tmp/new" |
+            awk '{ printf "old %.1f s, new %.1f s in %d kB: %.2f times as fast\n", $1 + $2, $4 + $5, $6, ($1 + $2) / ($4 + $5) }'
+    done
+    exit
+fi
 
 for _ in $(seq "${2:-3}"); do
     measure one "$tmp/eight.json" --faults 1 --jobs 1
