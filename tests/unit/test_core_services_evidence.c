@@ -1,4 +1,5 @@
 /* Facts, capabilities, holds and minimums in core/services [SPEC 9.10, 9.11, 9.12, 9.13, 9.14]. */
+#include "core/services/agents.h"
 #include "core/services/services.h"
 #include "tests/lib/unit.h"
 
@@ -135,6 +136,14 @@ static const struct budget_row {
     {"three of five", {CLONE(5)}, UP, true, {HAS(UP), HAS(UP), HAS(UP), OUT}, ALLOWED},
     {"the option decides", {CLONE(4), GIVEN(2)}, UP, true, {HAS(UP), HAS(UP), OUT}, ALLOWED},
     {"alone, at its minimum", {CLONE(4), NEEDS(2)}, UP, false, {HAS(UP), HAS(UP), OUT}, ALLOWED},
+    {"three primaries", {DB(3)}, PRIMARY, true, {HAS(PRIMARY), HAS(PRIMARY), OUT}, ALLOWED},
+    {"a joiner is no copy", {DB(2)}, PRIMARY, true, {HAS(PRIMARY), BACK(GOOD)}, SPARE},
+    {"one spare of five",
+     {CLONE(5), .promotable = true},
+     GOOD,
+     true,
+     {HAS(PRIMARY), HAS(GOOD), OUT},
+     ALLOWED},
     {"turned off", {CLONE(4), GIVEN(1)}, UP, true, {HAS(UP), OUT}, ALLOWED},
 };
 
@@ -171,7 +180,29 @@ static void test_unknown_minimum(void)
     CU_ASSERT_EQUAL(cau_budget_objection(&service, &budget), ALLOWED);
 }
 
+static void test_agents(void)
+{
+    static const struct {
+        const char *name;
+        enum cau_evidence evidence;
+        bool has_lock_file;
+    } rows[] = {
+        {"", CAU_EVIDENCE_NONE, false},
+        {"pgsql", CAU_EVIDENCE_MEASURED, true},
+        {"ocf:heartbeat:pgsqlms", CAU_EVIDENCE_MEASURED, false},
+        {"ocf:pgsql:Dummy", CAU_EVIDENCE_NONE, false},
+        {"ocf:local:mypgsql", CAU_EVIDENCE_NONE, false},
+        {"Dummy galera", CAU_EVIDENCE_SCORE, false},
+        {"ocf:heartbeat:pgsql ocf:linbit:drbd", CAU_EVIDENCE_MEASURED, true},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        CHECK_ROW(cau_agent_evidence(rows[i].name) == rows[i].evidence);
+        CHECK_ROW(cau_agent_has(rows[i].name, CAU_AGENT_LOCK_FILE) == rows[i].has_lock_file);
+    }
+}
+
 static const struct unit_test tests[] = {
+    {"agents", test_agents},
     {"facts", test_facts},
     {"capabilities", test_capabilities},
     {"holds", test_holds},
