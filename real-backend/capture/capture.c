@@ -13,6 +13,7 @@
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/capture/saved.h"
+#include "real-backend/capture/scenario.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/capture/sites.h"
 #include "real-backend/protocol/node.h"
@@ -166,7 +167,7 @@ static int read_conf(struct capture *capture)
     struct real_answer *answer = &capture->answer;
     answer->nodelist = xstrdup(keys);
     answer->quorum = xstrdup(keys);
-    answer->totem = xstrdup(*keys == '\0' ? "\n" : keys);
+    answer->totem = xstrdup(*keys == '\0' ? CAPTURE_NO_TOTEM : keys);
     return 0;
 }
 

@@ -130,6 +130,11 @@ char *table_json(const struct table *table)
     }
     cau_text_say(&text, "],\n  \"order\": [");
     append_order(&text, table);
-    cau_text_say(&text, "]}");
+    cau_text_say(&text, "]");
+    if (table->limits == LIMITS_CONTENTION) {
+        cau_text_printf(&text, ",\n  \"blocked_nodes\": %u",
+                        capture_count_blocked_nodes(table->places[0].cib));
+    }
+    cau_text_say(&text, "}");
     return cau_text_take(&text);
 }

@@ -77,6 +77,9 @@ void table_ask_sets(struct table *table, uint32_t nodes_out, struct cau_text *no
 
 enum scenario_limits capture_find_limits(const char *cib);
 
+/* The value of placement.blocked_nodes; CAU_NODES_MAX: there is no bound. */
+uint32_t capture_count_blocked_nodes(const char *cib);
+
 /* Adds what a transition graph (or NULL) says about the order of roles, which it takes from the
  * nodes `before` to those `after` (or NULL). Returns the `restarts` of that move, malloc'd. */
 bool *table_learn_order(struct table *table, const char *text, const uint32_t *before,

@@ -251,6 +251,9 @@ static void say_times(struct json_writer *json, const struct real_answer *answer
         cmap_number(answer->totem, "runtime.config.totem.consensus",
                     cmap_number(answer->totem, "totem.consensus", token + token / 5));
     capture_put_duration(json, "detection", (cau_msec)(token + consensus));
+    if (streq(answer->totem, CAPTURE_NO_TOTEM)) {
+        json_put_bool(json, "detection_guessed", true);
+    }
     capture_put_duration(json, "lock_settle", (cau_msec)(token + consensus + 2000));
 }
 

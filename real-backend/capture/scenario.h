@@ -13,6 +13,8 @@
 #include "real-backend/seam/real.h"
 #include "scenarios/format/scenario.h"
 
+#define CAPTURE_NO_TOTEM "\n" /* real_answer.totem of a saved CIB without its corosync.conf */
+
 /* What a run need not know, and a simulation had better. */
 struct capture_more {
     const char *resync;        /* how long storage takes to resync; NULL: it never has to */

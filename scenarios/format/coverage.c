@@ -6,14 +6,17 @@
 
 #include <stdlib.h>
 
+static bool is_in_service(const struct scenario_node *node)
+{
+    return node->online && !node->standby && node->kind == CAU_KIND_MEMBER;
+}
+
 static uint32_t count_in_service(const struct scenario *scenario)
 {
     uint32_t count = 0;
 
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        const struct scenario_node *node = &scenario->nodes[i];
-
-        count += node->online && !node->standby && node->kind == CAU_KIND_MEMBER;
+        count += is_in_service(&scenario->nodes[i]);
     }
     return count;
 }
@@ -78,7 +81,7 @@ static bool needs_answers(const struct scenario *scenario, uint32_t nodes_out)
     return false;
 }
 
-bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nodes_out)
+bool scenario_placement_lacks_sets(const struct scenario *scenario, uint32_t nodes_out)
 {
     uint32_t all = count_in_service(scenario);
     uint64_t sets = 1;
@@ -95,8 +98,57 @@ bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nod
     return false;
 }
 
+/* Counts the nodes in service on which every guarded role may run. */
+static uint32_t count_common_hosts(const struct scenario *scenario)
+{
+    uint32_t count = 0;
+
+    for (uint32_t node = 0; node < scenario->node_count; node++) {
+        bool common = is_in_service(&scenario->nodes[node]);
+
+        for (uint32_t i = 0; common && i < scenario->role_count; i++) {
+            common =
+                !scenario->roles[i].guarded || scenario_role_may_run(&scenario->roles[i], node);
+        }
+        count += common;
+    }
+    return count;
+}
+
+static bool any_answer_stops_a_role(const struct scenario *scenario)
+{
+    for (uint32_t place = 0; place < scenario->place_count; place++) {
+        for (uint32_t i = 0; i < scenario->role_count; i++) {
+            if (scenario->roles[i].guarded && !scenario->roles[i].clone &&
+                scenario->places[place].at[i] == CAU_NO_NODE) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Could it depend on where the roles were before whether one of them has a place? */
+static bool depends_on_history(const struct scenario *scenario, uint32_t nodes_out)
+{
+    if (scenario->placement_limits != LIMITS_CONTENTION || scenario->blocked_nodes == 0) {
+        return false;
+    }
+    if (count_in_service(scenario) <= 2) { /* everything fits on the last node, or it does not */
+        return any_answer_stops_a_role(scenario);
+    }
+    return nodes_out + scenario->blocked_nodes >= count_common_hosts(scenario);
+}
+
+bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nodes_out)
+{
+    return depends_on_history(scenario, nodes_out) ||
+           scenario_placement_lacks_sets(scenario, nodes_out);
+}
+
 bool scenario_fencing_is_unread(const struct scenario *scenario)
 {
-    return scenario->captured && scenario->place_count > 0 &&
-           scenario->placement_limits == LIMITS_UNKNOWN;
+    return scenario->captured &&
+           (scenario->detection_guessed ||
+            (scenario->place_count > 0 && scenario->placement_limits == LIMITS_UNKNOWN));
 }

@@ -101,6 +101,7 @@ static const struct scn_row cluster_rows[] = {
         .words = &no_quorum_words),
     SEVERAL(scenario, ignored_options, ignored_option_count, TEXTS),
     SPAN(scenario, detection, "\"2.2s\"", .min = 1),
+    KEY(scenario, detection_guessed, BOOL, UNLESS("false", 0)),
     SPAN(scenario, join, "\"2s\""),
     SPAN(scenario, lock_settle, "\"5s\""),
     KEY(scenario, enable_soft_reboot, BOOL, "false"),
@@ -223,6 +224,7 @@ static const struct scn_table order = {ROWS("order", order_rows, scenario_order)
 static const struct scn_row placement_rows[] = {
     KEY_OF(scenario, placement_limits, limits, WORD, UNLESS("\"unknown\"", LIMITS_UNKNOWN),
            .words = &limits_words),
+    KEY(scenario, blocked_nodes, INT, OR_NONE(CAU_NODES_MAX), .max = CAU_NODES_MAX),
     LIST(scenario, places, place_count, "[]", .max = UINT16_MAX),
     LIST(scenario, moves, move_count, "[]", .max = 1000000),
     LIST(scenario, order, order_count, "[]", .max = 100000),

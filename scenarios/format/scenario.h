@@ -414,7 +414,8 @@ struct scenario {
     char **ignored_options;   /* "NAME=VALUE": set in the cluster, and not modeled */
     uint32_t ignored_option_count;
     sim_nsec detection; /* membership loss: token + consensus */
-    sim_nsec join;      /* boot done to membership */
+    bool detection_guessed;
+    sim_nsec join; /* boot done to membership */
     sim_nsec lock_settle;
     bool enable_soft_reboot;    /* the cluster property of that name */
     sim_nsec transport_timeout; /* a stalled flow fails after this */
@@ -433,6 +434,7 @@ struct scenario {
     char **other_services;   /* names of resources that no role stands for */
     uint32_t service_count, other_service_count;
     bool placement_given;
+    uint32_t blocked_nodes;        /* at most so many are closed to a role by other roles */
     uint8_t placement_limits;      /* enum scenario_limits */
     struct scenario_place *places; /* the first is the beginning; none: a simple rule moves roles */
     struct scenario_move *moves;
@@ -486,10 +488,14 @@ char *scenario_write(const struct scenario *scenario);
 char *scenario_write_brief(const struct scenario *scenario);
 
 /* With up to `nodes_out` nodes out of service, could a service be left without a place in a
- * situation that the scheduler was not asked about? `capture --nodes-out N` asks about them. */
+ * situation that the scheduler was not asked about? An answer for the same nodes from another
+ * placement counts only if there is room wherever the roles are. */
 bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nodes_out);
 
-/* Was it captured by a version that did not read the cluster's fencing and no-quorum-policy? */
+/* Is that because some set of nodes has no answer at all? `capture --nodes-out` supplies those. */
+bool scenario_placement_lacks_sets(const struct scenario *scenario, uint32_t nodes_out);
+
+/* Does a capture lack the token timeout, or, as those of earlier versions do, the fencing? */
 bool scenario_fencing_is_unread(const struct scenario *scenario);
 
 /* From now on one of these times (rising) is drawn, each as likely as the others; they are copied.

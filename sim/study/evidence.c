@@ -83,12 +83,26 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         command = xasprintf("%s --assume typical", subject.command_line);
         break;
     case SIM_MISSING_PLACEMENTS:
+        if (!scenario_placement_lacks_sets(scenario, nodes_out)) {
+            what = xstrdup("the scheduler's answers from every placement that the run can reach, "
+                           "since services contend for room. More questions cover more of them, "
+                           "but may not cover all");
+            command = xasprintf("caucus capture %s --nodes-out %" PRIu32
+                                " --questions 2000 --out new.json",
+                                cluster, nodes_out);
+            break;
+        }
         what = xasprintf("where the scheduler puts services with %" PRIu32 " node%s out", nodes_out,
                          nodes_out == 1 ? "" : "s");
         command = xasprintf("caucus capture %s --nodes-out %" PRIu32 " --out new.json", cluster,
                             nodes_out);
         break;
     case SIM_MISSING_FENCING:
+        if (scenario->detection_guessed) {
+            what = xstrdup("Corosync's token timeout, which a CIB does not contain");
+            command = xstrdup("caucus capture --cib FILE --corosync-conf FILE --out new.json");
+            break;
+        }
         what = xstrdup("the cluster's fencing settings, which earlier versions did not capture");
         command = xasprintf("caucus capture %s --out new.json", cluster);
         break;

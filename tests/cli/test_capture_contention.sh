@@ -22,6 +22,19 @@ asked "contention 21 0"
 ends 1 verify ./c.json --nodes n1 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=1m'
 want "seven nodes have no room for the loss of two" grep -q FAIL out
 
+want "eleven other machines fill five nodes" [ "$(jq .placement.blocked_nodes c.json)" = 5 ]
+
+# Without failback, vm1 and vm2 take both spare nodes of vm3. No answer begins at that placement.
+locations=$(for place in vm1:n1:10 vm1:n5:5 vm1:n7:1 vm2:n2:10 vm2:n6:5 vm2:n4:1 vm3:n3:10 vm3:n5:5 vm3:n6:5 \
+    fence:n7:1 fence:n4:1; do
+    echo "$place" | sed -E "s|(.*):(.*):(.*)|<rsc_location id='\\1-\\2' rsc='\\1' node='\\2' score='\\3'/>|"
+done)
+cluster 7 "$fence$(machines 3 2)" "$locations" placement-strategy=utilization symmetric-cluster=false
+asked "contention 21 0"
+ends 1 verify ./c.json --nodes n1,n2 --failback-mode NoFailback --faults 1 --jobs 1 --fault-kinds crash \
+    --require 'down:vm3<=2m' --format json
+want "an answer from another placement is no evidence" grep -q 'from every placement' out
+
 cluster 4 "$fence$(machines 2)" "$(apart 2)"
 asked "contention 0 0" --questions 0
 asked "contention 6 4" --questions 0 --nodes-out 3

@@ -14,9 +14,17 @@ cluster 3 "$(machines 1)" "" stonith-enabled=no no-quorum-policy=Freeze
 capture
 has '.cluster | [.fencing.enabled, .no_quorum_policy, .ignored_options]' '[false, "freeze", null]'
 has .cluster.detection '"8030ms"' # the third node adds 650 ms to the token
+jq 'del(.roles[].unknown)' c.json >timed.json
+ends 1 verify ./timed.json --nodes n2 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=1h' --format json
+want "a guessed token timeout is no evidence" grep -q -e '--corosync-conf FILE' out
 printf 'totem {\ntoken: 30000\ntoken_coefficient: 1000\nconsensus: 40000\n}\n' >corosync.conf
 capture --corosync-conf corosync.conf
 has .cluster.detection '"71000ms"'
+has .cluster.detection_guessed null
+
+cluster 2 "" "" have-watchdog=true stonith-watchdog-timeout=-1
+capture
+has .cluster.fencing.unknown '"86400000ms"'
 
 cluster 5 "$(machines 1)" "" have-watchdog=true stonith-watchdog-timeout=2min
 capture
@@ -31,6 +39,10 @@ capture
 has '[.nodes[].fencing_delay]' '["8000ms", "1000ms", "30000ms", "never"]'
 has .cluster.fencing '{enabled: true, delay: "5000ms", unknown: "90000ms", priority_delay: "15000ms", action: "off"}'
 has .cluster.no_quorum_policy '"fence"'
+levels="<fencing-level id='l1' target='n1' index='1' devices='a'/><fencing-level id='l2' target='n1' index='2' devices='b'/>"
+sed -i "s|</configuration>|<fencing-topology>$levels</fencing-topology>&|" cib.xml
+capture
+has .cluster.fencing.unknown '"180000ms"'
 capture --fencing-time 12s
 has '.cluster.fencing | [.delay, .unknown]' '["12000ms", null]'
 ends 64 capture --cib cib.xml --fencing-time soon

@@ -28,7 +28,7 @@ compare() { # NAME NODES SPARE
     sort -u all >stopped
     need $((2 - $3)) "stopped services" "$(wc -l <stopped)"
     ends 0 capture --cib cib.xml --fencing-time 5s --out captured.json
-    jq 'del(.measured, .roles[].unknown)' captured.json >c.json # only placement is in question, not durations
+    jq 'del(.measured, .roles[].unknown)' captured.json >c.json # only placement counts
     set -- verify ./c.json --nodes "$updated" --faults 1 --fault-kinds crash --jobs 1
     [ -s stopped ] || ends 0 "$@" --require 'down<=1m'
     while read -r service; do

@@ -150,7 +150,7 @@ static uint32_t first_unasked(const char *limits, const char *sets)
     uint32_t first = 0;
 
     for (uint32_t out = 5; out > 0; out--) {
-        first = scenario_placement_is_unasked(scenario, out) ? out : first;
+        first = scenario_placement_lacks_sets(scenario, out) ? out : first;
     }
     CU_ASSERT_EQUAL(scenario_fencing_is_unread(scenario), strcmp(limits, "unknown") == 0);
     scenario_free(scenario);

@@ -20,6 +20,12 @@ const char *capture_option(const xmlNode *config, const char *name)
     return nvpair_value(xml_child(config, "crm_config"), "cluster_property_set", name);
 }
 
+bool capture_counts_capacity(const xmlNode *config)
+{
+    const char *strategy = capture_option(config, "placement-strategy");
+    return strategy != NULL && strcasecmp(strategy, "default") != 0;
+}
+
 static bool is_default(const char *value, const char *fallback)
 {
     if (streq(fallback, "true") || streq(fallback, "false")) {

@@ -10,8 +10,9 @@
 #include <string.h>
 #include <strings.h>
 
-#define DEVICE_MS       5000  /* assumed */
-#define TIMEOUT_MS      60000 /* the default of stonith-timeout, and of fence_kdump's timeout */
+#define DEVICE_MS       5000     /* assumed */
+#define TIMEOUT_MS      60000    /* the default of stonith-timeout, and of fence_kdump's timeout */
+#define UNBOUNDED_MS    86400000 /* stands for a time that nothing in the CIB limits */
 #define SBD_WATCHDOG_MS INT64_C(5000) /* the default of SBD_WATCHDOG_TIMEOUT */
 
 static bool equals(const char *value, const char *word)
@@ -136,11 +137,32 @@ static cau_msec longest_timeout(const struct capture_fencing *fencing)
     return timeout;
 }
 
+/* Counts the devices in all levels for one target, each of which may run into its timeout. Levels
+ * that select nodes by a pattern or an attribute count for every target. */
+static uint32_t count_attempts(const xmlNode *config)
+{
+    const xmlNode *topology = xml_child(config, "fencing-topology");
+    uint32_t most = 1;
+    EACH(first, topology, "fencing-level")
+    {
+        STRV devices = {0};
+        EACH(level, topology, "fencing-level")
+        {
+            const char *target = xml_attribute(level, "target");
+            if (target == NULL || xml_attribute_is(first, "target", target)) {
+                strv_split(&devices, wire_text(xml_attribute(level, "devices")), ",");
+            }
+        }
+        most = devices.count > most ? devices.count : most;
+    }
+    return most;
+}
+
 static void assume_device_time(struct capture_fencing *fencing, struct cau_text *notes)
 {
     bool sbd = has_sbd_disk(fencing);
     fencing->delay = sbd ? longest_timeout(fencing) : DEVICE_MS;
-    fencing->unknown = sbd ? 0 : longest_timeout(fencing);
+    fencing->unknown = longest_timeout(fencing) * count_attempts(fencing->config);
     cau_text_printf(notes, "fencing: %s %" PRId64 " s; use --fencing-time for the actual time\n",
                     sbd ? "SBD's msgwait is as long as the timeout," : "a device takes",
                     fencing->delay / 1000);
@@ -162,7 +184,7 @@ static void read_watchdog(struct capture_fencing *fencing, cau_msec measured,
     fencing->delay = cau_msec_max(fencing->delay, timeout);
     fencing->watchdog = has_sbd_disk(fencing) ? 0 : timeout / 2;
     if (automatic && measured == 0) {
-        fencing->unknown = longest_timeout(fencing);
+        fencing->unknown = UNBOUNDED_MS;
         cau_text_say(notes, "fencing: SBD_WATCHDOG_TIMEOUT is 5 s; use --fencing-time for twice "
                             "its actual value\n");
     }

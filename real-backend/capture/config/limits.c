@@ -4,8 +4,6 @@
 #include "real-backend/capture/config/cluster_options.h"
 #include "real-backend/seam/nvpair.h"
 
-#include <strings.h>
-
 static bool any_element(const xmlNode *parent, bool (*matches)(const xmlNode *))
 {
     for (const xmlNode *at = parent == NULL ? NULL : parent->children; at != NULL; at = at->next) {
@@ -39,9 +37,8 @@ enum scenario_limits capture_find_limits(const char *cib)
     XML_OWNED *doc = xml_parse(cib);
     const xmlNode *config = xml_child(xml_root(doc), "configuration");
     const xmlNode *constraints = xml_child(config, "constraints");
-    const char *strategy = capture_option(config, "placement-strategy");
-    bool counts_capacity = strategy != NULL && strcasecmp(strategy, "default") != 0;
-    if ((counts_capacity && any_element(xml_child(config, "resources"), needs_capacity)) ||
+    if ((capture_counts_capacity(config) &&
+         any_element(xml_child(config, "resources"), needs_capacity)) ||
         any_element(constraints, is_anti_colocation)) {
         return LIMITS_CONTENTION;
     }
