@@ -1,5 +1,6 @@
 /* sim/study/verify: snapshots, the numbering of placements, parts, and crashes of a worker. */
 #include "sim/study/verify/cases.h"
+#include "sim/study/verify/full_disk.h"
 #include "tests/lib/unit.h"
 
 #include <stdlib.h>
@@ -44,7 +45,11 @@ static bool compare_with_replay(struct verify_id id)
     if (!verify_space_find(&pass.space, id, &placement)) {
         return false;
     }
-    verify_space_run(&pass.space, &placement, &fast, &size);
+    if (id.faults == 1 && placement.faults[0].kind == VERIFY_DISK_FULL) {
+        verify_run_full_disk(&pass.space, &placement, &fast);
+    } else {
+        verify_space_run(&pass.space, &placement, &fast, &size);
+    }
     verify_space_replay(&pass.space, &placement, &whole);
     CU_ASSERT_EQUAL(placement.count, id.faults);
     CU_ASSERT_EQUAL(fast.end, whole.end);
@@ -73,6 +78,11 @@ static void test_a_snapshot_gives_what_a_run_from_the_start_gives(void)
         compared += compare_with_replay((struct verify_id){number, 3});
     }
     CU_ASSERT_TRUE(compared > 600);
+    close_space();
+    open_space(KIND(DISK_FULL), false, 0);
+    for (uint64_t number = 0; number < pass.space.plain.size; number++) {
+        CU_ASSERT_TRUE(compare_with_replay((struct verify_id){number, 1}));
+    }
     close_space();
 }
 

@@ -225,10 +225,10 @@ static int trim_budget(struct verify_timings *timings)
         return 0;
     }
     struct verify_timings probe = *timings;
-    probe.search.faults = 1;
+    probe.search.budget = 0;
     probe.search.shard = probe.search.shards = 0;
     int code = verify_search_with_progress(&probe);
-    probe.search.faults = search->faults;
+    probe.search.budget = search->budget;
     while (code == 0 && probe.search.budget > 0 && verify_timings_have_all_pairs(&probe)) {
         search->budget = probe.search.budget;
         probe.search.budget = probe.search.budget * 7 / 8;

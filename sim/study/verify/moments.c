@@ -19,6 +19,7 @@ void verify_moments_done(struct verify_moments *moments)
     free(moments->nodes);
     free(moments->list);
     free(moments->steps);
+    free(moments->writes);
 }
 
 /* A moment that is like the last one. */
@@ -140,6 +141,25 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
     if (changed && moments->count > 0) {
         *ARRAY_APPEND(moments->steps, moments->step_count) =
             (struct verify_step){moments->count - 1, record->node, state};
+    }
+}
+
+void verify_moments_operation(struct verify_moments *moments, const struct sim_operation *op)
+{
+    if (moments->nodes == NULL || (op->kind != CAU_ACT_STAGE && op->kind != CAU_ACT_INSTALL)) {
+        return;
+    }
+    if (op->result == NULL) {
+        *ARRAY_APPEND(moments->writes, moments->write_count) =
+            (struct verify_write){op->at, SIM_NEVER, op->node};
+        return;
+    }
+    for (uint32_t i = 0; op->result->code == CAU_RC_OK && i < moments->write_count; i++) {
+        struct verify_write *write = &moments->writes[i];
+        if (write->node == op->node && write->from == op->sent_at && write->to == SIM_NEVER) {
+            write->to = op->at;
+            return;
+        }
     }
 }
 

@@ -32,6 +32,13 @@ struct verify_step {
     uint8_t state; /* enum cau_node_state */
 };
 
+/* A download or installation, from its request to its result; `to` is SIM_NEVER unless it
+ * succeeded. */
+struct verify_write {
+    sim_nsec from, to;
+    uint32_t node;
+};
+
 /* Without `nodes` the moments are only counted, and the struct may be copied. */
 struct verify_moments {
     sim_nsec from, last;
@@ -44,7 +51,8 @@ struct verify_moments {
     struct verify_when current;
     struct verify_moment *list;
     struct verify_step *steps;
-    uint32_t step_count;
+    struct verify_write *writes;
+    uint32_t step_count, write_count;
 };
 
 /* Keeps a list from now on. */
@@ -57,6 +65,7 @@ void verify_moments_restart(struct verify_moments *moments, sim_nsec from);
 void verify_moments_event(struct verify_moments *moments, const struct sim_event *event);
 void verify_moments_record(struct verify_moments *moments, sim_nsec now,
                            const struct cau_record *record);
+void verify_moments_operation(struct verify_moments *moments, const struct sim_operation *op);
 void verify_moments_end(struct verify_moments *moments, sim_nsec end);
 
 #endif

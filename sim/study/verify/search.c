@@ -3,6 +3,7 @@
 #include "sim/study/verify/search.h"
 
 #include "sim/study/pool.h"
+#include "sim/study/verify/full_disk.h"
 
 #include <stdlib.h>
 
@@ -52,7 +53,11 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
         verify_space_split(space, id.number, &fault, &moment);
         idle = &space->idle[fault];
     }
-    verify_space_run(space, &placement, &measures, &row->extensions);
+    if (search->faults == 1 && id.faults == 1 && placement.faults[0].kind == VERIFY_DISK_FULL) {
+        verify_run_full_disk(space, &placement, &measures);
+    } else {
+        verify_space_run(space, &placement, &measures, &row->extensions);
+    }
     verify_judge(&space->judge, &placement, &measures, idle, &row->result);
     row->guessed_out = measures.guessed_out;
     row->unpatched = measures.unpatched;

@@ -137,6 +137,7 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     verify_catalog_init(&ret->catalog, &ret->base.scenario, options->kinds, options->permanent);
     ret->idle = xcalloc(ret->catalog.count, sizeof *ret->idle);
     course_init(ret, &none, &ret->plain, &planned);
+    ret->full_disk = xcalloc(ret->plain.moments.write_count, sizeof *ret->full_disk);
     verify_judge_init(&ret->judge, &ret->base, options->seed, &planned);
     if (sim_timing_is_about_restarts(options->timing)) {
         keep_departures(&ret->plain.moments, options->timing.kind == SIM_TIMING_OVERLAP ? 1 : 2);
@@ -158,6 +159,10 @@ void verify_space_done(struct verify_space *space)
         free(space->idle[i].down);
     }
     free(space->idle);
+    for (uint32_t i = 0; i < space->plain.moments.write_count; i++) {
+        free(space->full_disk[i].down);
+    }
+    free(space->full_disk);
     verify_moments_done(&space->plain.moments);
     verify_moments_done(&space->drawn.moments);
     verify_judge_done(&space->judge);

@@ -38,9 +38,10 @@ struct verify_space {
     struct verify_base base;
     struct verify_catalog catalog;
     struct verify_judge judge;
-    struct verify_course plain;   /* without faults */
-    struct verify_measures *idle; /* by fault of the catalog: see verify_judge */
-                                  /* What consecutive numbers share. */
+    struct verify_course plain;        /* without faults */
+    struct verify_measures *idle;      /* by fault of the catalog: see verify_judge */
+    struct verify_measures *full_disk; /* by write of `plain`: see full_disk.h */
+                                       /* What consecutive numbers share. */
     struct verify_course drawn;
     struct verify_id drawn_id;
     uint64_t drawn_first;

@@ -54,6 +54,7 @@ static void on_operation(void *ctx, const struct sim_world *world, const struct 
     if (!trial->over) {
         const struct sim_watch *checker = sim_checker_watch(trial->checker);
         checker->operation(checker->ctx, world, op);
+        verify_moments_operation(&trial->moments, op);
     }
 }
 
