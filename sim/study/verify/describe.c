@@ -25,6 +25,9 @@ static void append_moment(struct cau_text *text, const struct scenario *scenario
     const char *clause = cau_state_text(when->state)->clause;
     if (when->node == CAU_NO_NODE) {
         cau_text_say(text, " as the run begins");
+    } else if (when->state == CAU_NODE_RESTARTING && when->restarting > 1) {
+        cau_text_printf(text, " while %s and %" PRIu32 " more restart",
+                        scenario->nodes[when->node].name, when->restarting - 1);
     } else if (clause != NULL) {
         cau_text_printf(text, " while %s %s", scenario->nodes[when->node].name, clause);
     } else {
@@ -111,10 +114,6 @@ void verify_describe_faults(struct cau_text *text, const struct scenario *scenar
         append_fault(text, scenario, &placement->faults[i], verify_happens_anyway(result));
     }
     cau_text_say(text, placement->count == 0 ? "nothing fails" : "");
-    if (placement->count == 1 && result->harm == VERIFY_QUORUM &&
-        placement->faults[0].when.absent > 1) {
-        cau_text_printf(text, ", with %" PRIu32 " nodes down", placement->faults[0].when.absent);
-    }
     if (result->timing.kind == SIM_TIMING_STRAGGLER) {
         cau_text_printf(text, " (%s as straggler)", scenario->nodes[result->timing.node].name);
     } else if (result->timing.kind != SIM_TIMING_TYPICAL) {

@@ -68,10 +68,11 @@ static inline sim_nsec verify_rejoining_cut(const struct scenario *scenario)
 /* A point in a run, and the node state that describes it best. */
 struct verify_when {
     sim_nsec at;
-    sim_nsec since;  /* when the node entered the state */
-    uint32_t node;   /* CAU_NO_NODE: no node has reported a state yet */
-    uint32_t absent; /* nodes whose cluster software does not run */
-    uint8_t state;   /* enum cau_node_state */
+    sim_nsec since;      /* when the node entered the state */
+    uint32_t node;       /* CAU_NO_NODE: no node has reported a state yet */
+    uint32_t absent;     /* nodes whose cluster software does not run */
+    uint32_t restarting; /* nodes in that state */
+    uint8_t state;       /* enum cau_node_state */
 };
 
 static inline bool verify_is_out(const struct verify_when *when)

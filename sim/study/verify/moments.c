@@ -115,6 +115,9 @@ static void note_state(struct verify_moments *moments, sim_nsec now, uint32_t no
             moments->current = moments->nodes[i];
         }
     }
+    for (uint32_t i = 0; i < moments->node_count; i++) {
+        moments->current.restarting += moments->nodes[i].state == CAU_NODE_RESTARTING;
+    }
 }
 
 /* The end of a node's turn has no record of status, only the node's result. */
