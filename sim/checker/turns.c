@@ -199,7 +199,9 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
         !record->transient) {
         note_try(turn, record);
     }
-    if (record->state == turn->state || record->transient || record->why == CAU_WHY_WARN_AFTER) {
+    bool is_notice = record->why == CAU_WHY_WARN_AFTER ||
+                     (record->why == CAU_WHY_FEATURE_SET && record->state >= CAU_NODE_EXCLUDED);
+    if (record->state == turn->state || record->transient || is_notice) {
         turn->in_doubt |= record->transient && record->why == CAU_WHY_SUSPEND_FAILED;
         return;
     }
