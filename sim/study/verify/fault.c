@@ -95,7 +95,7 @@ static void add_each_duration(const struct builder *builder, enum verify_kind ki
 {
     if ((kind == VERIFY_ISOLATE || kind == VERIFY_SITE_LINK) && builder->scenario->fencing &&
         builder->catalog->duration_count > 1) {
-        add(builder, kind, target, 0, verify_rejoining_cut(builder->scenario));
+        add(builder, kind, target, 1, verify_rejoining_cut(builder->scenario));
     }
     for (uint32_t i = 0; i < builder->catalog->duration_count; i++) {
         add(builder, kind, target, 0, builder->catalog->durations[i]);

@@ -12,7 +12,7 @@
 enum verify_kind {
     VERIFY_CRASH, /* target: a node */
     VERIFY_HANG,
-    VERIFY_ISOLATE,
+    VERIFY_ISOLATE, /* detail, also of a site link: 1 for verify_rejoining_cut */
     VERIFY_DISK_FULL,
     VERIFY_NO_RETURN,
     VERIFY_UPDATE_FAILS,  /* target: an update; detail: how often on each node, 0 for always */
