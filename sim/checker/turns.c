@@ -130,6 +130,18 @@ static void on_finished(struct sim_checker *c, const struct cau_record *record)
     }
 }
 
+/* A crash did the restart that the node owed: in standby before the order arrived, or while storage
+ * held up its drain. */
+static bool was_restarted_by_a_fault(const struct sim_checker *c, const struct cau_record *record)
+{
+    const struct turn_state *turn = &c->turns[record->node];
+    if (record->state == CAU_NODE_VERIFYING) {
+        return turn->state == CAU_NODE_RESTARTING;
+    }
+    return record->state == CAU_NODE_POST_GATE && turn->degraded_at > 0 &&
+           c->nodes[record->node].lost_at > turn->degraded_at;
+}
+
 /* Follows the node's attempts. The scan and download that follow each locking are no turn. */
 static void on_state_change(struct sim_checker *c, const struct cau_record *record)
 {
@@ -162,9 +174,7 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
     }
     if (record->state == CAU_NODE_SCANNING) {
         turn->plugins.failed = 0;
-    } else if (record->state == CAU_NODE_VERIFYING && turn->state == CAU_NODE_RESTARTING &&
-               !turn->worked) {
-        /* It was in standby already, and a crash restarted it before the order arrived. */
+    } else if (!turn->worked && was_restarted_by_a_fault(c, record)) {
         turn->canary = c->run.worked++ < run_options(c)->policy.canary;
         turn->worked = true;
         turn->worked_at = turn->since;
