@@ -10,6 +10,12 @@ static bool returned_undisturbed(const struct sim_checker *c, uint32_t node)
            MAX(c->last_fault, c->last_loss) < turn->worked_at && !c->quorum_was_lost;
 }
 
+static bool hold_has_expired(const struct sim_checker *c, uint32_t node, sim_nsec now)
+{
+    const cau_msec day = 86400000;
+    return (now - c->turns[node].resumed_at) / MS - day >= run_options(c)->policy.recover_limit_ms;
+}
+
 /* A service has lost its primary on a node that is in service. */
 static void check_demotion(struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *event)
@@ -33,7 +39,7 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
             return; /* the failback to a replica that has caught up */
         }
         if (!role.in_sync && c->scenario->roles[service->roles[i]].probed &&
-            returned_undisturbed(c, role.node)) {
+            returned_undisturbed(c, role.node) && !hold_has_expired(c, role.node, event->at)) {
             lagging = role.node;
         }
     }
