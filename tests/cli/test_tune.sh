@@ -83,7 +83,7 @@ jq 'del(.faults) | del(.updates[].failure) | del(.roles)' "$scenarios/six-nodes.
 small 1 quiet.json --vary max_parallel_nodes=1..2 --hold site_aware_updating_order --out quiet
 want "a single fault may not cost quorum" stays
 want "the report says what speed would cost" \
-    grep -q '^Rejected   a policy that saves [0-9]* %, because quorum is lost if site leeds is cut off .* restarts:$' out
+    grep -q '^Rejected   a policy that saves [0-9]* %, because quorum is lost if site leeds is cut off .* and 1 more restart' out
 want "so does the table" [ "$(cell quiet rejected max_parallel_nodes=2)" = fault ]
 small 0 quiet.json --vary max_parallel_nodes=1..2 --out ordered
 want "an order of sites makes two at once safe: $(cat out)" grep -q 'site.aware.updating.order' out
