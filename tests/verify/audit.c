@@ -55,6 +55,9 @@ static void append_roles(struct cau_text *text, uint32_t nodes)
 static struct scenario *generate(void)
 {
     uint32_t nodes = between(3, 8), sites = between(1, MIN(4, nodes));
+    if (sites == 0) {
+        abort();
+    }
     bool witness = nodes % 2 == 0 && between(0, 1) == 0;
     bool weighted = !witness && between(0, 3) == 0;
     CAU_OWNED char *why = NULL;
