@@ -221,17 +221,16 @@ static int execute(void *request)
     CAU_AT_END(tune_space_done) struct tune_space space;
     tune_space_init(&space, question->scenario);
     CAU_AT_END(tune_done)
-    struct tune tune = {
-        .space = &space,
-        .required = &arguments->required,
-        .subject = {question->subject, question_is_live(question), question->command_line},
-        .quantile = arguments->quantile,
-        .candidates = arguments->candidates,
-        .runs = arguments->runs,
-        .test_runs = arguments->held_out,
-        .jobs = question->jobs,
-        .again = question_again(question),
-        .stop = &stopped};
+    struct tune tune = {.space = &space,
+                        .required = &arguments->required,
+                        .subject = question_subject(question),
+                        .quantile = arguments->quantile,
+                        .candidates = arguments->candidates,
+                        .runs = arguments->runs,
+                        .test_runs = arguments->held_out,
+                        .jobs = question->jobs,
+                        .again = question_again(question),
+                        .stop = &stopped};
     tune.again.seed = question->seed;
     tune.again.engine = "heap";
     tune_limits_init(&tune.limits, arguments->required.sampled, arguments->required.sampled_count);

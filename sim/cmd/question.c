@@ -4,6 +4,7 @@
 #include "core/util/file.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
+#include "scenarios/format/write.h"
 #include "sim/run/room.h"
 #include "sim/study/estimate.h"
 
@@ -159,6 +160,20 @@ const char *question_engine(const struct question *question, const struct scenar
                                 question->engine == NULL ? "SimGrid is not available"
                                                          : "the heap engine does not model it");
     return engine;
+}
+
+static bool has_secrets(const struct scenario *scenario)
+{
+    CAU_OWNED char *full = scenario_write(scenario);
+    CAU_OWNED char *redacted = scenario_write_redacted(scenario);
+    return strcmp(full, redacted) != 0;
+}
+
+struct sim_subject question_subject(const struct question *question)
+{
+    bool hide = question->over.count > 0 && has_secrets(question->scenario);
+    return (struct sim_subject){question->subject, question_is_live(question),
+                                hide ? "caucus ..." : question->command_line};
 }
 
 void question_choose_engine(const struct question *question, const struct scenario *scenario,

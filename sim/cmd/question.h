@@ -8,6 +8,7 @@
 #include "core/driver/output.h"
 #include "sim/rivals/rivals.h"
 #include "sim/study/again.h"
+#include "sim/study/evidence.h"
 
 /* Must be the first member of what a command's flags are read into. */
 struct question {
@@ -66,6 +67,10 @@ bool question_is_live(const struct question *question);
 /* Reads the file or captures the cluster, with the given options as its policy, and fills in the
  * scenario, the seed and who decides. */
 int question_load(struct question *question);
+
+/* For the advice in a verdict. Verdicts go into pages, so the command line is omitted if it may
+ * hold a secret. */
+struct sim_subject question_subject(const struct question *question);
 
 /* How `caucus simulate` replays one of its runs; without a `scenario` for a live cluster. */
 struct sim_again question_again(const struct question *question);

@@ -68,16 +68,15 @@ int required_parse(struct sim_requirements *required, const struct question *que
 struct sim_estimate_options required_options(const struct sim_requirements *required,
                                              const struct question *question)
 {
-    return (struct sim_estimate_options){
-        .scenario = question->scenario,
-        .engine = "heap",
-        .requirements = required->sampled,
-        .requirement_count = required->sampled_count,
-        .subject = {question->subject, question_is_live(question), question->command_line},
-        .runs_flag = "--runs",
-        .seed = question->seed,
-        .jobs = question->jobs,
-        .again = question_again(question)};
+    return (struct sim_estimate_options){.scenario = question->scenario,
+                                         .engine = "heap",
+                                         .requirements = required->sampled,
+                                         .requirement_count = required->sampled_count,
+                                         .subject = question_subject(question),
+                                         .runs_flag = "--runs",
+                                         .seed = question->seed,
+                                         .jobs = question->jobs,
+                                         .again = question_again(question)};
 }
 
 uint32_t required_least_runs(const struct sim_estimate_options *options)

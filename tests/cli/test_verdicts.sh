@@ -46,6 +46,9 @@ jq '.policy.soak = "20m"' captured.json >soak.json
 tune 1 tune soak.json --require 'P(quorum_lost)<10%' --vary soak=1m,5m
 line 1 '^No recommendation: it is not known'
 
+ends 1 forecast captured.json --runs 10 --require 'P(failed)<50%' --gate 'command=check hunter2' --out secret
+want "the advice repeats no secret" [ -z "$(grep -rl hunter2 secret out)" ]
+
 echo "an unmeasured duration matters only if its timeout changes the verdict"
 jq '.roles[0].unknown.stop = "10m"' three.json >unknown.json
 ends 1 forecast unknown.json --runs 100 --require 'P(down:db>5m)<10%' --require 'P(down:db>1h)<10%' --format json
