@@ -18,6 +18,11 @@ bool sim_lacks_rates(const struct scenario *scenario)
     return scenario->captured;
 }
 
+bool sim_lacks_votes(const struct scenario *scenario)
+{
+    return scenario->captured && scenario->detection_guessed;
+}
+
 void sim_append_ignored_options(struct cau_text *text, const char *label,
                                 const struct scenario *scenario)
 {
@@ -97,9 +102,10 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         command = xasprintf("caucus capture %s --nodes-out %" PRIu32 " --out new.json", cluster,
                             nodes_out);
         break;
+    case SIM_MISSING_VOTES:
     case SIM_MISSING_FENCING:
         if (scenario->detection_guessed) {
-            what = xstrdup("Corosync's token timeout, which a CIB does not contain");
+            what = xstrdup("Corosync's votes and token timeout, which a CIB does not contain");
             command = xstrdup("caucus capture --cib FILE --corosync-conf FILE --out new.json");
             break;
         }

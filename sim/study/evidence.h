@@ -10,6 +10,7 @@ enum sim_missing {
     SIM_MISSING_RUN,        /* no node was taken out of service */
     SIM_MISSING_RATES,      /* see sim_lacks_rates */
     SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
+    SIM_MISSING_VOTES,      /* see sim_lacks_votes */
     SIM_MISSING_FENCING,    /* see scenario_fencing_is_unread */
     SIM_MISSING_DURATIONS,  /* the verdict is different with SIM_TIMING_UNMEASURED */
 };
@@ -23,6 +24,9 @@ struct sim_subject {
 
 /* Is it a captured cluster in which no node, link or witness ever fails at random? */
 bool sim_lacks_rates(const struct scenario *scenario);
+
+/* Was it captured without a corosync.conf, so that votes and quorum settings are guesses? */
+bool sim_lacks_votes(const struct scenario *scenario);
 
 /* Appends a line that names the cluster options that the model ignores, if there are any. */
 void sim_append_ignored_options(struct cau_text *text, const char *label,

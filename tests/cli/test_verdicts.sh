@@ -49,6 +49,12 @@ line 1 '^No recommendation: it is not known'
 ends 1 forecast captured.json --runs 10 --require 'P(failed)<50%' --gate 'command=check hunter2' --out secret
 want "the advice repeats no secret" [ -z "$(grep -rl hunter2 secret out)" ]
 
+echo "a CIB alone does not have the votes"
+jq '.cluster.detection_guessed = true' captured.json >cib.json
+ends 1 verify cib.json --faults 1 --fault-kinds no_return --assume typical --runs 100 --format json \
+    --require quorum --require 'P(quorum_lost)<50%'
+is '[.Requirements[].Command | test("--corosync-conf")]' '[true,true]'
+
 echo "an unmeasured duration matters only if its timeout changes the verdict"
 jq '.roles[0].unknown.stop = "10m"' three.json >unknown.json
 ends 1 forecast unknown.json --runs 100 --require 'P(down:db>5m)<10%' --require 'P(down:db>1h)<10%' --format json

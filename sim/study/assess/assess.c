@@ -146,6 +146,9 @@ static enum sim_missing find_missing(const struct sim_estimate_options *options,
     if (sim_lacks_rates(options->scenario)) {
         return SIM_MISSING_RATES;
     }
+    if (requirement->event == CAMPAIGN_QUORUM_LOST && sim_lacks_votes(options->scenario)) {
+        return SIM_MISSING_VOTES;
+    }
     if (requirement->event != CAMPAIGN_QUORUM_LOST && estimate->unasked_out > 0 &&
         sim_verdict_of(&estimate->possible[index], requirement->below) != SIM_PASS) {
         return SIM_MISSING_PLACEMENTS;

@@ -24,6 +24,9 @@ static enum sim_missing find_missing(const struct verify_timings *timings, uint3
     if (!timings->search.space->judge.planned.took_node_out) {
         return SIM_MISSING_RUN;
     }
+    if (requirement->quantity == SIM_NO_QUORUM && sim_lacks_votes(scenario)) {
+        return SIM_MISSING_VOTES;
+    }
     if (requirement->quantity != SIM_NO_QUORUM && *ret_nodes_out > 0 &&
         scenario_placement_is_unasked(scenario, *ret_nodes_out)) {
         return SIM_MISSING_PLACEMENTS;
