@@ -5,17 +5,22 @@
 
 #include <inttypes.h>
 
-bool sim_lacks_rates(const struct scenario *scenario)
+bool sim_can_lose_votes(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         enum scenario_fault_kind kind = scenario->faults[i].kind;
         if (scenario->faults[i].when.repeats &&
             (kind == FAULT_CRASH || kind == FAULT_HANG || kind == FAULT_POWER_OFF ||
              kind == FAULT_ISOLATE || kind == FAULT_PARTITION || kind == FAULT_WITNESS_LOST)) {
-            return false;
+            return true;
         }
     }
-    return scenario->captured;
+    return false;
+}
+
+bool sim_lacks_rates(const struct scenario *scenario)
+{
+    return scenario->captured && !sim_can_lose_votes(scenario);
 }
 
 bool sim_lacks_votes(const struct scenario *scenario)

@@ -22,7 +22,10 @@ struct sim_subject {
     const char *command_line; /* for a shell; needed to judge probabilities */
 };
 
-/* Is it a captured cluster in which no node, link or witness ever fails at random? */
+/* Does any node, link or witness fail at random? */
+bool sim_can_lose_votes(const struct scenario *scenario);
+
+/* Is it a captured cluster in which none does? */
 bool sim_lacks_rates(const struct scenario *scenario);
 
 /* Was it captured without a corosync.conf, so that votes and quorum settings are guesses? */

@@ -55,6 +55,11 @@ ends 1 verify cib.json --faults 1 --fault-kinds no_return --assume typical --run
     --require quorum --require 'P(quorum_lost)<50%'
 is '[.Requirements[].Command | test("--corosync-conf")]' '[true,true]'
 
+echo "failing updates say nothing about quorum"
+jq '.updates[0].failure = 0.1' three.json >updates.json
+ends 0 forecast updates.json --runs 100 --require 'P(quorum_lost)<10%'
+line 1 'PASS: .*no node, link or witness fails'
+
 echo "an unmeasured duration matters only if its timeout changes the verdict"
 jq '.roles[0].unknown.stop = "10m"' three.json >unknown.json
 ends 1 forecast unknown.json --runs 100 --require 'P(down:db>5m)<10%' --require 'P(down:db>1h)<10%' --format json

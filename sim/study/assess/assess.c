@@ -197,6 +197,10 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
     }
     if (complete && verdict == SIM_PASS && !sim_has_failures(options->scenario)) {
         cau_text_say(&detail, "; no faults were simulated, since the scenario has none");
+    } else if (complete && verdict == SIM_PASS &&
+               options->requirements[index].event == CAMPAIGN_QUORUM_LOST &&
+               !sim_can_lose_votes(options->scenario)) {
+        cau_text_say(&detail, "; no node, link or witness fails at random in this scenario");
     }
     return sim_judge_evidence(verdict == SIM_FAIL, verdict == SIM_PASS, detail.data, missing,
                               estimate->unasked_out, options->scenario, options->subject);
