@@ -67,6 +67,17 @@ static char *describe_gain(const struct verify_timings *changed, const struct ve
                : NULL;
 }
 
+/* A run that broke an invariant is in no group, so it may hide the harm. */
+static bool has_defect(const struct verify_timings *timings)
+{
+    for (uint32_t i = 0; i < timings->count; i++) {
+        if (timings->passes[i].findings->defect_count > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void offer(struct verify_case *one, const char *flag, const struct verify_timings *present,
                   const struct verify_timings *changed)
 {
@@ -75,7 +86,7 @@ static void offer(struct verify_case *one, const char *flag, const struct verify
     sim_nsec start = present->search.space->base.scenario.coordinators[0].start;
     CAU_OWNED char *gain = describe_gain(changed, &one->result);
     char spans[2][CAU_UNIT_MAX];
-    if (gain == NULL || after->unpatched > before->unpatched) {
+    if (gain == NULL || after->unpatched > before->unpatched || has_defect(changed)) {
         return;
     }
     forecast_span(before->end - start, spans[0]);
