@@ -5,6 +5,7 @@
 #include "sim/run/run.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/stats/measures.h"
+#include "sim/study/timing.h"
 
 #include <math.h>
 #include <string.h>
@@ -240,29 +241,21 @@ static void list_order(struct forecast *ret, const struct sim_outcome *outcome, 
     }
 }
 
-/* Another one, to be changed. */
-static struct scenario *copy_of(const struct scenario *scenario, char **reterr_why)
-{
-    CAU_OWNED char *text = scenario_write(scenario);
-    struct scenario *copy = scenario_read(text, strlen(text), NULL, reterr_why);
-    for (uint32_t i = 0; copy != NULL && i < copy->node_count; i++) { /* no new estimate */
-        copy->nodes[i].turn_ms = scenario->nodes[i].turn_ms;
-        copy->nodes[i].turn_policy = scenario->nodes[i].turn_policy;
-    }
-    return copy;
-}
-
 /* The typical run, which ended at `end`, again with timeouts in place of unknown durations. */
 static int find_bounds(struct forecast *ret, const struct sim_estimate_options *options,
                        sim_nsec end, char **reterr_why)
 {
-    struct scenario *slow = copy_of(options->scenario, reterr_why);
+    CAU_AT_END(sim_view_done) struct scenario slow;
+    sim_view_init(&slow, options->scenario);
+    for (uint32_t i = 0; i < slow.node_count; i++) { /* keeps the estimates of the turns */
+        slow.nodes[i].turn_policy = options->scenario->nodes[i].turn_policy;
+    }
     struct watcher watcher = {0};
     struct sim_outcome outcome;
-    int rc = slow == NULL ? -1 : 0;
-    if (slow != NULL && forecast_assume_timeouts(slow) &&
-        (rc = watch_run(&watcher, slow, options->seed, ret->typical, &outcome, reterr_why)) == 0) {
-        for (uint32_t i = 0; i < slow->service_count; i++) {
+    int rc = 0;
+    if (forecast_assume_timeouts(&slow) &&
+        (rc = watch_run(&watcher, &slow, options->seed, ret->typical, &outcome, reterr_why)) == 0) {
+        for (uint32_t i = 0; i < slow.service_count; i++) {
             sim_nsec down = watcher.services.services[i].down;
             ret->services[i].at_most = down > ret->services[i].down ? down : ret->services[i].down;
         }
@@ -270,7 +263,6 @@ static int find_bounds(struct forecast *ret, const struct sim_estimate_options *
         sim_outcome_done(&outcome);
     }
     forecast_watch_clear(&watcher.services);
-    scenario_free(slow);
     return rc;
 }
 

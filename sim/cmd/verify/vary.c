@@ -111,8 +111,8 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
         " single faults at every moment. They are not equally likely, so the\n"
         "           percentages are not probabilities. Node counts are means. The downtime is "
         "that\n           of the longest outage that ends. All columns except \"Run finishes\" "
-        "count each\n           fault at its worst moment. Time without a spare copy is that of no "
-        "fault.\n%s",
+        "count each\n           fault at its worst moment. Time without a spare copy is for a "
+        "fault-free run.\n%s",
         faults,
         search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
                            : "");

@@ -172,6 +172,13 @@ static const char *advise(const struct scenario *scenario, const struct verify_r
     return NULL;
 }
 
+static bool shares_remedy(const struct verify_result *a, const struct verify_result *b)
+{
+    return a->placement.count == b->placement.count &&
+           a->placement.faults[0].kind == b->placement.faults[0].kind && a->harm == b->harm &&
+           (a->harm == VERIFY_QUORUM || verify_compare(a, b) == 0);
+}
+
 int verify_remedies_find(const struct verify_timings *timings, struct verify_cases *cases,
                          char **reterr_why)
 {
@@ -183,10 +190,7 @@ int verify_remedies_find(const struct verify_timings *timings, struct verify_cas
             continue;
         }
         const struct verify_case *first = cases->list;
-        while (first->result.harm != result->harm ||
-               (result->harm != VERIFY_QUORUM && verify_compare(&first->result, result) != 0) ||
-               first->result.placement.count != 1 ||
-               first->result.placement.faults[0].kind != result->placement.faults[0].kind) {
+        while (!shares_remedy(&first->result, result)) {
             first++;
         }
         if (first != one) { /* the same search would be repeated */

@@ -50,7 +50,7 @@ static bool overlap_costs_quorum(const struct verify_timings *timings)
     return false;
 }
 
-static bool has_assumed_turns(const struct scenario *scenario)
+static bool lacks_update_times(const struct scenario *scenario)
 {
     return scenario->captured &&
            (scenario->measured.restarts == 0 || scenario->measured.installs == 0);
@@ -103,7 +103,7 @@ static struct sim_judgement judge(const struct verify_worst *worst, uint32_t ind
     CAU_TEXT(detail);
     if (violation != NULL) {
         verify_describe_case(&detail, scenario, violation);
-        if (violation->measure->quantity == SIM_DURATION && has_assumed_turns(scenario)) {
+        if (violation->measure->quantity == SIM_DURATION && lacks_update_times(scenario)) {
             violation = NULL;
             missing = SIM_MISSING_DURATIONS;
         }
@@ -129,7 +129,6 @@ int verify_worst_conclude(struct verify_worst *worst, struct sim_subject subject
     }
     for (uint32_t i = 0; i < worst->timings.search.requirement_count; i++) {
         worst->judgements[i] = judge(worst, i, subject);
-        worst->verdict = sim_verdict_worse(worst->verdict, worst->judgements[i].verdict);
     }
     return 0;
 }

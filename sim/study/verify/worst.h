@@ -10,7 +10,6 @@ struct verify_worst {
     struct verify_timings timings;
     struct verify_cases cases;
     struct sim_judgement judgements[SIM_REQUIREMENTS_MAX]; /* by requirement */
-    enum sim_verdict verdict;                              /* the worst of those */
     bool defect;
 };
 
