@@ -113,7 +113,7 @@ caucus_library(cli core/cli LINK caucus_driver ${MATH_LIBRARY})
 caucus_library(scenarios scenarios/format LINK caucus_cli caucus_driver PkgConfig::CJSON PkgConfig::LIBXML)
 
 caucus_library(stats sim/study/stats LINK caucus_cli PkgConfig::GSL ${MATH_LIBRARY})
-caucus_library(analysis analysis LINK caucus_cli caucus_driver PkgConfig::CJSON ${MATH_LIBRARY})
+caucus_library(analysis analysis analysis/output LINK caucus_cli caucus_driver PkgConfig::CJSON ${MATH_LIBRARY})
 caucus_library(campaign_report analysis/campaign LINK caucus_analysis caucus_stats caucus_cli)
 caucus_library(tune_report analysis/tune LINK caucus_analysis caucus_stats caucus_cli)
 caucus_library(verify_report analysis/verify LINK caucus_analysis caucus_cli)

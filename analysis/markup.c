@@ -108,21 +108,27 @@ void markup_begin_styled_page(FILE *to, const char *title, const char *more_styl
 
 void markup_end_page(FILE *to)
 {
-    fputs("</main>\n</body>\n</html>\n", to);
+    fputs(MARKUP_PAGE_END, to);
 }
 
 void markup_begin_table(FILE *to, const char *heading, const char *columns)
 {
     markup_say(to, "<h2>%s</h2>\n", heading);
+    markup_begin_bare_table(to, heading, columns);
+}
+
+void markup_begin_bare_table(FILE *to, const char *name, const char *columns)
+{
     markup_say(to,
                "<div class=\"scroll\" role=\"region\" tabindex=\"0\" aria-label=\"%s\"><table>\n"
                "<thead><tr>",
-               heading);
+               name);
     while (*columns) {
         size_t size = strcspn(columns, "|");
         bool number = *columns == '#';
-        fprintf(to, "<th scope=\"col\"%s>%.*s</th>", number ? " class=\"n\"" : "",
-                (int)size - number, columns + number);
+        CAU_OWNED char *title = xstrndup(columns + number, size - number);
+        fprintf(to, "<th scope=\"col\"%s>", number ? " class=\"n\"" : "");
+        markup_say(to, "%s</th>", title);
         columns += size + (columns[size] == '|');
     }
     fputs("</tr></thead>\n<tbody>\n", to);

@@ -1,6 +1,7 @@
 #include "core/cli/terminal.h"
 
 #include "core/util/owned.h"
+#include "core/util/units.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -21,6 +22,17 @@ bool cau_terminal_open(struct cau_terminal *terminal, int fd)
     }
     terminal->fd = open(path, O_WRONLY | O_NOCTTY | O_NONBLOCK | O_CLOEXEC);
     return terminal->fd >= 0;
+}
+
+uint32_t cau_terminal_width(void)
+{
+    const char *columns = getenv("COLUMNS");
+    struct winsize size = {0};
+    uint64_t width;
+    if (columns == NULL || !cau_whole_read(columns, 1, UINT32_MAX / 2, &width)) {
+        width = ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+    }
+    return width < 40 ? 40 : (uint32_t)width;
 }
 
 bool cau_terminal_colour(void)

@@ -47,7 +47,7 @@ static void write_table(FILE *to, const struct vary_table *table)
         cau_text_printf(&titles, "%s|", vary->axes[i].option->name);
     }
     for (uint32_t i = 0; i < count; i++) {
-        cau_text_printf(&titles, "#%s<br>%s|", vary_table_title(table, shown[i], 0),
+        cau_text_printf(&titles, "#%s %s|", vary_table_title(table, shown[i], 0),
                         vary_table_title(table, shown[i], 1));
     }
     cau_text_say(&titles, table->required->count > 0 ? "Required" : "");

@@ -1,0 +1,77 @@
+/* The answer of a command, written once and rendered both as text that fits the terminal and as a
+ * self-contained HTML page.
+ *
+ * Each call appends a block, and ends the list or table that was open. Arguments are plain text and
+ * never markup; a command in `backquotes` is set as code on the page. */
+#ifndef ANALYSIS_OUTPUT_H
+#define ANALYSIS_OUTPUT_H
+
+#include "core/util/strv.h"
+
+#include <stdio.h>
+
+#define OUTPUT_PRINTF(at) __attribute__((format(printf, at, (at) + 1)))
+
+enum output_target { OUTPUT_TEXT = 1, OUTPUT_PAGE = 2, OUTPUT_BOTH = 3 };
+enum output_tone { OUTPUT_GOOD, OUTPUT_WARNING, OUTPUT_BAD, OUTPUT_NEUTRAL };
+
+struct output;
+
+/* Declares an output that is freed at the end of its block: OUTPUT *out = output_new(...). */
+#define OUTPUT CAU_AT_END(output_free) struct output
+
+/* The title appears only on the page. The text is as wide as cau_terminal_width says. */
+struct output *output_new(const char *title, ...) OUTPUT_PRINTF(1);
+void output_free(struct output **out);
+
+/* Sends the following blocks to one format only, or to both. Returns the previous target. */
+enum output_target output_select(struct output *out, enum output_target target);
+
+/* Starts a section. The text gets only an empty line. */
+void output_heading(struct output *out, const char *heading);
+
+/* The main statement, which the page emphasizes. */
+void output_lead(struct output *out, enum output_tone tone, const char *format, ...)
+    OUTPUT_PRINTF(3);
+void output_paragraph(struct output *out, const char *format, ...) OUTPUT_PRINTF(2);
+void output_item(struct output *out, const char *format, ...) OUTPUT_PRINTF(2); /* of a list */
+
+/* "REQUIREMENT: VERDICT: REASON", in the color of PASS, FAIL or anything else. */
+void output_verdict(struct output *out, const char *requirement, const char *verdict,
+                    const char *reason);
+
+/* Paragraphs, one for each line of the text, behind a label of up to 10 columns. An empty text adds
+ * nothing. A label that is empty or equals the previous one continues that field. */
+void output_field(struct output *out, const char *label, const char *format, ...) OUTPUT_PRINTF(3);
+
+/* A field with a shell command, which is wrapped so that it can still be pasted. */
+void output_command(struct output *out, const char *label, const char *command);
+
+/* Starts a table. `columns` has the titles, separated by "|"; "#" before one aligns it right.
+ * Screen readers announce `name`, which must be unique. */
+void output_table(struct output *out, const char *name, const char *columns);
+
+struct output_cell {
+    char *text;
+    char *note;      /* a line below the row */
+    char *link;      /* the page links to this file in its own directory */
+    double bar;      /* the page draws a bar of this length, 0 to 1 */
+    uint32_t swatch; /* and a square of this color, OUTPUT_SWATCH | 0xRRGGBB */
+    bool chosen;     /* in the first cell: marks the row with "*" */
+};
+#define OUTPUT_SWATCH 0x1000000u
+
+/* Adds the next cell; rows fill from left to right. Until the next call, the caller may set the
+ * other members. The table frees the strings. */
+struct output_cell *output_cell(struct output *out, const char *format, ...) OUTPUT_PRINTF(2);
+
+/* Embeds DIR/NAME.svg in the page. Returns 0 or -errno. */
+int output_figure(struct output *out, const char *dir, const char *name, const char *caption);
+
+/* The text so far, which is valid until the next call. */
+const char *output_text(struct output *out);
+
+/* The whole page; malloc'd. */
+char *output_page(struct output *out);
+
+#endif
