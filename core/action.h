@@ -62,6 +62,9 @@ struct cau_action {
     uint8_t mode;
     uint8_t hold;          /* RESUME: enum cau_hold */
     bool others_out;       /* SUSPEND: other nodes may be out in their turn [SPEC 9.14] */
+    bool clear_failures;   /* RESUME: first clear the failures that are on record for the node */
+    uint8_t excused;       /* GATE: enum cau_check_kind: these are not asked [SPEC 10.3] */
+    uint32_t mark_count;   /* LOCK_WRITE */
     struct cau_guid owner; /* of an operation, up to `deadline` */
     uint64_t epoch;
     uint64_t id;
@@ -71,6 +74,7 @@ struct cau_action {
     struct cau_lock lock_expect, lock_want; /* LOCK_WRITE */
     const void *progress;                   /* LOCK_WRITE: filled in by the shell at submit */
     size_t progress_size;
+    const struct cau_mark_change *marks; /* likewise; valid during the submit only */
     const struct cau_progress_renewed *progress_renewed; /* likewise; NULL: all of it may differ */
     struct cau_record record;                            /* RECORD */
 };

@@ -14,7 +14,7 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     18u /* rises when equal inputs may give other decisions */
+#define CAU_CORE_VERSION     19u /* rises when equal inputs may give other decisions */
 #define CAU_PROGRESS_VERSION 1u  /* this and the one before can be read */
 
 struct cau_core;
@@ -76,11 +76,18 @@ size_t cau_progress(const struct cau_core *core, void *buf, size_t size);
 size_t cau_progress_again(const struct cau_core *core, void *buf, size_t size,
                           struct cau_progress_renewed *renewed);
 
+/* Writes the changes of marks that go with a lock write: its mark_count, at most one for each node.
+ * Returns how many. */
+uint32_t cau_mark_changes(const struct cau_core *core, struct cau_mark_change *ret);
+
 /* When the run began whose progress this is, ms UTC; false when it is none. */
 bool cau_progress_began(const void *data, size_t size, cau_msec *ret_start);
 
 /* Was it written by a coordinator with other options? */
 bool cau_progress_policy_differs(const void *data, size_t size, uint64_t policy_digest);
+
+/* Is it a rollback's? Only a rollback continues one [SPEC 10.6]. */
+bool cau_progress_is_rollback(const void *data, size_t size);
 
 /* Was it written while the run was paused? */
 bool cau_progress_paused(const void *data, size_t size);

@@ -47,6 +47,8 @@ struct cau_update {
     bool long_restart_hint;
     bool feature_set;   /* it changes the cluster software's feature set */
     bool cluster_stack; /* it replaces Corosync or Pacemaker, or a library that they run on */
+    bool suspect; /* SCAN: another node's mark has it, or does not know its suspects [SPEC 10.2] */
+    bool undone;  /* SCAN: this node's own mark has it, and it is known to have been installed */
 };
 
 struct cau_result {

@@ -48,6 +48,11 @@ bool cau_progress_paused(const void *data, size_t size)
     return has_head(data, size) && (number_at(data, FLAGS_AT, 2) & HEAD_PAUSED) != 0;
 }
 
+bool cau_progress_is_rollback(const void *data, size_t size)
+{
+    return has_head(data, size) && (number_at(data, FLAGS_AT, 2) & HEAD_ROLLBACK) != 0;
+}
+
 uint8_t cau_progress_stopping(const void *data, size_t size)
 {
     return (uint8_t)(has_head(data, size) ? number_at(data, STOP_AT, 1) : CAU_WHY_NONE);

@@ -5,6 +5,12 @@
 
 #define HEAD_SIZE 56u
 
-enum { HEAD_PAUSED = 1u, HEAD_SOME_SUCCESS = 2u, HEAD_RESTING = 4u, HEAD_HANDED_OVER = 8u };
+enum {
+    HEAD_PAUSED = 1u,
+    HEAD_SOME_SUCCESS = 2u,
+    HEAD_RESTING = 4u,
+    HEAD_HANDED_OVER = 8u,
+    HEAD_ROLLBACK = 16u
+};
 
 #endif

@@ -136,6 +136,9 @@ enum cau_note {
     CAU_NOTE_LEVEL_NOT_RAISED = 1u << 13, /* it was asked for */
     CAU_NOTE_LEVEL_UNCERTAIN = 1u << 14,  /* nobody heard whether it was raised */
     CAU_NOTE_QUORUM_LOST = 1u << 15, /* the cluster was without quorum while the run had the lock */
+    CAU_NOTE_SUSPECT = 1u << 16,     /* a node is marked at the end of the run */
+    CAU_NOTE_MARK_CLEARED = 1u << 17,
+    CAU_NOTE_ROLLBACK = 1u << 18,
 };
 
 struct cau_record {
@@ -171,6 +174,7 @@ struct cau_record {
     bool left_suspended;  /* NODE_RESULT: still suspended by us */
     bool details_missing; /* NODE_RESULT: done by a predecessor, only the outcome is known */
     bool restarted;       /* NODE_RESULT: its last restart was proved */
+    bool canary;          /* NODE_RESULT: it was one [SPEC 2.12] */
     bool transient;       /* NODE_STATUS: `why` is an error that a retry may still repair */
     bool retry;           /* NODE_STATUS: what failed for `why` is going to be tried again */
 };

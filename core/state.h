@@ -53,8 +53,9 @@ struct cau_row { /* one update of one node */
     bool tried;      /* an installation was begun whose result is unknown */
     bool failed_now; /* failed in this attempt: not tried again in it */
     bool long_hint;
-    bool feature; /* changes the feature set */
-    bool stack;   /* replaces the cluster stack */
+    bool feature;         /* changes the feature set */
+    bool stack;           /* replaces the cluster stack */
+    bool suspect, undone; /* by the latest scan */
 };
 
 /* A node's flags are grouped by lifetime, longest first. Each group is reset by one assignment, so
@@ -76,6 +77,8 @@ struct cau_node_local {
     bool result_owed;      /* its NodeResult is still to be written */
     bool unrecovered;      /* its services did not come back in time */
     bool restart_required; /* by an update that was installed on this boot */
+    bool on_trial;         /* it was marked when the order was made [SPEC 10.3] */
+    bool installed_unseen; /* an installation was begun whose result never came */
 };
 
 /* Until the lock is taken anew: after a takeover, a replay or a rest. */
@@ -136,6 +139,14 @@ struct cau_node_step {
     ((struct cau_node_step){                                                                       \
         .limit = CAU_NEVER, .blocked_since = CAU_NEVER, .inactive_since = CAU_NEVER})
 
+/* What this coordinator's lock writes do to the node's mark. */
+struct cau_node_mark {
+    uint32_t service;
+    uint8_t why, checks; /* as in cau_mark_change */
+    bool changed;
+    bool inherited; /* it is set for abandoned_run */
+};
+
 /* Its place in the lists of base/queue.c. */
 struct cau_node_queue {
     cau_msec timer;   /* when to advance it again */
@@ -155,6 +166,7 @@ struct cau_node {
     struct cau_node_step step;
     struct cau_node_attempt attempt;
     struct cau_node_epoch epoch;
+    struct cau_node_mark mark;
     struct cau_node_stored stored;
     struct cau_node_local local;
     uint8_t state, status;
@@ -263,6 +275,7 @@ struct cau_core {
     uint64_t request_told;  /* the one that the write in flight tells of */
     uint64_t request_stale; /* the newest that was there before the run */
     struct cau_guid run;
+    struct cau_guid abandoned_run; /* whose lock and progress this run has replaced */
     struct cau_lock_state lock;
     struct cau_votes votes;
     uint32_t dirty_head, dirty_tail;
@@ -285,6 +298,8 @@ struct cau_core {
     uint32_t stop_service;      /* that stop_why is about, or 0 */
     uint32_t site_waiter;       /* the node that last reported SiteOrder, */
     uint32_t site_blocker;      /* and the one that it named */
+    uint32_t mark_changes;      /* nodes with mark.changed */
+    uint32_t trial_count;       /* nodes on trial; they lead the order */
     uint16_t rests;             /* of the run, under all its coordinators */
     uint8_t state;
     uint8_t status;

@@ -7,7 +7,7 @@
 #ifndef CAU_VIEW_H
 #define CAU_VIEW_H
 
-#include "core/plan.h"
+#include "core/mark.h"
 
 enum cau_node_kind {
     CAU_KIND_MEMBER,
@@ -44,7 +44,13 @@ struct cau_node_facts {
     uint32_t replica_rank;      /* cau_replica_rank() of its best unpromoted replica; 0 = none */
     uint32_t lacks_service;     /* that `lacks` is about, or 0 */
     uint32_t refusal_service;   /* likewise */
+    uint32_t mark_service;      /* as stored in its mark [SPEC 10] */
+    uint32_t evidence_service;  /* that `evidence` is about, or 0 */
     uint16_t votes;
+    uint8_t mark; /* enum cau_reason: as stored; CAU_WHY_NONE: no mark, and the next three are 0 */
+    uint8_t mark_checks; /* as stored */
+    uint8_t suspects;    /* enum cau_suspects */
+    uint8_t evidence;    /* enum cau_evidence: see services/evidence.h */
     uint8_t lacks; /* enum cau_reason: what it could do before its drain, and cannot [SPEC 9.11] */
     uint8_t refusal; /* enum cau_reason: in a dry run, the guard's verdict on its drain */
     uint8_t kind;    /* enum cau_node_kind */
@@ -62,7 +68,7 @@ struct cau_node_facts {
     bool hold_releasable; /* a primary is held for it, and cau_hold_may_end() [SPEC 9.12] */
     bool sbd_lost;        /* sbd has disks there, and is not known to read a majority of them */
     bool still_behind;    /* a replica on it is behind, as it was before its drain */
-    uint8_t zero[5];      /* in place of padding: facts are compared as bytes */
+    uint8_t zero[1];      /* in place of padding: facts are compared as bytes */
 };
 
 #define CAU_SCORE_INFINITY 1000000

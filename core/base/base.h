@@ -153,4 +153,15 @@ bool cau_work_left(const struct cau_core *core, const struct cau_node *node);
 bool cau_work_none(const struct cau_core *core, const struct cau_node *node);
 bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node);
 
+/* ---- marks.c ---- */
+/* The node's mark, including a change that is not stored yet. */
+struct cau_node_mark cau_mark_of(const struct cau_node *node);
+void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
+void cau_mark_clear(struct cau_core *core, struct cau_node *node);
+/* May this run have installed something on the node, or restarted it? */
+bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *node);
+/* Marks the node if an update can be the cause. `checks` is enum cau_check_kind. */
+void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                     uint32_t service, uint32_t checks);
+
 #endif

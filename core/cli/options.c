@@ -4,6 +4,7 @@
  * way as a value from a file, so that both are checked by the same lines. */
 #include "core/cli/options.h"
 
+#include "core/cli/hooks.h"
 #include "core/util/owned.h"
 
 #include <assert.h>
@@ -279,6 +280,10 @@ int cau_option_set(struct cau_options *options, const struct cau_option *option,
     options->policy.pre_script = options->pre_script != NULL;
     options->policy.post_script = options->post_script != NULL;
     options->policy.gates = options->gate_count > 0;
+    options->policy.gate_kinds = 0;
+    for (uint32_t i = 0; i < options->gate_count; i++) {
+        options->policy.gate_kinds |= 1u << cau_hook_of(options->gates[i]).kind;
+    }
     return 0;
 }
 

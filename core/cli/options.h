@@ -68,6 +68,7 @@ struct cau_options {
     bool enable_firewall_rules;
     bool skip_update_checks;
     bool force_self_update;
+    bool keep_old_packages;
     struct cau_option_rows given; /* set in this layer, since cau_options_begin_layer() */
 };
 

@@ -154,6 +154,7 @@ static const struct {
       "force_pause_drain_and_reboot", "suspend_cluster_node_timeout_minutes",
       "wait_for_storage_repair_timeout_minutes", "failback_mode", "stop_cluster_stack", "soak"}},
     {"Services", {"may_stop", "elects_late", "min_instances", "recover_limit"}},
+    {"Bad updates", {"retry_suspects", "keep_old_packages", "rollback"}},
     {"Restarts", {"reboot_mode", "attempt_soft_reboot", "separate_reboots"}},
     {"Scripts", {"pre_update_script", "post_update_script", "configuration_name"}},
     {"Timeouts",

@@ -34,6 +34,11 @@ static size_t core_progress_again(const void *state, void *buf, size_t size,
     return cau_progress_again(state, buf, size, renewed);
 }
 
+static uint32_t core_marks(const void *state, struct cau_mark_change *ret)
+{
+    return cau_mark_changes(state, ret);
+}
+
 static uint64_t core_digest(const void *state)
 {
     return cau_digest(state);
@@ -48,5 +53,6 @@ const struct cau_decider_ops cau_decider_core = {
     .status = core_status,
     .progress = core_progress,
     .progress_again = core_progress_again,
+    .marks = core_marks,
     .digest = core_digest,
 };

@@ -28,8 +28,11 @@ static const char *const list_note_sentence[] = {
     "the cluster's feature level was not raised: some node did not succeed, or it was refused",
     "the cluster's feature level may have been raised, but there was no answer; check it",
     "the cluster had no quorum for a time",
+    "a node is marked, and its suspect updates are held back; see caucus status",
+    "a node's mark was cleared, so its updates are no longer suspect",
+    "this was a rollback: it restores packages, but no data",
 };
-_Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_QUORUM_LOST,
+_Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_ROLLBACK,
                "a sentence for each note");
 
 const struct cau_state_text *cau_state_text(uint8_t state)

@@ -2,6 +2,7 @@
 #include "core/driver/turn.h"
 
 #include "core/util/alloc.h"
+#include "core/util/owned.h"
 #include "core/util/pages.h"
 
 #include <assert.h>
@@ -151,6 +152,15 @@ static size_t write_progress(struct cau_driver *driver)
                : ops->progress(driver->state, driver->progress, driver->progress_size);
 }
 
+static void submit_with_marks(struct cau_driver *driver, struct cau_action action)
+{
+    CAU_OWNED struct cau_mark_change *marks = xcalloc(driver->plan->node_count, sizeof *marks);
+
+    action.mark_count = driver->ops->marks(driver->state, marks);
+    action.marks = marks;
+    driver->backend->ops->submit(driver->backend, &action);
+}
+
 /* The decider's progress into the driver's buffer, which grows as needed. */
 static size_t take_progress(struct cau_driver *driver)
 {
@@ -180,7 +190,11 @@ static void submit(struct cau_driver *driver)
         if (driver->on_action != NULL) {
             driver->on_action(driver->on_action_ctx, action);
         }
-        driver->backend->ops->submit(driver->backend, action);
+        if (action->mark_count > 0) {
+            submit_with_marks(driver, *action);
+        } else {
+            driver->backend->ops->submit(driver->backend, action);
+        }
     }
 }
 

@@ -26,6 +26,8 @@ struct cau_decider_ops {
     /* The same into a buffer that still holds the last: see cau_progress_again; may be NULL. */
     size_t (*progress_again)(const void *state, void *buf, size_t size,
                              struct cau_progress_renewed *renewed);
+    /* See cau_mark_changes(). May be NULL if no lock write has a mark_count. */
+    uint32_t (*marks)(const void *state, struct cau_mark_change *ret);
     uint64_t (*digest)(const void *state);
     const void *settings; /* what `init` gets besides the plan, and copies: a rival's; or NULL */
 };

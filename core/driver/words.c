@@ -110,13 +110,13 @@ WORDS(record, "record type", CAU_REC_TYPES);
 
 /* Notes are bits, their tables go by the number of the bit. */
 static const char *const list_note[] = {
-    "WarnAfter",    "PermanentRefusal", "SingleNode",     "ReportNotSaved",
-    "UnlockFailed", "TakenOver",        "LeftSuspended",  "PolicyDiffers",
-    "Recovered",    "NothingToRecover", "FeatureSet",     "WhatIf",
-    "LevelRaised",  "LevelNotRaised",   "LevelUncertain", "QuorumLost",
+    "WarnAfter",  "PermanentRefusal", "SingleNode",    "ReportNotSaved", "UnlockFailed",
+    "TakenOver",  "LeftSuspended",    "PolicyDiffers", "Recovered",      "NothingToRecover",
+    "FeatureSet", "WhatIf",           "LevelRaised",   "LevelNotRaised", "LevelUncertain",
+    "QuorumLost", "Suspect",          "MarkCleared",   "Rollback",
 };
-WORDS(note, "note", 16);
-_Static_assert(CAU_NOTE_QUORUM_LOST == 1u << 15, "the last note is the last bit");
+WORDS(note, "note", 19);
+_Static_assert(CAU_NOTE_ROLLBACK == 1u << 18, "the last note is the last bit");
 
 static const char *const list_pause[] = {
     [CAU_PAUSE_AUTO] = "Auto",

@@ -13,8 +13,7 @@ bool cau_fact_blocks(enum cau_fact fact, bool was_measured)
     return fact == CAU_FACT_BAD || (fact == CAU_FACT_UNKNOWN && was_measured);
 }
 
-void cau_facts_add_capability(struct cau_node_facts *facts, enum cau_capability capability,
-                              uint32_t service, enum cau_fact before, enum cau_fact now)
+uint8_t cau_capability_reason(enum cau_capability capability)
 {
     static const uint8_t reasons[CAU_CAPABILITIES] = {
         [CAU_CAN_RUN_ALONE] = CAU_WHY_SECOND_COPY,
@@ -24,6 +23,12 @@ void cau_facts_add_capability(struct cau_node_facts *facts, enum cau_capability 
         [CAU_CAN_RUN_UNITS] = CAU_WHY_UNIT_INACTIVE,
         [CAU_CAN_HOST] = CAU_WHY_CANNOT_HOST,
     };
+    return reasons[capability];
+}
+
+void cau_facts_add_capability(struct cau_node_facts *facts, enum cau_capability capability,
+                              uint32_t service, enum cau_fact before, enum cau_fact now)
+{
     if (before != CAU_FACT_GOOD || now == CAU_FACT_GOOD) {
         return;
     }
@@ -32,10 +37,10 @@ void cau_facts_add_capability(struct cau_node_facts *facts, enum cau_capability 
         return;
     }
     for (uint32_t worse = 0; worse <= capability; worse++) {
-        if (facts->lacks == reasons[worse]) {
+        if (facts->lacks == cau_capability_reason(worse)) {
             return;
         }
     }
-    facts->lacks = reasons[capability];
+    facts->lacks = cau_capability_reason(capability);
     facts->lacks_service = service;
 }

@@ -25,6 +25,9 @@ enum cau_capability {
     CAU_CAPABILITIES
 };
 
+/* The enum cau_reason of a node that lacks it. */
+uint8_t cau_capability_reason(enum cau_capability capability);
+
 /* Adds an item to `lacks` and `lacks_service`, which start as zero, if it was good before the drain
  * and is not known to be good now. `service` may be 0. */
 void cau_facts_add_capability(struct cau_node_facts *facts, enum cau_capability capability,

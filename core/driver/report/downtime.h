@@ -10,6 +10,7 @@
  *     {"Timestamp":T,"Service":"db","Operation":"promote","Node":"n2","Duration":D}   real runs
  *     {"Timestamp":T,"ServiceMoved":"..."}       real runs; becomes one of the report's "Notes"
  *     {"Timestamp":T,"PrimaryHeld":["..."]}      likewise, but only the latest such line
+ *     {"Timestamp":T,"CanaryRuns":["db"]}        a note names the services that no such line has
  *
  * A state may have an "Anomaly": "TooFewInstances", "SecondCopy" or "UnplannedPromotion".
  *
@@ -47,6 +48,7 @@
 #define CAU_SERVICES_FILE "services.ndjson"
 #define CAU_SERVICE_MOVED "ServiceMoved"
 #define CAU_PRIMARY_HELD  "PrimaryHeld"
+#define CAU_NOT_ON_CANARY "NotOnCanary"
 
 /* The cause of the outage that a change begins, continues or ends. */
 enum cau_anomaly {
@@ -90,13 +92,18 @@ int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *messa
 /* Appends the messages about all holds that exist now. Returns 0 or -errno. */
 int cau_service_holds_write(struct cau_sink *sink, cau_msec at, const struct strv *messages);
 
+/* Appends the services that run on a canary when it has succeeded. Returns 0 or -errno. */
+int cau_service_canary_write(struct cau_sink *sink, cau_msec at, const struct strv *services);
+
 /* The lines of a services.ndjson, by service and then by time. The change of an address is also
  * listed for the service behind it. */
 struct cau_service_log {
     struct cau_service_change *changes;
     size_t count;
-    struct strv notes; /* distinct messages */
-    struct strv holds; /* the latest messages about holds */
+    struct strv notes;     /* distinct messages */
+    struct strv holds;     /* the latest messages about holds */
+    struct strv on_canary; /* services that a canary ran */
+    bool has_canary;
     cau_msec holds_at;
     struct cJSON *lines; /* holds their texts */
 };

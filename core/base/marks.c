@@ -1,0 +1,75 @@
+/* Sets and clears marks. The changes reach the cluster with the next lock write [SPEC 10.1]. */
+#include "core/base/base.h"
+
+static void change_mark(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
+{
+    core->mark_changes += !node->mark.changed;
+    node->mark = mark;
+    node->mark.changed = true;
+    core->lock.tell = true;
+}
+
+struct cau_node_mark cau_mark_of(const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    return node->mark.changed ? node->mark
+                              : (struct cau_node_mark){.service = facts->mark_service,
+                                                       .why = facts->mark,
+                                                       .checks = facts->mark_checks};
+}
+
+void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
+{
+    struct cau_node_mark old = cau_mark_of(node);
+    bool names_cause =
+        old.why != CAU_WHY_NONE && old.why != CAU_WHY_UNCHECKED && old.why != CAU_WHY_ROLLED_BACK;
+    /* What broke first still has to be shown to work. */
+    if (names_cause && (old.service != 0 || mark.service == 0)) {
+        mark.why = old.why;
+        mark.service = old.service;
+    }
+    mark.checks |= old.checks;
+    change_mark(core, node, mark);
+}
+
+void cau_mark_clear(struct cau_core *core, struct cau_node *node)
+{
+    change_mark(core, node, (struct cau_node_mark){0});
+    core->notes |= CAU_NOTE_MARK_CLEARED;
+}
+
+bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t succeeded, failed;
+    bool retryable;
+    cau_count_rows(core, node, &succeeded, &failed, &retryable);
+    /* A restart may put an earlier run's update into effect. */
+    return succeeded + node->restarts > 0 || node->local.installed_unseen;
+}
+
+void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                     uint32_t service, uint32_t checks)
+{
+    if (!core->plan.policy.rollback && (cau_node_was_updated(core, node) || node->local.on_trial)) {
+        cau_mark_set(core, node,
+                     (struct cau_node_mark){
+                         .service = service, .why = (uint8_t)why, .checks = (uint8_t)checks});
+    }
+}
+
+uint32_t cau_mark_changes(const struct cau_core *core, struct cau_mark_change *ret)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; count < core->mark_changes; i++) {
+        const struct cau_node_mark *mark = &cau_node_at(core, i)->mark;
+        if (mark->changed) {
+            ret[count++] =
+                (struct cau_mark_change){.run = mark->inherited ? core->abandoned_run : core->run,
+                                         .node = i,
+                                         .service = mark->service,
+                                         .why = mark->why,
+                                         .checks = mark->checks};
+        }
+    }
+    return count;
+}

@@ -1,0 +1,47 @@
+/* Marks: how the cluster remembers that an update broke a node [SPEC 10].
+ *
+ * The core decides when a mark is set and cleared. The backend stores it, together with its
+ * suspects: the updates that the marking run installed on that node. */
+#ifndef CAU_MARK_H
+#define CAU_MARK_H
+
+#include "core/plan.h"
+
+/* The kinds of check that a run applies to a node, as a set of bits. */
+enum cau_check_kind {
+    CAU_CHECK_IDLE = 1 << 0, /* gates: 1 << enum cau_hook_kind */
+    CAU_CHECK_HEALTHY = 1 << 1,
+    CAU_CHECK_FAIL_COUNTS = 1 << 2,
+    CAU_CHECK_STORAGE = 1 << 3,
+    CAU_CHECK_PROMETHEUS = 1 << 4,
+    CAU_CHECK_COMMAND = 1 << 5,
+    CAU_CHECK_POST_SCRIPT = 1 << 6,
+};
+
+/* What has become of a mark's suspects on its node. Packages that were only added do not count. */
+enum cau_suspects {
+    CAU_SUSPECTS_INSTALLED, /* also if they are not known */
+    CAU_SUSPECTS_REPLACED,  /* each of them by a later version */
+    CAU_SUSPECTS_UNDONE,    /* the node has lost one, and has no later version of it */
+};
+
+/* The evidence about what broke on a marked node, from worst to best. */
+enum cau_evidence {
+    CAU_EVIDENCE_FAILED,  /* it is still broken, and waiting will not help */
+    CAU_EVIDENCE_PENDING, /* it may yet recover, or an answer is missing */
+    CAU_EVIDENCE_UNTRIED, /* nothing fails, but the service or kernel does not run there */
+    CAU_EVIDENCE_GOOD,
+};
+
+/* One change that a lock write applies, in the same transaction. Every later write of the
+ * coordinator repeats it, so applying it must be idempotent. Setting a mark that exists replaces
+ * its reason, service and checks, keeps its age, and adds to its suspects. */
+struct cau_mark_change {
+    struct cau_guid run; /* what it installed on the node, or rolls back there, is suspect */
+    uint32_t node;
+    uint32_t service; /* that `why` is about, or 0 */
+    uint8_t why;      /* enum cau_reason; CAU_WHY_NONE clears the mark */
+    uint8_t checks;   /* enum cau_check_kind: only a run with these can clear it */
+};
+
+#endif

@@ -1,0 +1,78 @@
+/* See evidence.h. */
+#include "core/services/evidence.h"
+
+static void lower(struct cau_node_facts *facts, enum cau_evidence evidence, uint32_t service)
+{
+    if (evidence < facts->evidence) {
+        facts->evidence = (uint8_t)evidence;
+        facts->evidence_service = service;
+    }
+}
+
+void cau_evidence_begin(struct cau_node_facts *facts, bool service_exists)
+{
+    facts->evidence = service_exists ? CAU_EVIDENCE_GOOD : CAU_EVIDENCE_UNTRIED;
+    facts->evidence_service = 0;
+}
+
+/* Does the node run a replica that could not take over? */
+static bool lags(const struct cau_service *service, uint8_t own)
+{
+    return cau_instance_level(service, own) == CAU_HOST_RUNNING &&
+           ((own & CAU_INSTANCE_BEHIND) || !service->scores_one_replica);
+}
+
+static enum cau_evidence judge_marked_service(uint8_t mark, const struct cau_service *service,
+                                              const struct cau_service_evidence *seen)
+{
+    /* A service that keeps crashing runs most of the time, so a failed monitor counts too. */
+    if (seen->failure != CAU_FAILURE_NONE) {
+        return CAU_EVIDENCE_FAILED;
+    }
+    if (lags(service, seen->own)) {
+        return CAU_EVIDENCE_PENDING;
+    }
+    bool runs = seen->own & (seen->promotion_failed ? CAU_INSTANCE_PROMOTED : CAU_INSTANCE_RUNNING);
+    bool moved = mark != CAU_WHY_SERVICE_FAILED && service->now.running >= service->configured;
+    return runs || moved ? CAU_EVIDENCE_GOOD : CAU_EVIDENCE_UNTRIED;
+}
+
+void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_service *service,
+                              const struct cau_service_evidence *seen)
+{
+    bool about_service =
+        facts->mark == CAU_WHY_SERVICE_FAILED || facts->mark == CAU_WHY_SERVICE_NOT_RECOVERED;
+    if (about_service && service->id == facts->mark_service) {
+        lower(facts, judge_marked_service(facts->mark, service, seen), service->id);
+        return;
+    }
+    /* The run stopped at the first failure, so the update may have broken more. */
+    if (facts->mark == CAU_WHY_ROLLED_BACK || !cau_service_is_guarded(service)) {
+        return;
+    }
+    if (seen->failure == CAU_FAILURE_START) {
+        lower(facts, CAU_EVIDENCE_FAILED, service->id);
+    } else if (seen->own & CAU_INSTANCE_BEHIND) {
+        lower(facts, CAU_EVIDENCE_PENDING, service->id);
+    }
+}
+
+void cau_evidence_add_capability(struct cau_node_facts *facts, enum cau_capability capability,
+                                 enum cau_fact now)
+{
+    bool named = facts->mark == cau_capability_reason(capability);
+    /* Nobody knows which of them were good before the update. */
+    bool unchecked = facts->mark == CAU_WHY_NODE_UNVERIFIED || facts->mark == CAU_WHY_UNCHECKED;
+    if (now != CAU_FACT_GOOD && (named || unchecked)) {
+        lower(facts, CAU_EVIDENCE_PENDING, facts->mark_service);
+    }
+}
+
+void cau_evidence_add_kernel(struct cau_node_facts *facts, enum cau_fact runs_newest)
+{
+    bool about_boot = facts->mark == CAU_WHY_KERNEL_FAILED ||
+                      facts->mark == CAU_WHY_REBOOT_TIMEOUT || facts->mark == CAU_WHY_UNCHECKED;
+    if (about_boot && runs_newest != CAU_FACT_GOOD) {
+        lower(facts, CAU_EVIDENCE_UNTRIED, 0);
+    }
+}

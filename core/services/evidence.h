@@ -1,0 +1,31 @@
+/* Reduces what is known of a marked node to its fact `evidence` [SPEC 10.4].
+ *
+ * A backend fills in `mark` and `mark_service`, calls cau_evidence_begin(), and then adds every
+ * service and what else the mark is about. The worst item decides. */
+#ifndef CAU_SERVICES_EVIDENCE_H
+#define CAU_SERVICES_EVIDENCE_H
+
+#include "core/services/services.h"
+
+/* One service, as it concerns the marked node. */
+struct cau_service_evidence {
+    uint8_t own;           /* enum cau_instance: on the node, now */
+    uint8_t failure;       /* enum cau_failure: on record there */
+    bool promotion_failed; /* that is what the mark was set for */
+};
+
+/* `service_exists`: the cluster still has the service that the mark names, if it names one. */
+void cau_evidence_begin(struct cau_node_facts *facts, bool service_exists);
+
+void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_service *service,
+                              const struct cau_service_evidence *seen);
+
+/* Add each capability that the node is configured to have. Those that the mark is not about are
+ * ignored. */
+void cau_evidence_add_capability(struct cau_node_facts *facts, enum cau_capability capability,
+                                 enum cau_fact now);
+
+/* Good unless a kernel was installed that the node does not run. */
+void cau_evidence_add_kernel(struct cau_node_facts *facts, enum cau_fact runs_newest);
+
+#endif
