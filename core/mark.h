@@ -26,7 +26,7 @@ enum cau_suspects {
 };
 
 /* The evidence about what broke on a marked node, from worst to best. */
-enum cau_evidence {
+enum cau_mark_evidence {
     CAU_EVIDENCE_FAILED,  /* it is still broken, and waiting will not help */
     CAU_EVIDENCE_PENDING, /* it may yet recover, or an answer is missing */
     CAU_EVIDENCE_UNTRIED, /* nothing fails, but the service or kernel does not run there */

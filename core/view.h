@@ -50,7 +50,7 @@ struct cau_node_facts {
     uint8_t mark; /* enum cau_reason: as stored; CAU_WHY_NONE: no mark, and the next three are 0 */
     uint8_t mark_checks; /* as stored */
     uint8_t suspects;    /* enum cau_suspects */
-    uint8_t evidence;    /* enum cau_evidence: see services/evidence.h */
+    uint8_t evidence;    /* enum cau_mark_evidence: see services/evidence.h */
     uint8_t lacks; /* enum cau_reason: what it could do before its drain, and cannot [SPEC 9.11] */
     uint8_t refusal; /* enum cau_reason: in a dry run, the guard's verdict on its drain */
     uint8_t kind;    /* enum cau_node_kind */

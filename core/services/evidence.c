@@ -1,7 +1,7 @@
 /* See evidence.h. */
 #include "core/services/evidence.h"
 
-static void lower(struct cau_node_facts *facts, enum cau_evidence evidence, uint32_t service)
+static void lower(struct cau_node_facts *facts, enum cau_mark_evidence evidence, uint32_t service)
 {
     if (evidence < facts->evidence) {
         facts->evidence = (uint8_t)evidence;
@@ -22,8 +22,8 @@ static bool lags(const struct cau_service *service, uint8_t own)
            ((own & CAU_INSTANCE_BEHIND) || !service->scores_one_replica);
 }
 
-static enum cau_evidence judge_marked_service(uint8_t mark, const struct cau_service *service,
-                                              const struct cau_service_evidence *seen)
+static enum cau_mark_evidence judge_marked_service(uint8_t mark, const struct cau_service *service,
+                                                   const struct cau_service_evidence *seen)
 {
     /* A service that keeps crashing runs most of the time, so a failed monitor counts too. */
     if (seen->failure != CAU_FAILURE_NONE) {
