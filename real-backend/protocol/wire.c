@@ -149,6 +149,11 @@ static const struct cau_field request_rows[] = {
     PLAIN(struct wire_request, want, TEXT),
     PLAIN(struct wire_request, progress, TEXT),
     PLAIN(struct wire_request, holder, TEXT),
+    PLAIN(struct wire_request, marks, TEXT),
+    PLAIN(struct wire_request, marked_runs, TEXT),
+    PLAIN(struct wire_request, marked, BOOL),
+    PARTS(struct wire_request, suspects, pair, suspect_count),
+    PLAIN(struct wire_request, clear_failures, BOOL),
     PLAIN(struct wire_request, configuration, TEXT),
     COUNTED(struct wire_request, away, TEXTS, away_count),
     PARTS(struct wire_request, arguments, pair, argument_count),
@@ -193,7 +198,7 @@ static const struct cau_field cluster_rows[] = {
     PLAIN(struct wire_cluster, simulate, TEXT),      PLAIN(struct wire_cluster, store, TEXT),
     PLAIN(struct wire_cluster, quorum_before, MSEC), PLAIN(struct wire_cluster, quorum_after, MSEC),
     PLAIN(struct wire_cluster, holder, TEXT),        PLAIN(struct wire_cluster, fencing, TEXT),
-    PLAIN(struct wire_cluster, too_large, BOOL),
+    PLAIN(struct wire_cluster, too_large, BOOL),     PLAIN(struct wire_cluster, marks, TEXT),
 };
 static const struct cau_fields cluster = WIRE_FIELDS(struct wire_cluster, "cluster", cluster_rows);
 

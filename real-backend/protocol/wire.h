@@ -90,6 +90,18 @@ extern const struct cau_words wire_words_mode;
 
 #define WIRE_IN_SERVICE "in-service"
 
+/* What has become of a suspect update on its marked node. The letters are stored. */
+enum wire_suspect {
+    WIRE_SUSPECT_NONE = '-',
+    WIRE_SUSPECT_UNCONFIRMED = '?', /* its installation may have begun */
+    WIRE_SUSPECT_INSTALLED = 'i',
+    WIRE_SUSPECT_REPLACED = 'r', /* by a later version */
+    WIRE_SUSPECT_UNDONE = 'u',
+};
+
+#define WIRE_NOTE_SUSPECTS "suspects"      /* lines of such a letter, followed by NAME=VERSION */
+#define WIRE_NOTE_KERNEL   "unused-kernel" /* a newer one than the running one, or "" */
+
 /* How a RESUME brings the roles back. */
 enum wire_failback {
     WIRE_FAILBACK_FORCED,   /* with a score of INFINITY */
@@ -141,6 +153,9 @@ struct wire_request {
     const char *expect, *want, *progress; /* locks as text; base64 */
     const char *holder;                   /* LOCK_WRITE: who has it, base64; NULL = as it was */
     const char *configuration;            /* SCRIPT: how it is confined, see confine.h */
+    const char *marks;       /* LOCK_WRITE: base64, see seam/marks/marks.h; NULL = as they were */
+    const char *marked_runs; /* RunIds that marks refer to, separated by blanks: keep their files */
+    const struct wire_pair *suspects; /* SCAN with `marked`: plug-in -> NAME=VERSION */
     const char *const *away;
     const struct wire_pair *arguments; /* of the plug-in */
     const struct wire_pair *pins;      /* name -> version, the same on all nodes */
@@ -148,7 +163,7 @@ struct wire_request {
     const struct wire_agent *agents;
     const struct wire_hold *holds;
     const char *const *releases; /* ids of holds to delete, before any is written */
-    uint32_t agent_count, hold_count, release_count;
+    uint32_t agent_count, hold_count, release_count, suspect_count;
     uint32_t hold_s; /* until the holds expire */
     uint32_t away_count, argument_count, pin_count, update_count;
     uint32_t limit_s; /* RESTART, RESUME: how long it is waited for; 0 = not said */
@@ -159,7 +174,9 @@ struct wire_request {
     bool bypass;      /* RESTART: the node wants no soft one */
     bool clear; /* SAVE: drop damaged reports first; LOCK_WRITE: remove the nodes' notes afterwards;
                    RESUME: constraints of ours are left over */
-    bool append, more; /* SAVE */
+    bool marked;         /* SCAN: first send the notes WIRE_NOTE_SUSPECTS and WIRE_NOTE_KERNEL */
+    bool clear_failures; /* RESUME: those on record for the node */
+    bool append, more;   /* SAVE */
     bool pieces; /* FETCH, HISTORY: a file may come as several notes, and without a beginning whose
                     wire_digest is in `arguments` under the note's name. A FETCH without `name`
                     gets only what a successor needs */
@@ -206,6 +223,7 @@ struct wire_cluster {
     const char *fencing;  /* stonith_admin's history: the last fencing of each node that worked */
     const char *store;    /* without Pacemaker: the node's own store, see store.h; else "" */
     const char *holder;   /* likewise: who has its lock */
+    const char *marks;    /* likewise: its mark */
     bool too_large;       /* the CIB or a tool's output exceeds NODE_OUTPUT_MAX, and is left out */
 };
 

@@ -10,6 +10,7 @@
 #include "core/util/text.h"
 #include "real-backend/seam/snapshot.h"
 
+struct marks;
 struct measurements;
 
 struct guard_rules {
@@ -20,6 +21,7 @@ struct guard_rules {
     const char *(*replication)(const void *ctx, const char *node);
     /* See capabilities.h. The function and its result may be NULL. */
     const struct measurements *(*measurements)(const void *ctx, const char *node);
+    const struct marks *marks; /* for the baselines of marked nodes; may be NULL */
     const void *ctx;
 };
 

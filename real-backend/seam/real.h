@@ -16,6 +16,7 @@
 #include "real-backend/seam/texts.h"
 
 struct real_backend;
+struct mark;
 
 struct real_options {
     const struct real_cluster *cluster;
@@ -55,6 +56,9 @@ struct real_options {
     /* Called with each snapshot of the member that answers for the cluster, and again when the
      * view of it has changed; or NULL. */
     void (*looked)(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at);
+    /* Adds to a mark what `run` has changed on its node. May block, and may be NULL. */
+    void (*add_suspects)(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid run);
+    const char *rolls_back; /* the RunId that this run undoes, or NULL */
     void *ctx;
     cau_msec (*clock)(void); /* NULL: the real one; tests move it */
 };
@@ -82,6 +86,9 @@ bool real_backend_hurries(const struct real_backend *backend);
  * `*ret_after`. A loss counts from the first, a gain from the second. */
 void real_backend_votes_at(const struct real_backend *backend, cau_msec *ret_before,
                            cau_msec *ret_after);
+
+/* The cluster's marks, with the changes of this run. */
+const struct marks *real_backend_marks(const struct real_backend *backend);
 
 /* Does any node report degraded storage? */
 bool real_backend_storage_degraded(const struct real_backend *backend);

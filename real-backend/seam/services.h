@@ -51,6 +51,7 @@ struct service {
     char *agent;      /* "ocf:heartbeat:pgsql"; one colon in all versions of Pacemaker */
     char *failed_on;  /* hosts with a failed start or promotion on record, separated by blanks */
     char *crashed_on; /* likewise, with a failed recurring monitor */
+    char *promotion_failed_on; /* those of `failed_on` where it was the promotion */
     struct service_instance *instances;
     struct service_exit_reason *exit_reasons;
     uint32_t instance_count, exit_reason_count;

@@ -54,6 +54,7 @@ struct snapshot {
     struct cau_lock lock;
     char *lock_text, *progress; /* as the store holds them; "" */
     char *holder;               /* who has the lock: base64, or "" */
+    char *marks;                /* as stored, see marks/marks.h; or "" */
     bool maintenance, idle;
     bool has_qdevice;        /* one is configured, whether or not it runs */
     bool enable_soft_reboot; /* cluster property */
