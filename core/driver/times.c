@@ -1,6 +1,8 @@
 /* See times.h. */
 #include "core/driver/times.h"
 
+#include "core/util/units.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -53,15 +55,17 @@ bool cau_parse_duration(const char *text, cau_msec *ret)
 
 char *cau_format_duration(cau_msec ms, char buf[32])
 {
-    int64_t seconds = (ms + 500) / 1000;
-    if (ms > 0 && ms < 1000) {
-        snprintf(buf, 32, "%.3f s", (double)ms / 1000);
-    } else if (seconds < 60) {
-        snprintf(buf, 32, "%" PRId64 " s", seconds);
-    } else if (seconds < 3600) {
-        snprintf(buf, 32, "%" PRId64 " min %02" PRId64 " s", seconds / 60, seconds % 60);
-    } else {
-        snprintf(buf, 32, "%" PRId64 " h %02" PRId64 " min", seconds / 3600, seconds % 3600 / 60);
-    }
+    const cau_msec most = INT64_MAX / 2000000; /* so that its nanoseconds fit */
+    cau_msec size = ms > most || ms < -most ? most : imaxabs(ms);
+    cau_msec unit = size < 1000 ? 1 : size < 3600000 ? 1000 : 60000;
+    cau_msec rounded = (size + unit / 2) / unit * unit;
+    char text[CAU_UNIT_MAX];
+    snprintf(buf, 32, "%.31s", cau_duration_write((ms < 0 ? -rounded : rounded) * 1000000, text));
     return buf;
+}
+
+const char *cau_format_stored_duration(const char *stored, char buf[32])
+{
+    cau_msec ms;
+    return cau_parse_duration(stored, &ms) ? cau_format_duration(ms, buf) : "-";
 }

@@ -12,7 +12,10 @@ bool cau_parse_time(const char *text, cau_msec *ret);
 /* "01:02:03.004" (hours may go on counting) in milliseconds. */
 bool cau_parse_duration(const char *text, cau_msec *ret);
 
-/* "1 h 02 min", "3 min 20 s", "45 s", "0.250 s", "0 s". Returns buf. */
+/* In the syntax of options: "1h2m", "3m20s", "45s", "250ms", "0s". Returns buf. */
 char *cau_format_duration(cau_msec ms, char buf[32]);
+
+/* The same for a text that cau_parse_duration reads; "-" for any other. */
+const char *cau_format_stored_duration(const char *stored, char buf[32]);
 
 #endif
