@@ -83,6 +83,11 @@ static void end_table(struct output *out)
         return;
     }
     assert(table->titles.count > 0 && table->cell_count % table->titles.count == 0);
+    for (uint32_t i = 0; i < table->cell_count; i++) {
+        if (table->cells[i].note != NULL) {
+            sanitize(&table->cells[i].note);
+        }
+    }
     if (table->cell_count > 0 && begin_in_text(out, TABLE)) {
         output_text_table(&out->text, out->width, table);
     }

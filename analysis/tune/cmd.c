@@ -8,6 +8,8 @@
 #include "core/util/owned.h"
 #include "core/util/strv.h"
 
+#define TITLE "Duration and risk of the policies that were tried"
+
 struct request {
     const char *dir;
 };
@@ -42,9 +44,8 @@ static char *settings_of(const char *table)
                      cell);
 }
 
-static int draw(void *request)
+static int draw(const char *dir, bool quiet)
 {
-    const char *dir = ((struct request *)request)->dir;
     char *why = NULL;
     size_t size = 0;
     CAU_OWNED char *path = xasprintf("%s/candidates.csv", dir);
@@ -57,25 +58,36 @@ static int draw(void *request)
         return CAU_EXIT_INPUT;
     }
     if (!has_marks(table)) {
-        puts("Nothing to draw: there is no other policy whose runs finish often enough.");
+        fputs(quiet ? ""
+                    : "Nothing to draw: there is no other policy whose runs finish often enough.\n",
+              stdout);
         return 0;
     }
     if ((why = cau_output_check_files(dir, CAU_OUTPUT_TUNE_CHART, NULL)) != NULL) {
         return cau_say_why("tune", why, CAU_EXIT_INPUT);
     }
     CAU_OWNED char *settings = settings_of(table);
-    const struct plot plot = {"front",
-                              "Run time and risk of the policies that were tried",
-                              analysis_tune_front_gp,
-                              settings,
-                              table,
-                              true};
+    const struct plot plot = {"front", TITLE, analysis_tune_front_gp, settings, table, true};
     int rc = plot_draw(&plot, "gnuplot", dir, &why);
     if (rc != 0) {
         return cau_say_why("tune", why, rc < 0 ? CAU_EXIT_INPUT : 0);
     }
-    printf("Picture    %s/front.svg\n", dir);
+    if (!quiet) {
+        printf("Picture    %s/front.svg\n", dir);
+    }
     return 0;
+}
+
+void tune_output_chart(struct output *out, const char *dir)
+{
+    if (draw(dir, true) == 0) {
+        output_figure(out, dir, "front", TITLE);
+    }
+}
+
+static int report(void *request)
+{
+    return draw(((struct request *)request)->dir, false);
 }
 
 int tune_cmd_report(char **args)
@@ -90,6 +102,6 @@ int tune_cmd_report(char **args)
         CAU_FLAGS(flags),
         .exit_codes = "0 success, even if gnuplot is missing or there is nothing to draw; 64 usage "
                       "error; 65 DIR contains no candidates.",
-        .run = draw};
+        .run = report};
     return cau_command_run(&command, &(struct request){0}, args);
 }

@@ -1,8 +1,8 @@
 /* See answer.h. */
 #include "analysis/verify/answer.h"
 
+#include "core/driver/times.h"
 #include "core/util/owned.h"
-#include "core/util/units.h"
 
 #include <errno.h>
 #include <math.h>
@@ -48,17 +48,13 @@ double answer_number(const cJSON *object, const char *key)
     return fmin(fmax(json_get_number(object, key, 0), 0), NUMBER_MAX);
 }
 
-const char *answer_duration(const struct answer *answer, const cJSON *seconds)
+const char *answer_duration(const cJSON *seconds, char buf[CAU_UNIT_MAX])
 {
-    char text[CAU_UNIT_MAX];
     if (!cJSON_IsNumber(seconds)) {
         return "indefinitely";
     }
-    if (seconds->valuedouble > 0 && seconds->valuedouble < 1) {
-        return "less than 1s";
-    }
-    int64_t whole = llround(fmin(fmax(seconds->valuedouble, 0), SECONDS_MAX));
-    return run_memory_text(answer->memory, cau_duration_write(whole * 1000000000, text));
+    return cau_format_duration(llround(fmin(fmax(seconds->valuedouble, 0), SECONDS_MAX) * 1000),
+                               buf);
 }
 
 double answer_working_seconds(const struct answer *answer)

@@ -5,6 +5,7 @@
 
 #include "analysis/memory.h"
 #include "core/util/json.h"
+#include "core/util/units.h"
 #include <stdint.h>
 #include <stdio.h>
 
@@ -27,7 +28,7 @@ const char *answer_text(const struct answer *answer, const cJSON *object, const 
 double answer_number(const cJSON *object, const char *key);
 
 /* "1m59s"; "indefinitely" if the item is no number. */
-const char *answer_duration(const struct answer *answer, const cJSON *seconds);
+const char *answer_duration(const cJSON *seconds, char buf[CAU_UNIT_MAX]);
 
 /* The sum of the moments, which leaves out waits for a window. */
 double answer_working_seconds(const struct answer *answer);
@@ -52,8 +53,5 @@ size_t harm_permanent(size_t harm);
 
 /* chart.c: writes DIR/faults.svg. Returns as plot_draw does. */
 int answer_draw_chart(const struct answer *answer, char **reterr_why);
-
-/* page.c; `no_chart` is the reason why there is none, or NULL. */
-void answer_write_page(FILE *to, const struct answer *answer, const char *no_chart);
 
 #endif

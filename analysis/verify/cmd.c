@@ -1,7 +1,6 @@
 /* See cmd.h. It reads nothing but DIR/verify.json. */
 #include "analysis/verify/cmd.h"
 
-#include "analysis/markup.h"
 #include "analysis/verify/answer.h"
 #include "core/cli/command.h"
 #include "core/driver/output.h"
@@ -14,28 +13,8 @@ struct request {
     const char *dir;
 };
 
-static int write_page(const struct answer *answer, const char *no_chart)
+int verify_report_write(const char *dir, bool quiet)
 {
-    CAU_OWNED char *path = xasprintf("%s/index.html", answer->dir);
-    CAU_OWNED char *text = NULL;
-    size_t size = 0;
-    FILE *to = xcheck(open_memstream(&text, &size));
-    answer_write_page(to, answer, no_chart);
-    markup_close(to);
-    int rc = cau_file_replace(path, 0644, text, size);
-    if (rc < 0) {
-        return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s: cannot be written: %s", path, strerror(-rc));
-    }
-    printf("Page      %s\n", path);
-    return 0;
-}
-
-static int report(void *request)
-{
-    const char *dir = ((struct request *)request)->dir;
-    if (*dir == '\0') {
-        return cau_usage_error(COMMAND, "DIR must not be empty");
-    }
     CAU_AT_END(answer_clear) struct answer answer = {0};
     CAU_OWNED char *why = NULL;
     if (answer_read(&answer, dir, &why) != 0 ||
@@ -46,7 +25,24 @@ static int report(void *request)
         cau_output_remove(dir, CAU_OUTPUT_VERIFY_PAGE);
         cau_say(COMMAND, "note: %s", why);
     }
-    return write_page(&answer, why);
+    OUTPUT *out = verify_report_output(answer.root, dir, why);
+    CAU_OWNED char *path = xasprintf("%s/index.html", dir);
+    CAU_OWNED char *page = output_page(out);
+    int rc = cau_file_replace(path, 0644, page, strlen(page));
+    if (rc < 0) {
+        return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s: cannot be written: %s", path, strerror(-rc));
+    }
+    if (!quiet) {
+        printf("Page       %s\n", path);
+    }
+    return 0;
+}
+
+static int report(void *request)
+{
+    const char *dir = ((struct request *)request)->dir;
+    return *dir != '\0' ? verify_report_write(dir, false)
+                        : cau_usage_error(COMMAND, "DIR must not be empty");
 }
 
 int verify_cmd_report(char **args)

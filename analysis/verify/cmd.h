@@ -2,6 +2,20 @@
 #ifndef ANALYSIS_VERIFY_CMD_H
 #define ANALYSIS_VERIFY_CMD_H
 
+#include "analysis/output/output.h"
+#include "core/util/json.h"
+
+/* Renders the JSON of `caucus verify`, of this or an earlier version. Unless `dir` is NULL, the
+ * page gets the chart in it, or else `no_chart` as the reason why there is none. */
+struct output *verify_report_output(const cJSON *root, const char *dir, const char *no_chart);
+
+/* Only its defects and its table of cases. */
+void verify_report_cases(struct output *out, const cJSON *root);
+
+/* Writes the page and the chart from DIR/verify.json. Returns 0, or an exit code after a message.
+ */
+int verify_report_write(const char *dir, bool quiet);
+
 int verify_cmd_report(char **args);
 
 #endif

@@ -2,17 +2,14 @@
  * values of an option. `caucus run` shows the former before it asks whether to begin. */
 #include "core/cli/options_notes.h"
 #include "core/cli/run_count.h"
-#include "core/util/owned.h"
-#include "scenarios/format/plan.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/forecast_json.h"
-#include "sim/cmd/forecast_text.h"
+#include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/vary_table.h"
 
 #include <inttypes.h>
 
 #define COMMAND       "forecast"
-#define RUNS          200u
 #define RUNS_VARY_MAX 100000u
 
 struct request {
@@ -38,64 +35,38 @@ static const struct cau_flag flag_list[] = {
     QUESTION_FORMAT_FLAG,
 };
 
-static int print_forecast(const struct request *request, const struct forecast_answer *answer,
-                          const struct sim_estimate_options *options, const char *notes)
+static int forecast(const struct request *request)
 {
-    const struct sim_estimate *estimate = &answer->forecast->estimate;
-    uint32_t failing = required_failing_run(&request->required, estimate);
-    CAU_OWNED char *replay = failing != UINT32_MAX ? sim_estimate_replay(options, failing) : NULL;
-    CAU_TEXT(verdicts);
-    CAU_TEXT(details);
+    const struct question *question = &request->question;
+    CAU_AT_END(forecast_answer_clear) struct forecast_answer answer;
+    int code = forecast_answer_make(&answer, question, &request->required, request->runs);
+    if (code != 0) {
+        return code;
+    }
+    OUTPUT *out = answer_begin(question);
+    required_output(out, answer.required, &answer.assessment);
+    output_field(out, "Forecast", "from %" PRIu32 " simulated runs of cluster %s",
+                 answer.forecast.estimate.runs, answer.scenario->cluster);
+    forecast_output_run(out, &answer);
+    output_field(out, "Worst case", "%s", answer.worst.text != NULL ? answer.worst.text : "");
+    forecast_output_basis(out, &answer);
+    uint32_t failing = required_failing_run(answer.required, &answer.forecast.estimate);
+    CAU_OWNED char *replay =
+        failing != UINT32_MAX ? sim_estimate_replay(&answer.options, failing) : NULL;
+    if (replay != NULL) {
+        output_command(out, "Example", replay);
+    }
+    if (answer.scenario->service_count > 0) {
+        output_select(out, OUTPUT_PAGE);
+        output_heading(out, "Services");
+        forecast_output_services(out, &answer);
+    }
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
-    sim_assessment_append(&verdicts, "", answer->assessment, &request->required);
-    forecast_text(&details, answer->scenario, answer->forecast, answer->names, answer->worst->text);
-    cau_text_say(&details, notes);
-    if (replay != NULL) {
-        cau_text_printf(&details, "Example    %s\n", replay);
-    }
-    answer_begin_json(&json, &request->question, options);
-    forecast_json(&json, answer);
-    const struct answer_parts parts = {verdicts.data, NULL, details.data, &json};
-    int code = answer_print(&request->question, &parts);
-    return code != 0 ? code : sim_verdict_exit_code(answer->assessment->verdict);
-}
-
-static int forecast(struct request *request, struct sim_estimate_options *options)
-{
-    const struct scenario *scenario = options->scenario;
-    struct sim_requirements *required = &request->required;
-    struct scenario_plan plan;
-    struct forecast made = {0};
-    struct forecast_worst worst = {0};
-    char *why = NULL;
-    CAU_TEXT(notes);
-    if (scenario_plan_init(&plan, scenario, 0, 0, &why) != 0) {
-        return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
-    }
-    CAU_AT_END(sim_assessment_clear) struct sim_assessment assessment = {0};
-    bool sampled = required->sampled_count > 0;
-    question_choose_engine(&request->question, scenario, &options->engine, &notes);
-    options->runs = request->runs > 0 ? request->runs
-                    : sampled         ? required_least_runs(options)
-                                      : RUNS;
-    if (options->runs > RUNS || required->count > 0) {
-        cau_run_count_begin();
-    }
-    int rc = request->runs == 0 && sampled ? sim_assess_plan(options, &why) : 0;
-    rc = rc == 0 ? forecast_make(&made, options, &why) : rc;
-    rc = rc == 0 ? sim_assess_sample(&assessment, options, &made.estimate, &why) : rc;
-    rc = rc == 0 ? sim_assess_worst(&assessment, options, required, false, &why) : rc;
-    cau_run_count_end();
-    rc = rc == 0 ? forecast_worst_make(&worst, options, &made, &why) : rc;
-    const struct forecast_answer answer = {scenario,    &made,    &worst,
-                                           &plan.names, required, &assessment};
-    int code = rc == 0 ? print_forecast(request, &answer, options, notes.data)
-                       : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
-    forecast_worst_done(&worst);
-    forecast_done(&made);
-    scenario_plan_done(&plan);
-    return code;
+    answer_begin_json(&json, question, &answer.options);
+    forecast_json(&json, &answer);
+    code = answer_print(question, out, &json, "forecast.json");
+    return code != 0 ? code : sim_verdict_exit_code(answer.assessment.verdict);
 }
 
 static int run_rows(struct vary_table *table, struct sim_estimate_options options)
@@ -120,8 +91,8 @@ static int compare(struct request *request, struct sim_estimate_options *options
     CAU_AT_END(vary_table_clear)
     struct vary_table table = {
         .question = &request->question, .vary = &request->vary, .required = required};
-    CAU_TEXT(details);
-    int code = vary_table_init(&table, &options->engine, &details);
+    CAU_TEXT(note);
+    int code = vary_table_init(&table, &options->engine, &note);
     options->runs = request->runs > 0 ? request->runs
                                       : sim_runs_needed(required->sampled, required->sampled_count,
                                                         required_least_runs(options));
@@ -133,15 +104,21 @@ static int compare(struct request *request, struct sim_estimate_options *options
     if (code != 0 || (code = run_rows(&table, *options)) != 0) {
         return code;
     }
-    cau_text_printf(&details,
-                    "Based on   %" PRIu32
-                    " simulated runs per row, under the same random conditions (engine %s).\n",
-                    options->runs, options->engine);
-    forecast_append_assumptions(&details, options->scenario);
+    OUTPUT *out = vary_table_output(&table);
+    output_field(out, "Based on",
+                 "%" PRIu32
+                 " simulated runs per row, under the same random conditions (engine %s).",
+                 options->runs, options->engine);
+    forecast_output_assumptions(out, options->scenario);
+    output_field(out, "Note", "%s", note.data);
+    if (options->scenario->node_count > FORECAST_WORST_NODES_MAX) {
+        output_field(out, "Note", "worst cases are not compared above %u nodes",
+                     FORECAST_WORST_NODES_MAX);
+    }
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, &request->question, options);
-    return vary_table_answer(&table, details.data, &json);
+    return vary_table_answer(&table, out, &json);
 }
 
 static int execute(void *arguments)
@@ -161,7 +138,7 @@ static int execute(void *arguments)
     struct sim_estimate_options options = required_options(&request->required, question);
     scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
     cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-    return (request->vary.axis_count > 0 ? compare : forecast)(request, &options);
+    return request->vary.axis_count > 0 ? compare(request, &options) : forecast(request);
 }
 
 static const struct cau_command command = {

@@ -3,8 +3,9 @@
  * them. */
 #include "core/cli/run_count.h"
 #include "core/util/strv.h"
+#include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/forecast_text.h"
+#include "sim/cmd/forecast_answer.h"
 #include "sim/cmd/required.h"
 #include "sim/study/rare.h"
 
@@ -84,26 +85,20 @@ static const struct cau_flag flag_list[] = {
 
 /* ---- both answers ---- */
 
-static void print_head(const struct request *request, const struct scenario *scenario,
-                       uint32_t runs, const char *engine, const char *note)
+static struct output *begin_output(const struct request *request, uint32_t runs, const char *engine,
+                                   const char *note)
 {
-    CAU_OWNED char *assumed = scenario_assumptions(scenario);
-    CAU_TEXT(verdicts);
-    sim_assessment_append(&verdicts, "", &request->assessment, &request->required);
-    cau_text_say(&verdicts, verdicts.size > 0 ? "\n" : "");
-    sim_append_ignored_options(&verdicts, "Ignored   ", scenario);
-    fputs(verdicts.data, stdout);
-    printf("Scenario  %s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s\n", scenario->name, runs,
-           request->question.seed, engine);
-    if (request->question.who.rival == NULL) {
-        printf("Policy    %s\n", sim_over_name(&request->question.over));
+    const struct question *question = &request->question;
+    struct output *out = answer_begin(question);
+    required_output(out, &request->required, &request->assessment);
+    output_field(out, "Scenario", "%s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s",
+                 question->scenario->name, runs, question->seed, engine);
+    if (question->who.rival == NULL) {
+        output_field(out, "Policy", "%s", sim_over_name(&question->over));
     }
-    if (assumed != NULL) {
-        printf("Assumed   %s\n", assumed);
-    }
-    if (note != NULL) {
-        printf("Note      %s\n", note);
-    }
+    forecast_output_assumptions(out, question->scenario);
+    output_field(out, "Note", "%s", note != NULL ? note : "");
+    return out;
 }
 
 static void begin_json(struct json_writer *json, const struct question *question)
@@ -116,33 +111,34 @@ static void begin_json(struct json_writer *json, const struct question *question
 
 /* ---- policy validate ---- */
 
-static void print_counts(const struct request *request, const struct sim_estimate_options *options,
-                         const struct sim_estimate *estimate)
+static void add_counts(struct output *out, const struct request *request,
+                       const struct sim_estimate_options *options,
+                       const struct sim_estimate *estimate)
 {
     char half[CAU_UNIT_MAX], most[CAU_UNIT_MAX], all[CAU_UNIT_MAX];
     if (request->question.who.rival != NULL) {
-        printf("Decider   %s; %" PRIu32 " runs violated an invariant\n", request->question.decider,
-               estimate->broken.hits);
+        output_field(out, "Decider", "%s; %" PRIu32 " runs violated an invariant",
+                     request->question.decider, estimate->broken.hits);
     }
-    printf("Duration  median %s, 90th percentile %s, longest %s%s\n",
-           forecast_span(sim_estimate_length(estimate, 0.5), half),
-           forecast_span(sim_estimate_length(estimate, 0.9), most),
-           forecast_span(sim_estimate_length(estimate, 1), all),
-           estimate->aborted > 0 ? " (an aborted run never finishes)" : "");
-    printf("\n%-17s  %8s  %9s  %s\n", "Event", "Runs", "First run",
-           "Probability, 90 % confidence interval");
+    output_field(out, "Duration", "median %s, 90th percentile %s, longest %s%s",
+                 forecast_span(sim_estimate_length(estimate, 0.5), half),
+                 forecast_span(sim_estimate_length(estimate, 0.9), most),
+                 forecast_span(sim_estimate_length(estimate, 1), all),
+                 estimate->aborted > 0 ? " (an aborted run never finishes)" : "");
+    output_table(out, "Events", "Event|#Runs|#First run|Probability, 90 % confidence interval");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         const struct sim_count *count = &estimate->events[i];
-        CAU_OWNED char *first = xasprintf("%" PRIu32, count->first);
-        printf("%-17s  %8" PRIu32 "  %9s  %.2g .. %.2g\n", campaign_event_words.list[i],
-               count->hits, count->hits > 0 ? first : "-", sim_round_bound(count->low, floor),
-               sim_round_bound(count->high, ceil));
+        output_cell(out, "%s", campaign_event_words.list[i]);
+        output_cell(out, "%" PRIu32, count->hits);
+        output_cell(out, count->hits > 0 ? "%" PRIu32 : "-", count->first);
+        output_cell(out, "%.2g .. %.2g", sim_round_bound(count->low, floor),
+                    sim_round_bound(count->high, ceil));
     }
     uint32_t run = required_failing_run(&request->required, estimate);
     run = run == UINT32_MAX && estimate->any.hits > 0 ? estimate->any.first : run;
     if (run != UINT32_MAX) {
         CAU_OWNED char *command = sim_estimate_replay(options, run);
-        printf("\nTo see run %" PRIu32 ":\n  %s\n", run, command);
+        output_command(out, "Example", command);
     }
 }
 
@@ -205,8 +201,9 @@ static int count_runs(struct request *request, const struct scenario *scenario)
     if (question->json) {
         print_counts_json(request, &options, &estimate);
     } else {
-        print_head(request, scenario, estimate.runs, options.engine, note);
-        print_counts(request, &options, &estimate);
+        OUTPUT *out = begin_output(request, estimate.runs, options.engine, note);
+        add_counts(out, request, &options, &estimate);
+        fputs(output_text(out), stdout);
     }
     return sim_verdict_exit_code(request->assessment.verdict);
 }
@@ -220,25 +217,31 @@ static double gain_of(const struct sim_rare *rare)
            (double)(rare->sum.turns + rare->lesson_turns);
 }
 
-static void print_levels(const struct sim_rare_options *options, const struct sim_rare *rare)
+static void add_levels(struct output *out, const struct sim_rare_options *options,
+                       const struct sim_rare *rare)
 {
     const struct sim_count count = sim_rare_count(rare);
     double runs = rare->roots;
-    printf("Levels    %s\n\n%5s  %12s  %7s  %s\n",
-           options->ladder == SIM_LADDER_VOTES ? "votes lost since the start" : "failed nodes",
-           "Level", "Reached by", "Copies", "Share of the level before");
+    output_field(out, "Levels", "%s",
+                 options->ladder == SIM_LADDER_VOTES ? "votes lost since the start"
+                                                     : "failed nodes");
+    output_table(out, "Levels", "#Level|#Reached by|#Copies|Share of the level before");
     for (uint32_t i = 1; i < SIM_LEVELS && rare->sum.reached[i] > 0; i++) {
-        printf("%5" PRIu32 "  %12" PRIu64 "  %7" PRIu32 "  %.3g\n", i, rare->sum.reached[i],
-               rare->factors[i], (double)rare->sum.reached[i] / runs);
+        output_cell(out, "%" PRIu32, i);
+        output_cell(out, "%" PRIu64, rare->sum.reached[i]);
+        output_cell(out, "%" PRIu32, rare->factors[i]);
+        output_cell(out, "%.3g", (double)rare->sum.reached[i] / runs);
         runs = (double)rare->sum.reached[i] * rare->factors[i];
     }
-    printf("\nThe event happened in %" PRIu64 " of %" PRIu64 " copies, and in %" PRIu32
-           " of the original runs.\n95 %% confidence interval: %.3g to %.3g%s\n",
-           rare->sum.hits, rare->sum.copies, rare->roots_hit, count.low, count.high,
-           rare->sure ? "" : ", which is wider than --half-width");
+    output_paragraph(out,
+                     "The event happened in %" PRIu64 " of %" PRIu64 " copies, and in %" PRIu32
+                     " of the original runs. 95 %% confidence interval: %.3g to %.3g%s",
+                     rare->sum.hits, rare->sum.copies, rare->roots_hit, count.low, count.high,
+                     rare->sure ? "" : ", which is wider than --half-width");
     if (gain_of(rare) > 0) {
-        printf("Plain sampling would need about %.0f runs, which is %.3g times the work.\n",
-               sim_round_bound(sim_rare_plain_runs(rare), round), gain_of(rare));
+        output_paragraph(out,
+                         "Plain sampling would need about %.0f runs, which is %.3g times the work.",
+                         sim_round_bound(sim_rare_plain_runs(rare), round), gain_of(rare));
     }
 }
 
@@ -321,8 +324,9 @@ static int split_runs(struct request *request, const struct scenario *scenario)
     if (question->json) {
         print_levels_json(request, &rare);
     } else {
-        print_head(request, scenario, rare.roots, "heap", note);
-        print_levels(options, &rare);
+        OUTPUT *out = begin_output(request, rare.roots, "heap", note);
+        add_levels(out, options, &rare);
+        fputs(output_text(out), stdout);
     }
     return sim_verdict_exit_code(request->assessment.verdict);
 }

@@ -1,14 +1,18 @@
 /* caucus tune: the fastest policy that is no riskier than the present one. */
+#include "analysis/tune/cmd.h"
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
+#include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/required.h"
+#include "sim/cmd/tune_report.h"
 #include "sim/cmd/vary.h"
-#include "sim/study/tune/report.h"
 
+#include <inttypes.h>
 #include <unistd.h>
 
 #define KNOB_FLAGS_MAX (2 * TUNE_KNOBS_MAX)
+#define SAMPLES_KEPT   4 /* the current, the best and a tested policy, and space to compare them */
 
 struct arguments {
     struct question question; /* must be first */
@@ -89,8 +93,10 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_NUMBER(arguments, held_out, 100, 10000000)},
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
+    QUESTION_FORMAT_FLAG,
     {"--out", "DIR",
-     "write three files to DIR: profile.json for `caucus run --profile`, report.txt, and "
+     "write to DIR: profile.json for `caucus run --profile`, index.html, tune.json, report.txt, "
+     "and "
      "candidates.csv, which lists every policy that was tried",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     {"--decider", "NAME", "not supported: only the options of Caucus can be tuned", CAU_FLAG_CALL,
@@ -134,16 +140,27 @@ static int write_files(const struct tune *tune, const struct question *question,
 static int answer(const struct tune *tune, struct question *question, const char *notes)
 {
     CAU_TEXT(policy);
-    CAU_TEXT(report);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    OUTPUT *out = answer_begin(question);
     tune_candidate_settings(tune->space, &tune->trials[tune->best].candidate, &question->over);
     vary_append_flags(&policy, &(struct vary){0}, 0, question);
-    tune_append_report(&report, tune, policy.data);
-    cau_text_printf(&report, "%s%s", *notes != '\0' ? "\n" : "", notes);
+    tune_output(out, tune, policy.data);
+    output_field(out, "Note", "%s", notes);
+    answer_begin_json(
+        &json, question,
+        &(struct sim_estimate_options){.runs = tune->test_runs, .engine = tune->again.engine});
+    tune_json(&json, tune, policy.data);
     if (question->out != NULL) {
-        cau_text_printf(&report, "\nProfile    %s/profile.json\n", question->out);
+        output_field(out, "Profile", "%s/profile.json", question->out);
+        if (write_files(tune, question, output_text(out)) != 0) {
+            question->out = NULL; /* the answer is still printed */
+            answer_print(question, out, &json, NULL);
+            return CAU_EXIT_INPUT;
+        }
+        tune_output_chart(out, question->out);
     }
-    fputs(report.data, stdout);
-    int code = question->out != NULL ? write_files(tune, question, report.data) : 0;
+    int code = answer_print(question, out, &json, "tune.json");
     return code != 0 ? code : tune->best == 0;
 }
 
@@ -218,6 +235,14 @@ static int execute(void *request)
         (code = required_parse(&arguments->required, question, REQUIRED_OWN)) != 0) {
         return code;
     }
+    uint64_t bytes =
+        ((uint64_t)arguments->held_out + arguments->runs) * sizeof(struct result) * SAMPLES_KEPT;
+    if (bytes > memory_limit()) {
+        return cau_usage_error("tune",
+                               "--held-out and --runs: so many runs may need %" PRIu64
+                               " MB of memory, but the limit is %" PRIu64 " MB",
+                               bytes / 1000000, memory_limit() / 1000000);
+    }
     CAU_AT_END(tune_space_done) struct tune_space space;
     tune_space_init(&space, question->scenario);
     CAU_AT_END(tune_done)
@@ -257,8 +282,7 @@ static const struct cau_command command = {
         "tried.\n\nA requirement on EVENT replaces its default limit; 'P(EVENT)<=own' means no "
         "more often than now. If the current policy fails a requirement, a slower one may be "
         "recommended.\n\n" QUESTION_CLUSTER_HELP
-        "\n\n`caucus tune report` draws a chart of the policies "
-        "that were tried, from the files in DIR.",
+        "\n\n`caucus tune report` draws the chart again from the files in DIR.",
     CAU_FLAGS(flag_list),
     .print_flags = required_help,
     .notes = QUESTION_OPTIONS_HELP

@@ -2,7 +2,7 @@
  * service guard, and what a simulation cannot know. */
 #include "core/services/agents.h"
 #include "core/util/strv.h"
-#include "sim/cmd/forecast_text.h"
+#include "sim/cmd/forecast_answer.h"
 #include "sim/study/forecast_services.h"
 
 #include <inttypes.h>
@@ -48,22 +48,23 @@ static uint32_t longest_down(const struct scenario *scenario, const struct forec
     return best;
 }
 
-static void append_outage(struct cau_text *text, const char *name,
+/* `before` precedes a downtime that is known. */
+static void append_outage(struct cau_text *text, const char *before,
                           const struct forecast_service *service)
 {
     char span[CAU_UNIT_MAX], low[CAU_UNIT_MAX];
     bool varies = service->high > service->low + service->low / 4 + 2 * SECOND;
     if (service->down == SIM_NEVER) {
-        cau_text_printf(text, "%s stays down", name);
+        cau_text_say(text, "stays down");
     } else if (service->at_most == SIM_NEVER) {
-        cau_text_printf(text, "%s unknown", name);
+        cau_text_say(text, "unknown");
     } else if (varies && service->at_most == service->down) {
-        cau_text_printf(text, "%s for %s to %s", name, forecast_span(service->low, low),
+        cau_text_printf(text, "%s%s to %s", before, forecast_span(service->low, low),
                         forecast_span(service->high, span));
     } else {
-        cau_text_printf(text,
-                        service->at_most > service->down ? "%s unknown, at most %s" : "%s for %s",
-                        name, forecast_span(service->at_most, span));
+        cau_text_printf(text, "%s%s",
+                        service->at_most > service->down ? "unknown, at most " : before,
+                        forecast_span(service->at_most, span));
     }
 }
 
@@ -82,8 +83,8 @@ static void append_interrupted(struct cau_text *text, const struct scenario *sce
     }
     while ((next = longest_down(scenario, forecast, listed)) != CAU_NO_NODE &&
            shown < SERVICES_MAX) {
-        cau_text_say(text, shown++ > 0 ? between : "");
-        append_outage(text, scenario->services[next].name, &forecast->services[next]);
+        cau_text_printf(text, "%s%s ", shown++ > 0 ? between : "", scenario->services[next].name);
+        append_outage(text, "for ", &forecast->services[next]);
         listed[next] = true;
     }
     if (next != CAU_NO_NODE) {
@@ -99,9 +100,11 @@ static void append_interrupted(struct cau_text *text, const struct scenario *sce
     cau_text_say(text, shown + brief == 0 ? "none" : "");
 }
 
-void forecast_append_downtime(struct cau_text *text, const struct scenario *scenario,
-                              const struct forecast *forecast)
+void forecast_output_downtime(struct output *out, const struct forecast_answer *answer)
 {
+    const struct scenario *scenario = answer->scenario;
+    const struct forecast *forecast = &answer->forecast;
+    CAU_TEXT(text);
     STRV live = {0}, restarted = {0};
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct forecast_service *service = &forecast->services[i];
@@ -112,14 +115,39 @@ void forecast_append_downtime(struct cau_text *text, const struct scenario *scen
             strv_add(&restarted, scenario->services[i].name);
         }
     }
-    cau_text_say(text, "Downtime   ");
-    append_interrupted(text, scenario, forecast);
-    append_names(text, "; ", &live, live.count == 1 ? " migrates live" : " migrate live");
-    cau_text_say(text, "\n");
+    append_interrupted(&text, scenario, forecast);
+    append_names(&text, "; ", &live, live.count == 1 ? " migrates live" : " migrate live");
+    output_field(out, "Downtime", "%s", text.data);
+    cau_text_clear(&text);
     append_names(
-        text, "Restarts   ", &restarted,
+        &text, "", &restarted,
         ": also on nodes that stay in service, because of an order constraint or a clone without "
-        "interleave\n");
+        "interleave");
+    output_field(out, "Restarts", "%s", text.data);
+}
+
+void forecast_output_services(struct output *out, const struct forecast_answer *answer)
+{
+    const struct scenario *scenario = answer->scenario;
+    CAU_OWNED bool *listed = xcalloc(scenario->service_count + 1, sizeof *listed);
+    output_table(out, "Downtime of each service", "Service|Downtime|#Outages");
+    for (uint32_t i; (i = longest_down(scenario, &answer->forecast, listed)) != CAU_NO_NODE;) {
+        CAU_TEXT(text);
+        append_outage(&text, "", &answer->forecast.services[i]);
+        output_cell(out, "%s", scenario->services[i].name);
+        output_cell(out, "%s", text.data);
+        output_cell(out, "%" PRIu32, answer->forecast.services[i].outages);
+        listed[i] = true;
+    }
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        const struct forecast_service *service = &answer->forecast.services[i];
+        if (!listed[i] && scenario->services[i].guarded) {
+            output_cell(out, "%s", scenario->services[i].name);
+            output_cell(out, "%s%s", upper_downtime(service) > 0 ? "under 1s" : "none",
+                        service->migrates ? "; it migrates live" : "");
+            output_cell(out, "%" PRIu32, service->outages);
+        }
+    }
 }
 
 /* ---- waits ---- */
@@ -158,9 +186,11 @@ static void append_wait(struct cau_text *text, const struct scenario *scenario,
     }
 }
 
-void forecast_append_waits(struct cau_text *text, const struct scenario *scenario,
-                           const struct forecast *forecast, const struct cau_names *names)
+void forecast_output_waits(struct output *out, const struct forecast_answer *answer)
 {
+    const struct scenario *scenario = answer->scenario;
+    const struct forecast *forecast = &answer->forecast;
+    CAU_TEXT(text);
     CAU_OWNED bool *listed = xcalloc(scenario->node_count, sizeof *listed);
     for (uint32_t line = 0; line < WAITS_MAX; line++) {
         uint32_t node = CAU_NO_NODE;
@@ -172,10 +202,10 @@ void forecast_append_waits(struct cau_text *text, const struct scenario *scenari
             }
         }
         if (node != CAU_NO_NODE) {
-            cau_text_say(text, line == 0 ? "Waits      " : FORECAST_INDENT);
-            append_wait(text, scenario, forecast, names, node, listed);
+            append_wait(&text, scenario, forecast, &answer->plan.names, node, listed);
         }
     }
+    output_field(out, "Waits", "%s", text.data);
 }
 
 /* ---- what a simulation cannot know ---- */
@@ -290,8 +320,7 @@ static const struct {
                     "time\n"},
 };
 
-static void append_missing_qdevice(struct cau_text *text, const char *label,
-                                   const struct scenario *scenario)
+static void append_missing_qdevice(struct cau_text *text, const struct scenario *scenario)
 {
     STRV nodes = {0};
     for (uint32_t i = 0; i < scenario->node_count; i++) {
@@ -299,14 +328,15 @@ static void append_missing_qdevice(struct cau_text *text, const char *label,
             strv_add(&nodes, scenario->nodes[i].name);
         }
     }
-    append_names(text, label, &nodes,
+    append_names(text, "", &nodes,
                  ": the QDevice does not vote there; see `corosync-qdevice-tool -s`\n");
 }
 
-void forecast_append_caveats(struct cau_text *text, const struct scenario *scenario,
-                             const struct forecast *forecast)
+void forecast_output_caveats(struct output *out, const struct forecast_answer *answer)
 {
-    const char *label = "Note       ";
+    const struct scenario *scenario = answer->scenario;
+    const struct forecast *forecast = &answer->forecast;
+    CAU_TEXT(text);
     for (size_t k = 0; k < ARRAY_SIZE(caveats); k++) {
         STRV names = {0};
         for (uint32_t i = 0; forecast->order_count > 0 && i < scenario->service_count; i++) {
@@ -317,8 +347,8 @@ void forecast_append_caveats(struct cau_text *text, const struct scenario *scena
                 strv_add(&names, service->name);
             }
         }
-        append_names(text, label, &names, caveats[k].message);
-        label = names.count > 0 ? FORECAST_INDENT : label;
+        append_names(&text, "", &names, caveats[k].message);
     }
-    append_missing_qdevice(text, label, scenario);
+    append_missing_qdevice(&text, scenario);
+    output_field(out, "Note", "%s", text.data);
 }

@@ -1,8 +1,5 @@
-/* See forecast_json.h. */
-#include "sim/cmd/forecast_json.h"
-
-#include "core/driver/words.h"
-#include "sim/cmd/forecast_text.h"
+/* A forecast as JSON. */
+#include "sim/cmd/forecast_answer.h"
 
 static void put_seconds(struct json_writer *json, const char *key, sim_nsec span)
 {
@@ -30,15 +27,15 @@ static void put_service(struct json_writer *json, const struct forecast_answer *
 {
     char message[CAU_SENTENCE_MAX];
     if (cau_why_names_service(why)) {
-        json_put_string(json, "Service", cau_name_service(answer->names, service));
+        json_put_string(json, "Service", cau_name_service(&answer->plan.names, service));
         json_put_string(json, "Message",
-                        cau_sentence_node(answer->names, node, why, service, message));
+                        cau_sentence_node(&answer->plan.names, node, why, service, message));
     }
 }
 
 static void put_nodes(struct json_writer *json, const struct forecast_answer *answer)
 {
-    const struct forecast *forecast = answer->forecast;
+    const struct forecast *forecast = &answer->forecast;
     put_names(json, "Order", answer, forecast->order, forecast->order_count);
     json_put_uint(json, "AtOnce", forecast->at_once);
     json_begin_array(json, "NotDone");
@@ -70,10 +67,10 @@ static void put_roles(struct json_writer *json, const struct forecast_answer *an
 {
     json_begin_array(json, "Roles");
     for (uint32_t i = 0; i < answer->scenario->service_count; i++) {
-        if (answer->forecast->services[i].until_end > 0) {
+        if (answer->forecast.services[i].until_end > 0) {
             json_begin_object(json, NULL);
             json_put_string(json, "Role", role_name(answer->scenario, i));
-            put_seconds(json, "DownSeconds", answer->forecast->services[i].until_end);
+            put_seconds(json, "DownSeconds", answer->forecast.services[i].until_end);
             json_end(json);
         }
     }
@@ -88,7 +85,7 @@ static void put_services(struct json_writer *json, const struct forecast_answer 
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         const struct scenario_service *service = &scenario->services[i];
         const struct scenario_role *role = &scenario->roles[service->roles[0]];
-        const struct forecast_service *own = &answer->forecast->services[i];
+        const struct forecast_service *own = &answer->forecast.services[i];
         uint32_t members = role->clone ? 0 : role->member_count;
         for (uint32_t k = 0; service->guarded && (k == 0 || k < members); k++) {
             json_begin_object(json, NULL);
@@ -110,7 +107,7 @@ static void put_waits(struct json_writer *json, const struct forecast_answer *an
 {
     json_begin_array(json, "Waits");
     for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
-        const struct forecast_wait *wait = &answer->forecast->waits[i];
+        const struct forecast_wait *wait = &answer->forecast.waits[i];
         if (wait->length > 0) {
             json_begin_object(json, NULL);
             json_put_string(json, "Node", node_name(answer, i));
@@ -125,7 +122,7 @@ static void put_waits(struct json_writer *json, const struct forecast_answer *an
 
 static void put_quorum(struct json_writer *json, const struct forecast_answer *answer)
 {
-    const struct forecast *forecast = answer->forecast;
+    const struct forecast *forecast = &answer->forecast;
     uint32_t count = forecast->tightest_count;
     json_begin_object(json, "TightestQuorum");
     json_put_string(json, "While",
@@ -139,7 +136,7 @@ static void put_quorum(struct json_writer *json, const struct forecast_answer *a
 
 static void put_risk(struct json_writer *json, const struct forecast_answer *answer)
 {
-    const struct sim_count *events = answer->forecast->estimate.events;
+    const struct sim_count *events = answer->forecast.estimate.events;
     json_begin_object(json, "Events");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         json_begin_object(json, campaign_event_words.list[i]);
@@ -149,8 +146,8 @@ static void put_risk(struct json_writer *json, const struct forecast_answer *ans
     }
     json_end(json);
     json_begin_array(json, "Losses");
-    for (uint32_t i = 0; i < answer->worst->loss_count; i++) {
-        const struct forecast_loss *loss = &answer->worst->losses[i];
+    for (uint32_t i = 0; i < answer->worst.loss_count; i++) {
+        const struct forecast_loss *loss = &answer->worst.losses[i];
         bool down = loss->down > 0;
         json_begin_object(json, NULL);
         json_put_string(json, "Node", node_name(answer, i));
@@ -197,7 +194,7 @@ static void put_courses(struct json_writer *json, const struct forecast *forecas
 
 static void put_windows(struct json_writer *json, const struct forecast_answer *answer)
 {
-    const struct forecast *forecast = answer->forecast;
+    const struct forecast *forecast = &answer->forecast;
     const struct scenario *scenario = answer->scenario;
     json_begin_object(json, "Windows");
     json_put_uint(json, "Least", forecast->windows_least);
@@ -219,7 +216,7 @@ static void put_windows(struct json_writer *json, const struct forecast_answer *
 
 void forecast_json(struct json_writer *json, const struct forecast_answer *answer)
 {
-    const struct forecast *forecast = answer->forecast;
+    const struct forecast *forecast = &answer->forecast;
     const struct sim_estimate *estimate = &forecast->estimate;
     put_source(json, answer->scenario);
     json_begin_object(json, "DurationSeconds");
@@ -242,5 +239,5 @@ void forecast_json(struct json_writer *json, const struct forecast_answer *answe
         put_windows(json, answer);
     }
     put_courses(json, forecast);
-    required_put_json(json, answer->required, answer->assessment, estimate);
+    required_put_json(json, answer->required, &answer->assessment, estimate);
 }

@@ -1,12 +1,7 @@
-/* See forecast_text.h. Who reads it wants to go home: each line says one thing, and there are few:
- * six of the run, two of nodes that are not updated, one of risks, and those of forecast_guard.c
- * and forecast_worst.h.
- */
-#include "sim/cmd/forecast_text.h"
+/* The fields of a forecast, except those about services and the worst case. */
+#include "sim/cmd/forecast_answer.h"
 
 #include "core/cli/calendar.h"
-#include "core/util/owned.h"
-#include "scenarios/format/plan.h"
 #include "sim/study/stats/measures.h"
 
 #include <inttypes.h>
@@ -18,11 +13,18 @@
 #define START_MS    INT64_C(1893456000000) /* of a scenario that names no time */
 
 struct answer {
-    struct cau_text *text;
+    struct output *out;
+    struct cau_text *text; /* of the next field */
     const struct scenario *scenario;
     const struct forecast *forecast;
     const struct cau_names *names;
 };
+
+static void end_field(const struct answer *answer, const char *label)
+{
+    output_field(answer->out, label, "%s", answer->text->data);
+    cau_text_clear(answer->text);
+}
 
 /* The time of day, here, when so much of the run is over, to the nearest minute. */
 static const char *say_clock(const struct scenario *scenario, sim_nsec span, char buf[16])
@@ -83,7 +85,6 @@ static void say_source(const struct answer *answer, bool rates)
     const struct scenario_measured *from = &answer->scenario->measured;
     struct cau_text *text = answer->text;
     int kinds = (from->restarts > 0) + (from->installs > 0);
-    cau_text_say(text, "Based on   ");
     if (!answer->scenario->captured) {
         cau_text_say(text, rates ? "the durations and failure rates in the scenario\n"
                                  : "the durations in the scenario\n");
@@ -113,10 +114,9 @@ static void say_order(const struct answer *answer)
     struct cau_text *text = answer->text;
     char span[CAU_UNIT_MAX];
     if (forecast->order_count == 0) {
-        cau_text_say(text, "Order      no node is taken out of service\n");
+        cau_text_say(text, "no node is taken out of service\n");
         return;
     }
-    cau_text_say(text, "Order      ");
     say_names(answer, forecast->order, forecast->order_count);
     if (forecast->at_once > 1) {
         cau_text_printf(text, "; up to %" PRIu32 " at the same time", forecast->at_once);
@@ -137,7 +137,7 @@ static void say_windows(const struct answer *answer, sim_nsec most)
     struct cau_window first = {0};
     char end[CAU_MOMENT_MAX], share[MEASURE_TEXT_MAX];
     cau_msec start = answer->scenario->start_ms;
-    cau_text_printf(answer->text, "Windows    %" PRIu32, forecast->windows_least);
+    cau_text_printf(answer->text, "%" PRIu32, forecast->windows_least);
     if (forecast->windows_most > forecast->windows_least) {
         cau_text_printf(answer->text, " to %" PRIu32, forecast->windows_most);
     }
@@ -154,7 +154,7 @@ static void say_windows(const struct answer *answer, sim_nsec most)
         cau_text_printf(answer->text, "; %.1f to %.1f %% of nodes end after their window",
                         100 * forecast->late_share.low, 100 * forecast->late_share.high);
     }
-    cau_text_say(answer->text, "\n");
+    end_field(answer, "Windows");
 }
 
 static void say_length(const struct answer *answer)
@@ -167,7 +167,7 @@ static void say_length(const struct answer *answer)
     char one[CAU_UNIT_MAX], other[CAU_UNIT_MAX], begin[16], then[16], later[16];
     if (median == SIM_NEVER) {
         bool ends = forecast->ends_after != SIM_NEVER;
-        cau_text_printf(text, "Duration   %s of the runs %s%s\n",
+        cau_text_printf(text, "%s of the runs %s%s\n",
                         measure_percent((double)estimate->aborted / estimate->runs, one),
                         ends ? "are aborted, typically after " : "never finish",
                         ends ? forecast_span(forecast->ends_after, other) : "");
@@ -179,7 +179,7 @@ static void say_length(const struct answer *answer)
     if (forecast->begun > 0 && forecast->overruns >= estimate->runs / 2) {
         return; /* most of the duration is waiting */
     }
-    cau_text_printf(text, "Duration   about %s", forecast_span(median, one));
+    cau_text_printf(text, "about %s", forecast_span(median, one));
     if (most == SIM_NEVER) {
         cau_text_printf(text, ", but %s of the runs are aborted",
                         measure_percent((double)estimate->aborted / estimate->runs, other));
@@ -202,8 +202,8 @@ static void append_slower(const struct answer *answer)
     char span[CAU_UNIT_MAX];
     if (answer->forecast->slower >= 1000000000 && answer->scenario->options.window_count == 0) {
         cau_text_printf(answer->text,
-                        FORECAST_INDENT "plus at most %s: some operations were never measured, so "
-                                        "only their timeout is known\n",
+                        "plus at most %s: some operations were never measured, so "
+                        "only their timeout is known\n",
                         forecast_span(answer->forecast->slower, span));
     }
 }
@@ -222,15 +222,14 @@ static void say_quorum(const struct answer *answer)
 {
     const struct sim_best *votes = &answer->forecast->tightest;
     uint32_t count = answer->forecast->tightest_count, spare = votes->total - votes->needed;
-    cau_text_say(answer->text, "Quorum     ");
     if (!votes->quorate) {
         cau_text_say(answer->text, "is lost");
     } else if (spare == 0 && quorum_prevents_all(answer)) {
-        cau_text_say(answer->text, "has no vote to spare, so no voter can be taken out");
+        cau_text_say(answer->text, "has no spare vote, so no voter can be taken out");
     } else if (spare == 0) {
-        cau_text_say(answer->text, "holds, with no vote to spare");
+        cau_text_say(answer->text, "holds, with no spare vote");
     } else {
-        cau_text_printf(answer->text, "holds, with %" PRIu32 " vote%s to spare", spare,
+        cau_text_printf(answer->text, "holds, with %" PRIu32 " spare vote%s", spare,
                         spare == 1 ? "" : "s");
     }
     cau_text_say(answer->text, count == 0 ? "" : " while ");
@@ -259,6 +258,7 @@ static void say_errors(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
     uint32_t all = answer->scenario->node_count, lines = 0, more = 0;
+    const char *label = "Fails";
     CAU_OWNED uint32_t *nodes = xcalloc(all, sizeof *nodes);
     for (uint32_t group = 0; group < 2 * CAU_WHYS; group++) {
         uint32_t count = 0, why = group % CAU_WHYS;
@@ -271,8 +271,9 @@ static void say_errors(const struct answer *answer)
         if (count > 0 && lines == REASONS_MAX) {
             more += count;
         } else if (count > 0) {
-            cau_text_say(answer->text, lines++ > 0 ? "\n" : "");
-            cau_text_say(answer->text, skipped ? "Skipped    " : "Fails      ");
+            end_field(answer, label);
+            label = skipped ? "Skipped" : "Fails";
+            lines++;
             say_names(answer, nodes, count);
             say_reason(answer, nodes[0], count > 1, (uint8_t)why);
         }
@@ -281,10 +282,9 @@ static void say_errors(const struct answer *answer)
         cau_text_printf(answer->text, " (and %" PRIu32 " more node%s)", more, more == 1 ? "" : "s");
     }
     if (lines == 0 && forecast->order_count == 0 && forecast->why != CAU_WHY_NONE) {
-        cau_text_printf(answer->text, "Fails      the run: %s", cau_sentence_reason(forecast->why));
-        lines++;
+        cau_text_printf(answer->text, "the run: %s", cau_sentence_reason(forecast->why));
     }
-    cau_text_say(answer->text, lines > 0 ? "\n" : "");
+    end_field(answer, label);
 }
 
 /* ---- what may go wrong ---- */
@@ -316,12 +316,11 @@ static void say_risks(const struct answer *answer)
     struct cau_text *text = answer->text;
     char share[MEASURE_TEXT_MAX];
     uint32_t count = 0;
-    cau_text_say(text, "Risk       ");
     for (uint32_t i = 0; i <= CAMPAIGN_EVENTS; i++) {
         const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is left down";
         uint32_t hits = i < CAMPAIGN_EVENTS ? estimate->events[i].hits : estimate->services_lost;
         if (what != NULL && hits > 0) {
-            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" FORECAST_INDENT : "",
+            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
                             measure_percent((double)hits / estimate->runs, share), what);
         }
     }
@@ -329,18 +328,18 @@ static void say_risks(const struct answer *answer)
         cau_text_printf(text, "no failure in these runs, so less than %s with 95 %% confidence",
                         measure_percent(estimate->events[CAMPAIGN_FAILED].high, share));
     }
-    cau_text_say(text, answer->scenario->fault_count == 0 ? "\n" FORECAST_INDENT
-                                                            "crashes are not included\n"
-                                                          : "\n");
+    cau_text_say(text, answer->scenario->fault_count == 0 ? "\ncrashes are not included\n" : "\n");
 }
 
-void forecast_append_assumptions(struct cau_text *text, const struct scenario *scenario)
+void forecast_output_assumptions(struct output *out, const struct scenario *scenario)
 {
     CAU_OWNED char *assumed = scenario_assumptions(scenario);
-    if (assumed != NULL) {
-        cau_text_printf(text, "Assumed    %s\n", assumed);
-    }
-    sim_append_ignored_options(text, "Ignored    ", scenario);
+    CAU_TEXT(ignored);
+    sim_append_ignored_options(&ignored, "", scenario);
+    output_field(out, "Assumed", "%s", assumed != NULL ? assumed : "");
+    output_field(out, "Ignored",
+                 ignored.size > 0 ? "%s (set in the cluster, but not simulated)" : "%s",
+                 ignored.data);
     const struct cau_options *options = &scenario->options;
     struct cau_window first;
     char left[CAU_UNIT_MAX];
@@ -348,39 +347,47 @@ void forecast_append_assumptions(struct cau_text *text, const struct scenario *s
                              &first, 1) == 1 &&
         first.opens < scenario->start_ms && first.closes > scenario->start_ms &&
         first.closes - scenario->start_ms < DAY_MS) {
-        cau_text_printf(text,
-                        "Note       the run starts inside a window, with %s of it left; --set "
-                        "start=TIME changes that\n",
-                        forecast_span((first.closes - scenario->start_ms) * 1000000, left));
+        output_field(out, "Note",
+                     "the run starts inside a window, with %s of it left; --set "
+                     "start=TIME changes that\n",
+                     forecast_span((first.closes - scenario->start_ms) * 1000000, left));
     }
 }
 
 /* ---- all of it ---- */
 
-void forecast_text(struct cau_text *ret, const struct scenario *scenario,
-                   const struct forecast *forecast, const struct cau_names *names,
-                   const char *worst_case)
+void forecast_output_run(struct output *out, const struct forecast_answer *answer)
 {
-    const struct answer answer = {ret, scenario, forecast, names};
-    bool rates = sim_has_failures(scenario);
-    cau_text_printf(ret, "Forecast   from %" PRIu32 " simulated runs of cluster %s\n",
-                    forecast->estimate.runs, scenario->cluster);
-    say_source(&answer, rates);
-    forecast_append_assumptions(ret, scenario);
-    say_order(&answer);
-    say_length(&answer);
-    append_slower(&answer);
-    forecast_append_downtime(ret, scenario, forecast);
-    say_quorum(&answer);
-    forecast_append_waits(ret, scenario, forecast, names);
-    say_errors(&answer);
-    forecast_append_caveats(ret, scenario, forecast);
-    if (rates || has_seen_risks(&forecast->estimate)) {
-        say_risks(&answer);
-    } else if (forecast->order_count > 0) {
-        cau_text_say(
-            ret,
-            "Risk       how often your nodes fail is not known; see `caucus forecast --assume`\n");
+    CAU_TEXT(text);
+    const struct answer fields = {out, &text, answer->scenario, &answer->forecast,
+                                  &answer->plan.names};
+    say_order(&fields);
+    end_field(&fields, "Order");
+    say_length(&fields);
+    append_slower(&fields);
+    end_field(&fields, "Duration");
+    forecast_output_downtime(out, answer);
+    say_quorum(&fields);
+    end_field(&fields, "Quorum");
+    forecast_output_waits(out, answer);
+    say_errors(&fields);
+    if (sim_has_failures(answer->scenario) || has_seen_risks(&answer->forecast.estimate)) {
+        say_risks(&fields);
+    } else if (answer->forecast.order_count > 0) {
+        cau_text_say(&text,
+                     "how often your nodes fail is not known; see `caucus forecast --assume`");
     }
-    cau_text_say(ret, worst_case != NULL ? worst_case : "");
+    end_field(&fields, "Risk");
+}
+
+void forecast_output_basis(struct output *out, const struct forecast_answer *answer)
+{
+    CAU_TEXT(text);
+    const struct answer fields = {out, &text, answer->scenario, &answer->forecast,
+                                  &answer->plan.names};
+    say_source(&fields, sim_has_failures(answer->scenario));
+    end_field(&fields, "Based on");
+    forecast_output_assumptions(out, answer->scenario);
+    forecast_output_caveats(out, answer);
+    output_field(out, "Note", "%s", answer->engine_note != NULL ? answer->engine_note : "");
 }

@@ -2,7 +2,6 @@
 #include "sim/cmd/forecast_worst.h"
 
 #include "core/util/owned.h"
-#include "sim/cmd/forecast_text.h"
 #include "sim/study/assess/assess.h"
 #include "sim/study/forecast_services.h"
 #include "sim/study/verify/describe.h"
@@ -76,8 +75,7 @@ static void append_quorum(struct cau_text *text, const struct collector *collect
             continue;
         }
         cau_text_printf(text, "%s%s%s",
-                        count++ == 0 ? FORECAST_INDENT
-                            "quorum can be lost if one of these fails during the run: "
+                        count++ == 0 ? "quorum can be lost if one of these fails during the run: "
                                      : ", ",
                         i >= nodes && i < nodes + sites ? "site " : "",
                         i < nodes           ? scenario->nodes[i].name
@@ -87,7 +85,7 @@ static void append_quorum(struct cau_text *text, const struct collector *collect
     if (more > 0) {
         cau_text_printf(text, " and %" PRIu32 " more node%s", more, more == 1 ? "" : "s");
     }
-    cau_text_say(text, count == 0 ? FORECAST_INDENT "quorum holds after each fault\n" : "\n");
+    cau_text_say(text, count == 0 ? "quorum holds after each fault\n" : "\n");
 }
 
 static void append_cases(struct cau_text *text, const struct scenario *scenario,
@@ -102,19 +100,25 @@ static void append_cases(struct cau_text *text, const struct scenario *scenario,
     }
     for (uint32_t i = 0; i < count; i++) {
         const struct verify_result *result = &worst[i]->result;
-        cau_text_say(text, i == 0 ? "Worst case " : FORECAST_INDENT);
         cau_text_say(text, verify_happens_anyway(result) ? "with or without a run, " : "");
         verify_describe_cost(text, scenario, result);
         if (result->with_run.down > 0 || result->harm >= VERIFY_LEFT_OUT) {
-            cau_text_say(text, "\n" FORECAST_INDENT "  if ");
+            cau_text_say(text, " if ");
             verify_describe_faults(text, scenario, result);
         }
         cau_text_say(text, "\n");
     }
     if (cases->count > 0 && cases->list[0].result.harm == VERIFY_DEFECT) {
-        cau_text_say(text, count == 0 ? "Worst case " : FORECAST_INDENT);
         cau_text_say(text, "a fault reveals a bug in Caucus; `caucus verify` has the details\n");
     }
+}
+
+void forecast_output_singles(struct output *out, const struct scenario *scenario,
+                             const struct verify_cases *cases)
+{
+    CAU_TEXT(text);
+    append_cases(&text, scenario, cases);
+    output_field(out, "Worst case", "%s", text.data);
 }
 
 static int search_and_describe(struct forecast_worst *ret,
@@ -133,13 +137,11 @@ static int search_and_describe(struct forecast_worst *ret,
         CAU_TEXT(text);
         append_cases(&text, scenario, &worst.cases);
         append_quorum(&text, &collector);
-        cau_text_printf(
-            &text,
-            FORECAST_INDENT
-            "%" PRIu64
-            " permanent faults of nodes and of any sites or witness were tried;\n" FORECAST_INDENT
-            "`caucus verify` also tries bad updates, short faults and pairs\n",
-            collector.tried);
+        cau_text_printf(&text,
+                        "%" PRIu64
+                        " permanent faults of nodes and of any sites or witness were tried; "
+                        "`caucus verify` also tries bad updates, short faults and pairs\n",
+                        collector.tried);
         ret->text = xstrdup(text.data);
     }
     verify_worst_done(&worst);
@@ -152,7 +154,13 @@ int forecast_worst_make(struct forecast_worst *ret, const struct sim_estimate_op
 {
     uint32_t nodes = options->scenario->node_count;
     *ret = (struct forecast_worst){0};
-    if (forecast->order_count == 0 || nodes == 1 || nodes > FORECAST_WORST_NODES_MAX) {
+    if (forecast->order_count == 0 || nodes == 1) {
+        return 0;
+    }
+    if (nodes > FORECAST_WORST_NODES_MAX) {
+        ret->text = xasprintf(
+            "not searched, because the cluster has more than %u nodes; see `caucus verify`",
+            FORECAST_WORST_NODES_MAX);
         return 0;
     }
     ret->losses = xcalloc(nodes, sizeof *ret->losses);

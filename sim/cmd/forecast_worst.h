@@ -3,8 +3,9 @@
 #ifndef SIM_CMD_FORECAST_WORST_H
 #define SIM_CMD_FORECAST_WORST_H
 
-#include "core/util/text.h"
+#include "analysis/output/output.h"
 #include "sim/study/forecast.h"
+#include "sim/study/verify/cases.h"
 
 /* Nodes up to which the search is made. */
 #define FORECAST_WORST_NODES_MAX 64u
@@ -21,12 +22,16 @@ struct forecast_loss {
 struct forecast_worst {
     struct forecast_loss *losses; /* by node */
     uint32_t loss_count;          /* 0: no search was made */
-    char *text;                   /* whole lines, or NULL */
+    char *text;                   /* of the field "Worst case", or NULL */
 };
 
 /* Returns 0, or < 0 with a sentence (malloc'd). forecast_worst_done is due in any case. */
 int forecast_worst_make(struct forecast_worst *ret, const struct sim_estimate_options *options,
                         const struct forecast *forecast, char **reterr_why);
 void forecast_worst_done(struct forecast_worst *worst);
+
+/* That field for the cases of any search. */
+void forecast_output_singles(struct output *out, const struct scenario *scenario,
+                             const struct verify_cases *cases);
 
 #endif

@@ -2,6 +2,7 @@
 #include "sim/cmd/question.h"
 
 #include "core/util/file.h"
+#include "core/util/json.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
 #include "scenarios/format/write.h"
@@ -176,6 +177,26 @@ struct sim_subject question_subject(const struct question *question)
                                 hide ? "caucus ..." : question->command_line};
 }
 
+char *question_options(const struct question *question)
+{
+    CAU_OWNED char *brief = scenario_write_brief(question->scenario);
+    JSON_OWNED *root = cJSON_Parse(brief);
+    CAU_TEXT(text);
+    JSON_FOR_EACH (option, json_get(root, "policy")) {
+        CAU_OWNED char *value = json_print(option);
+        cau_text_item(&text, ", ", "%s=%s", option->string,
+                      cJSON_IsString(option) ? option->valuestring : value);
+    }
+    return xstrdup(text.size > 0 ? text.data : "the defaults");
+}
+
+void question_output_origin(struct output *out, const struct question *question)
+{
+    CAU_OWNED char *options = question_options(question);
+    output_field(out, "Options", "%s", options);
+    output_field(out, "Version", "Caucus " CAUCUS_VERSION);
+}
+
 void question_choose_engine(const struct question *question, const struct scenario *scenario,
                             const char **engine, struct cau_text *notes)
 {
@@ -184,7 +205,7 @@ void question_choose_engine(const struct question *question, const struct scenar
         *engine = question_engine(question, scenario, &note);
     }
     if (note != NULL) {
-        cau_text_printf(notes, "Note       %s\n", note);
+        cau_text_say(notes, note);
     }
 }
 

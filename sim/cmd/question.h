@@ -4,6 +4,7 @@
 #ifndef SIM_CMD_QUESTION_H
 #define SIM_CMD_QUESTION_H
 
+#include "analysis/output/output.h"
 #include "core/cli/command.h"
 #include "core/driver/output.h"
 #include "sim/rivals/rivals.h"
@@ -71,6 +72,12 @@ int question_load(struct question *question);
 /* For the advice in a verdict. Verdicts go into pages, so the command line is omitted if it may
  * hold a secret. */
 struct sim_subject question_subject(const struct question *question);
+
+/* The options that differ from their defaults, without secrets; malloc'd. */
+char *question_options(const struct question *question);
+
+/* The fields "Options" and "Version". */
+void question_output_origin(struct output *out, const struct question *question);
 
 /* How `caucus simulate` replays one of its runs; without a `scenario` for a live cluster. */
 struct sim_again question_again(const struct question *question);

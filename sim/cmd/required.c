@@ -115,6 +115,20 @@ uint32_t required_failing_run(const struct sim_requirements *required,
     return UINT32_MAX;
 }
 
+void required_output(struct output *out, const struct sim_requirements *required,
+                     const struct sim_assessment *assessment)
+{
+    for (uint32_t i = 0; i < required->count; i++) {
+        const struct sim_judgement *judgement = &assessment->judgements[i];
+        if (judgement->detail != NULL) {
+            CAU_TEXT(reason);
+            sim_judgement_append_reason(&reason, judgement);
+            output_verdict(out, required->texts[i], sim_verdict_words[judgement->verdict],
+                           reason.data);
+        }
+    }
+}
+
 void required_put_count(struct json_writer *json, const struct sim_count *count)
 {
     json_put_uint(json, "Runs", count->hits);

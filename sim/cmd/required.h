@@ -1,4 +1,4 @@
-/* The flag --require, and the verdicts on it as JSON. */
+/* The flag --require, and the verdicts on it. */
 #ifndef SIM_CMD_REQUIRED_H
 #define SIM_CMD_REQUIRED_H
 
@@ -43,6 +43,10 @@ uint32_t required_least_runs(const struct sim_estimate_options *options);
  * number. Returns 0, or an exit code after a message. */
 int required_sample(struct sim_assessment *assessment, struct sim_estimate *estimate,
                     struct sim_estimate_options options, const char *command);
+
+/* A verdict for each requirement that was judged. */
+void required_output(struct output *out, const struct sim_requirements *required,
+                     const struct sim_assessment *assessment);
 
 /* The member "Requirements". */
 void required_put_json(struct json_writer *json, const struct sim_requirements *required,

@@ -44,12 +44,6 @@ static bool is_sampled(const struct vary_table *table)
     return table->rows[0].row.runs > 0;
 }
 
-const char *vary_table_title(const struct vary_table *table, size_t measure, int line)
-{
-    bool plain = measure == MEASURE_DURATION && line == 1 && !is_sampled(table);
-    return plain ? "no fault" : measures[measure].title[line];
-}
-
 /* ---- the answer ---- */
 
 /* Names a row by the values in which it differs from the choice, and the choice by all of them. */
@@ -111,7 +105,6 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
     if (sampled && !any_failure && table->question->over.assume == NULL) {
         cau_text_say(text, " --assume typical adds example failure rates.");
     }
-    cau_text_say(text, "\n");
 }
 
 static void append_answer(struct cau_text *text, const struct vary_table *table)
@@ -142,105 +135,90 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
     if (is_sampled(table) && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may change the choice.");
     }
-    cau_text_say(text, "\n");
 }
 
 /* ---- the table ---- */
 
-/* Lines -2 and -1 are the titles. */
-static const char *cell(const struct vary_table *table, int line, size_t measure,
-                        char buf[MEASURE_TEXT_MAX])
+/* A bar starts at 0 and is as long as its figure. Rows that hardly differ get none. */
+static void add_figure(struct output *out, const struct vary_table *table, uint32_t row,
+                       size_t measure)
 {
-    return line < 0 ? vary_table_title(table, measure, line + 2)
-                    : choice_format(measure, table->rows[line].row.figures[measure], buf);
-}
-
-static int label_width(const struct vary *vary, uint32_t axis)
-{
-    size_t width = strlen(vary->axes[axis].option->name);
-    for (uint32_t i = 0; i < vary->axes[axis].values.count; i++) {
-        size_t size = strlen(vary->axes[axis].values.list[i]);
-        width = size > width ? size : width;
+    const struct choice_row *chosen = &table->rows[table->choice].row;
+    char buf[MEASURE_TEXT_MAX];
+    double value = table->rows[row].row.figures[measure], most = 0;
+    bool differ = false;
+    for (uint32_t i = 0; table->question->out != NULL && i < table->vary->row_count; i++) {
+        const struct choice_row *other = &table->rows[i].row;
+        differ |= choice_is_worse(&table->rule, other, chosen, measure) ||
+                  choice_is_worse(&table->rule, chosen, other, measure);
+        most = isfinite(other->figures[measure]) ? fmax(most, other->figures[measure]) : most;
     }
-    return (int)width;
-}
-
-static int column_width(const struct vary_table *table, size_t measure)
-{
-    size_t width = 0;
-    for (int line = -2; line < (int)table->vary->row_count; line++) {
-        char buf[MEASURE_TEXT_MAX];
-        size_t size = strlen(cell(table, line, measure, buf));
-        width = size > width ? size : width;
+    struct output_cell *cell = output_cell(out, "%s", choice_format(measure, value, buf));
+    if (isfinite(value) && differ) {
+        cell->bar = measures[measure].inverted ? 1 - value : value / most;
     }
-    return (int)width;
 }
 
-static void append_line(struct cau_text *text, const struct vary_table *table, int line)
+static void add_table(struct output *out, const struct vary_table *table)
 {
     const struct vary *vary = table->vary;
     size_t shown[CHOICE_CRITERIA];
     size_t count = choice_columns(&table->rule, shown);
-    cau_text_say(text, line == (int)table->choice ? "*" : " ");
+    CAU_TEXT(titles);
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        const char *title = line == -1 ? vary->axes[i].option->name : "";
-        cau_text_printf(text, " %-*s", label_width(vary, i),
-                        line >= 0 ? vary_value(vary, (uint32_t)line, i) : title);
+        cau_text_printf(&titles, "%s|", vary->axes[i].option->name);
     }
     for (uint32_t i = 0; i < count; i++) {
-        char buf[MEASURE_TEXT_MAX];
-        cau_text_printf(text, "  %*s", column_width(table, shown[i]),
-                        cell(table, line, shown[i], buf));
+        bool plain = shown[i] == MEASURE_DURATION && !is_sampled(table);
+        cau_text_printf(&titles, "#%s %s|", measures[shown[i]].title[0],
+                        plain ? "no fault" : measures[shown[i]].title[1]);
     }
-    if (table->required->count > 0 && line > -2) {
-        cau_text_printf(text, "  %s",
-                        line >= 0 ? sim_verdict_words[table->rows[line].assessment.verdict]
-                                  : "Required");
+    cau_text_say(&titles, table->required->count > 0 ? "Required" : "");
+    output_table(out, "Comparison", titles.data);
+    for (uint32_t row = 0; row < vary->row_count; row++) {
+        for (uint32_t i = 0; i < vary->axis_count; i++) {
+            output_cell(out, "%s", vary_value(vary, row, i))->chosen =
+                row == table->choice && i == 0;
+        }
+        for (uint32_t i = 0; i < count; i++) {
+            add_figure(out, table, row, shown[i]);
+        }
+        if (table->required->count > 0) {
+            output_cell(out, "%s", sim_verdict_words[table->rows[row].assessment.verdict]);
+        }
     }
-    cau_text_say(text, "\n");
 }
 
-void vary_table_append(struct cau_text *text, const struct vary_table *table)
+struct output *vary_table_output(struct vary_table *table)
 {
-    for (int line = -2; line < (int)table->vary->row_count; line++) {
-        append_line(text, table, line);
-    }
-    cau_text_say(text, "\n");
-}
-
-static void append_details(struct cau_text *text, const struct vary_table *table, const char *lines)
-{
+    struct output *out = answer_begin(table->question);
     const struct scenario *base = table->question->scenario;
-    const struct sim_variant *chosen = &table->rows[table->choice];
+    CAU_TEXT(lead);
     CAU_TEXT(flags);
+    choose(table);
+    const struct sim_variant *chosen = &table->rows[table->choice];
+    append_answer(&lead, table);
+    output_lead(out, OUTPUT_NEUTRAL, "%s", lead.data);
+    required_output(out, table->required, &chosen->assessment);
+    add_table(out, table);
     vary_append_flags(&flags, table->vary, table->choice, table->question);
-    cau_text_printf(text, "Flags      %s\n", flags.data);
+    output_command(out, "Flags", flags.data);
     if (vary_pins_max_lost(table->vary)) {
-        cau_text_printf(
-            text,
-            "Note       In every row, at most %" PRIu32
-            " node%s may fail to come back (--max-lost-nodes).\n"
-            "           Without that flag, --max-failed-nodes would change this limit too.\n",
-            base->options.policy.max_lost_nodes,
-            base->options.policy.max_lost_nodes == 1 ? "" : "s");
+        output_field(out, "Note",
+                     "In every row, at most %" PRIu32
+                     " node%s may fail to come back (--max-lost-nodes). "
+                     "Without that flag, --max-failed-nodes would change this limit too.",
+                     base->options.policy.max_lost_nodes,
+                     base->options.policy.max_lost_nodes == 1 ? "" : "s");
     }
     if (chosen->worst != CAU_NO_NODE) {
-        cau_text_printf(text, "Downtime   In row *, the service that is down longest is %s%s.\n",
-                        is_sampled(table) ? "usually " : "",
-                        chosen->scenario->services[chosen->worst].name);
+        output_field(
+            out, "Downtime", "In row *, the service that is down longest is %s%s.%s",
+            is_sampled(table) ? "usually " : "", chosen->scenario->services[chosen->worst].name,
+            base->captured ? " The durations of operations that were never measured are estimates."
+                           : "");
     }
-    if (chosen->worst != CAU_NO_NODE && base->captured) {
-        cau_text_say(
-            text,
-            "           The durations of operations that were never measured are estimates.\n");
-    }
-    cau_text_say(text, lines);
-    size_t shown[CHOICE_CRITERIA];
-    for (uint32_t i = 0; is_sampled(table) && i < choice_columns(&table->rule, shown); i++) {
-        const struct measure_info *info = &measures[shown[i]];
-        cau_text_printf(text, "%-11s%s %s: %s\n", i == 0 ? "Columns" : "", info->title[0],
-                        info->title[1], info->meaning);
-    }
+    return out;
 }
 
 /* ---- JSON ---- */
@@ -257,12 +235,7 @@ static void put_row(struct json_writer *json, const struct vary_table *table, ui
     json_end(json);
     vary_append_flags(&flags, table->vary, index, table->question);
     json_put_string(json, "Flags", flags.data);
-    for (uint32_t i = 0; i < MEASURES; i++) {
-        const struct measure_info *measure = &measures[i];
-        double value = row->row.figures[i] / (measure->unit == MEASURE_MS ? RESULT_SECOND : 1);
-        json_put_raw(json, measure->key, isfinite(value) ? "%.10g" : "null",
-                     measure->inverted ? 1 - value : value);
-    }
+    measures_put_json(json, row->row.figures);
     json_put_string(json, "Verdict", sim_verdict_words[row->assessment.verdict]);
     required_put_json(json, table->required, &row->assessment, &row->estimate);
     if (row->row.worst.known) {
@@ -275,22 +248,20 @@ static void put_row(struct json_writer *json, const struct vary_table *table, ui
     json_end(json);
 }
 
-int vary_table_answer(struct vary_table *table, const char *lines, struct json_writer *json)
+int vary_table_answer(const struct vary_table *table, struct output *out, struct json_writer *json)
 {
-    CAU_TEXT(lead);
-    CAU_TEXT(details);
-    choose(table);
-    const struct sim_assessment *assessment = &table->rows[table->choice].assessment;
-    append_answer(&lead, table);
-    sim_assessment_append(&lead, "Row *      ", assessment, table->required);
-    append_details(&details, table, lines);
+    size_t shown[CHOICE_CRITERIA];
+    output_select(out, OUTPUT_PAGE);
+    for (uint32_t i = 0; is_sampled(table) && i < choice_columns(&table->rule, shown); i++) {
+        const struct measure_info *info = &measures[shown[i]];
+        output_field(out, "Columns", "%s %s: %s", info->title[0], info->title[1], info->meaning);
+    }
     json_put_uint(json, "Choice", table->choice);
     json_begin_array(json, "Rows");
     for (uint32_t i = 0; i < table->vary->row_count; i++) {
         put_row(json, table, i);
     }
     json_end(json);
-    const struct answer_parts parts = {lead.data, table, details.data, json};
-    int code = answer_print(table->question, &parts);
-    return code != 0 ? code : sim_verdict_exit_code(assessment->verdict);
+    int code = answer_print(table->question, out, json, "comparison.json");
+    return code != 0 ? code : sim_verdict_exit_code(table->rows[table->choice].assessment.verdict);
 }

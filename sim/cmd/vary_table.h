@@ -22,11 +22,10 @@ struct vary_table {
 int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes);
 void vary_table_clear(struct vary_table *table);
 
-/* When the rows have their figures: chooses one and prints the answer. The command supplies
- * labelled lines, and the first members of the JSON. Returns the exit code. */
-int vary_table_answer(struct vary_table *table, const char *lines, struct json_writer *json);
+/* Chooses one of the rows, which have their figures, and starts an output with the answer. */
+struct output *vary_table_output(struct vary_table *table);
 
-const char *vary_table_title(const struct vary_table *table, size_t measure, int line);
-void vary_table_append(struct cau_text *text, const struct vary_table *table);
+/* Prints it, after the command has added its fields and begun the JSON. Returns the exit code. */
+int vary_table_answer(const struct vary_table *table, struct output *out, struct json_writer *json);
 
 #endif

@@ -23,9 +23,24 @@ bool sim_lacks_rates(const struct scenario *scenario)
     return scenario->captured && !sim_can_lose_votes(scenario);
 }
 
-bool sim_lacks_votes(const struct scenario *scenario)
+enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_evidence evidence)
 {
-    return scenario->captured && scenario->detection_guessed;
+    if (!evidence.took_node_out) {
+        return SIM_MISSING_RUN;
+    }
+    if (evidence.needs_rates && sim_lacks_rates(scenario)) {
+        return SIM_MISSING_RATES;
+    }
+    if (evidence.about_quorum && scenario->captured && scenario->detection_guessed) {
+        return SIM_MISSING_VOTES;
+    }
+    if (!evidence.about_quorum && evidence.guessed_placements) {
+        return SIM_MISSING_PLACEMENTS;
+    }
+    if (evidence.needs_fencing && scenario_fencing_is_unread(scenario)) {
+        return SIM_MISSING_FENCING;
+    }
+    return evidence.fails_at_timeouts ? SIM_MISSING_DURATIONS : SIM_MISSING_NOTHING;
 }
 
 void sim_append_ignored_options(struct cau_text *text, const char *label,
@@ -34,9 +49,6 @@ void sim_append_ignored_options(struct cau_text *text, const char *label,
     for (uint32_t i = 0; i < scenario->ignored_option_count; i++) {
         cau_text_printf(text, "%s%s", i == 0 ? label : ", ", scenario->ignored_options[i]);
     }
-    cau_text_say(text, scenario->ignored_option_count > 0
-                           ? " (set in the cluster, but not simulated)\n"
-                           : "");
 }
 
 static bool has_unmeasured_operation(const struct scenario_role *role)

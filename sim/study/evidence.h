@@ -10,7 +10,7 @@ enum sim_missing {
     SIM_MISSING_RUN,        /* no node was taken out of service */
     SIM_MISSING_RATES,      /* see sim_lacks_rates */
     SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
-    SIM_MISSING_VOTES,      /* see sim_lacks_votes */
+    SIM_MISSING_VOTES,      /* captured without a corosync.conf */
     SIM_MISSING_FENCING,    /* see scenario_fencing_is_unread */
     SIM_MISSING_DURATIONS,  /* the verdict is different with SIM_TIMING_UNMEASURED */
 };
@@ -28,10 +28,16 @@ bool sim_can_lose_votes(const struct scenario *scenario);
 /* Is it a captured cluster in which none does? */
 bool sim_lacks_rates(const struct scenario *scenario);
 
-/* Was it captured without a corosync.conf, so that votes and quorum settings are guesses? */
-bool sim_lacks_votes(const struct scenario *scenario);
+/* What the simulations behind one verdict have seen, and what that verdict depends on. */
+struct sim_evidence {
+    bool took_node_out, guessed_placements, fails_at_timeouts;
+    bool about_quorum, needs_rates, needs_fencing;
+};
 
-/* Appends a line that names the cluster options that the model ignores, if there are any. */
+/* Returns the first thing that a PASS would lack. */
+enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_evidence evidence);
+
+/* Appends `label` and the cluster options that the model ignores, if there are any. */
 void sim_append_ignored_options(struct cau_text *text, const char *label,
                                 const struct scenario *scenario);
 

@@ -51,14 +51,6 @@ void sim_judgement_append_reason(struct cau_text *text, const struct sim_judgeme
     }
 }
 
-void sim_judgement_append(struct cau_text *text, const char *requirement,
-                          const struct sim_judgement *judgement)
-{
-    cau_text_printf(text, "%s: %s: ", requirement, sim_verdict_words[judgement->verdict]);
-    sim_judgement_append_reason(text, judgement);
-    cau_text_say(text, "\n");
-}
-
 void sim_judgement_put_json(struct json_writer *json, const struct sim_judgement *judgement)
 {
     json_put_string(json, "Verdict", sim_verdict_words[judgement->verdict]);

@@ -33,11 +33,7 @@ struct sim_judgement sim_judge(bool violated, bool shown, const char *detail, co
                                const char *command);
 void sim_judgement_clear(struct sim_judgement *judgement);
 
-/* Appends the line "REQUIREMENT: VERDICT: DETAIL. Missing: MISSING; run `COMMAND`". */
-void sim_judgement_append(struct cau_text *text, const char *requirement,
-                          const struct sim_judgement *judgement);
-
-/* The same from DETAIL on, without a newline. */
+/* Appends "DETAIL. Missing: MISSING; run `COMMAND`". */
 void sim_judgement_append_reason(struct cau_text *text, const struct sim_judgement *judgement);
 
 /* Writes the members "Verdict" and "Detail", and "Missing" and "Command" if there are any. */

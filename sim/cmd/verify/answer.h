@@ -1,11 +1,10 @@
-/* The answer of `caucus verify`, as text, as JSON and as files. */
+/* The answer of `caucus verify`, as JSON and as files. analysis/verify renders the JSON. */
 #ifndef VERIFY_ANSWER_H
 #define VERIFY_ANSWER_H
 
+#include "core/util/json.h"
 #include "sim/cmd/vary_table.h"
 #include "sim/study/verify/worst.h"
-
-#include <stdio.h>
 
 struct verify_answer {
     const struct verify_worst *worst;
@@ -15,10 +14,10 @@ struct verify_answer {
     const char *out; /* the directory of the files, or NULL */
     const struct sim_requirements *required;
     const struct sim_assessment *assessment;
+    const char *options, *note;
 };
 
-#define VERIFY_LINKS_NOTE                                                                          \
-    "Note       shared links make runs longer; the fault search leaves that out.\n"
+#define VERIFY_LINKS_NOTE "shared links make runs longer; the fault search leaves that out"
 
 /* cmd.c; both return 0, or an exit code after a message. */
 int verify_open(struct verify_timings *ret, const struct scenario *scenario,
@@ -30,19 +29,15 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
                           const struct verify_space_options *options,
                           struct sim_estimate_options sample);
 
-/* text.c */
-void verify_print(FILE *to, const struct verify_answer *answer);
-/* Parts of that, malloc'd: the worst case, the run without a fault, and what the result rests on.
- */
+/* text.c, malloc'd: the worst case, the run without a fault, and what the result rests on. */
 char *verify_headline(const struct verify_answer *answer);
 char *verify_no_fault_text(const struct verify_answer *answer);
 char *verify_basis_text(const struct verify_answer *answer);
 
-/* table.c */
-void verify_print_table(FILE *to, const struct verify_cases *cases);
-
-/* json.c; malloc'd. */
-char *verify_json(const struct verify_answer *answer);
+/* json.c */
+cJSON *verify_json(const struct verify_answer *answer);
+/* The defects and the table of cases, for any search. */
+void verify_output_cases(struct output *out, const struct verify_cases *cases);
 
 /* files.c */
 #define VERIFY_JSON_FILE     "verify.json"
@@ -55,7 +50,8 @@ const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX]);
 char *verify_case_scenario(const struct verify_answer *answer, uint32_t index);
 /* The following return 0, or an exit code after a message. `name` is one of the two above. */
 int verify_out_scenario(const struct question *question, const char *name);
-/* The answer, the cases, and the page if that can be made. */
-int verify_out_write(const struct question *question, const struct verify_answer *answer);
+/* The answer, the cases, and the page. */
+int verify_out_write(const struct question *question, const struct verify_answer *answer,
+                     const char *json);
 
 #endif

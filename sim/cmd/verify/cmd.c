@@ -1,7 +1,7 @@
 /* `caucus verify`: every fault at every moment of the next run, and the worst that comes of it. */
+#include "analysis/verify/cmd.h"
 #include "core/cli/options_notes.h"
 #include "core/cli/pace.h"
-#include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
@@ -186,10 +186,6 @@ static int give_answer(const struct request *request, struct verify_worst *worst
     CAU_AT_END(sim_estimate_done) struct sim_estimate estimate = {0};
     CAU_TEXT(notes);
     const struct verify_timings *timings = &worst->timings;
-    const struct verify_answer answer = {
-        worst,         &timings->search, timings->passes[0].findings,
-        &worst->cases, question->out,    &request->required,
-        &assessment};
     char *why = NULL;
     if (verify_worst_conclude(worst, sample.subject, &why) != 0 ||
         verify_remedies_find(timings, &worst->cases, &why) != 0) {
@@ -201,14 +197,27 @@ static int give_answer(const struct request *request, struct verify_worst *worst
     if (code != 0) {
         return code;
     }
-    if (question->json) {
-        CAU_OWNED char *json = verify_json(&answer);
-        fputs(json, stdout);
-    } else {
-        verify_print(stdout, &answer);
-        fputs(streq(sample.engine, "heap") ? notes.data : VERIFY_LINKS_NOTE, stdout);
+    CAU_OWNED char *options = question_options(question);
+    const struct verify_answer answer = {
+        worst,
+        &timings->search,
+        timings->passes[0].findings,
+        &worst->cases,
+        question->out,
+        &request->required,
+        &assessment,
+        options,
+        streq(sample.engine, "heap") ? notes.data : VERIFY_LINKS_NOTE};
+    JSON_OWNED *root = verify_json(&answer);
+    CAU_OWNED char *json = json_print(root);
+    cau_replace(&json, xasprintf("%s\n", json));
+    OUTPUT *out = verify_report_output(root, NULL, NULL);
+    if (question->out == NULL) {
+        output_field(out, "Note",
+                     "--out DIR writes a page with a chart, and each case as a scenario");
     }
-    code = question->out != NULL ? verify_out_write(question, &answer) : 0;
+    fputs(question->json ? json : output_text(out), stdout);
+    code = question->out != NULL ? verify_out_write(question, &answer, json) : 0;
     code = code == 0 ? keep_captured(question) : code;
     if (code != 0) {
         return code;
@@ -366,6 +375,7 @@ static int verify(struct request *request, const struct scenario *scenario)
     if (code != 0 || !varies) {
         return code != 0 ? code : verify_one(request, scenario, search, &options);
     }
+    CAU_AT_END(vary_table_clear)
     struct vary_table table = {
         .question = question, .vary = &request->vary, .required = &request->required};
     code = question_create_out(question, NULL);
@@ -438,7 +448,8 @@ static const struct cau_command command = {
         "Simulates the next run with every single fault at every moment, in several timings, and "
         "then with a sample of "
         "pairs of faults. It prints the worst cases, what the same faults would do without a run, "
-        "and what was covered. It needs no failure rates. With --vary, it compares values of an "
+        "and what was covered. Failure rates, and so --assume, count only for P(...). With --vary, "
+        "it compares values of an "
         "option by their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
         " With --out, the captured scenario is saved as " VERIFY_CAPTURED_FILE
         ".\n\n`caucus verify report` writes index.html again from the files in DIR.",

@@ -1,13 +1,10 @@
 /* The directory of --out: a scenario for each case, the answer as JSON, and the page. */
-#include "core/util/file.h"
-#include "core/util/owned.h"
-#include "core/util/process.h"
+#include "analysis/verify/cmd.h"
 #include "scenarios/format/write.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
-#include <unistd.h>
 
 const char *verify_case_file(uint32_t index, char buf[VERIFY_FILE_MAX])
 {
@@ -37,32 +34,15 @@ int verify_out_scenario(const struct question *question, const char *name)
     return question_write(question, name, text);
 }
 
-/* The program that makes it sees only files. Without a page the answer is still whole. */
-static void write_page(const char *dir)
-{
-    CAU_OWNED char *plain_dir = xasprintf("%s%s", *dir == '-' ? "./" : "", dir);
-    CAU_OWNED char *reporter = cau_beside("caucus-report");
-    const char *const argv[] = {"caucus", "verify", "report", plain_dir, NULL};
-    if (reporter == NULL || access(reporter, X_OK) != 0) {
-        cau_say("verify", "note: no page: the program caucus-report is not installed");
-    } else if (process_run(&(struct process){argv, .sibling = true, .out = PROCESS_DEV_NULL}) !=
-               0) {
-        cau_say("verify", "note: no page was made; `caucus verify report %s` tries again", dir);
-    }
-}
-
-int verify_out_write(const struct question *question, const struct verify_answer *answer)
+int verify_out_write(const struct question *question, const struct verify_answer *answer,
+                     const char *json)
 {
     char name[VERIFY_FILE_MAX];
-    CAU_OWNED char *json = verify_json(answer);
     cau_output_remove(answer->out, CAU_OUTPUT_VERIFY_CASES | CAU_OUTPUT_VERIFY_PAGE);
     int code = question_write(question, VERIFY_JSON_FILE, json);
     for (uint32_t i = 0; code == 0 && i < answer->cases->count; i++) {
         CAU_OWNED char *scenario = verify_case_scenario(answer, i);
         code = question_write(question, verify_case_file(i, name), scenario);
     }
-    if (code == 0) {
-        write_page(answer->out);
-    }
-    return code;
+    return code != 0 ? code : verify_report_write(answer->out, question->json);
 }

@@ -1,5 +1,5 @@
 /* The answer as JSON. Durations are seconds; null where one has no end. */
-#include "core/util/json.h"
+#include "analysis/verify/cmd.h"
 #include "core/driver/words.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/verify/describe.h"
@@ -112,8 +112,8 @@ static void add_judgement(cJSON *list, const char *requirement,
 
 static void add_case(cJSON *object, const struct verify_answer *answer, uint32_t index)
 {
-    const struct scenario *scenario = &answer->search->space->base.scenario;
     const struct verify_case *one = &answer->cases->list[index];
+    const struct scenario *scenario = &one->pass->space.base.scenario;
     const struct verify_result *result = &one->result;
     char file[VERIFY_FILE_MAX];
     CAU_TEXT(text);
@@ -161,6 +161,13 @@ static void add_cases(cJSON *root, const struct verify_answer *answer)
             add_case(add_element(one->result.harm == VERIFY_DEFECT ? defects : cases), answer, i);
         }
     }
+}
+
+void verify_output_cases(struct output *out, const struct verify_cases *cases)
+{
+    JSON_OWNED *root = cJSON_CreateObject();
+    add_cases(root, &(struct verify_answer){.cases = cases});
+    verify_report_cases(out, root);
 }
 
 static void add_requirements(cJSON *root, const struct verify_answer *answer)
@@ -298,12 +305,12 @@ static void add_plan(cJSON *object, const struct verify_answer *answer)
     }
 }
 
-char *verify_json(const struct verify_answer *answer)
+cJSON *verify_json(const struct verify_answer *answer)
 {
     const struct verify_space *space = answer->search->space;
     CAU_OWNED char *headline = verify_headline(answer);
     CAU_OWNED char *seed = xasprintf("%" PRIu64, space->judge.seed);
-    JSON_OWNED *root = cJSON_CreateObject();
+    cJSON *root = cJSON_CreateObject();
     add_text(root, "Cluster", space->base.scenario.cluster);
     add_text(root, "Seed", seed);
     add_text(root, "WorstCase", headline);
@@ -312,6 +319,8 @@ char *verify_json(const struct verify_answer *answer)
     add_requirements(root, answer);
     add_covered(cJSON_AddObjectToObject(root, "Covered"), answer);
     add_timeline(cJSON_AddObjectToObject(root, "Timeline"), answer);
-    CAU_OWNED char *text = json_print(root);
-    return xasprintf("%s\n", text);
+    add_text(root, "Note", answer->note);
+    add_text(root, "Options", answer->options);
+    add_text(root, "Version", CAUCUS_VERSION);
+    return root;
 }

@@ -1,4 +1,4 @@
-/* The answer as text: the verdicts, the worst case, the table, and what was covered. */
+/* The sentences that summarize a search. */
 #include "core/driver/words.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
@@ -8,45 +8,6 @@
 #include "sim/study/verify/describe.h"
 
 #include <inttypes.h>
-
-#define INDENT 13
-
-struct printer {
-    FILE *to;
-    const struct verify_answer *answer;
-    const struct verify_space *space;
-    const struct scenario *scenario;
-    struct cau_text line;
-};
-
-/* Prints the line that has been put together, behind a label. */
-static void flush(struct printer *printer, const char *label)
-{
-    fprintf(printer->to, "%-*s", INDENT, label);
-    cau_wrap(printer->to, printer->line.data, INDENT, INDENT);
-    cau_text_clear(&printer->line);
-}
-
-/* A number with separators of thousands, between two texts. */
-static void append_number(struct cau_text *text, const char *before, uint64_t number,
-                          const char *after)
-{
-    uint64_t unit = 1;
-    while (number / unit >= 1000) {
-        unit *= 1000;
-    }
-    cau_text_printf(text, "%s%" PRIu64, before, number / unit);
-    while (unit > 1) {
-        unit /= 1000;
-        cau_text_printf(text, ",%03" PRIu64, number / unit % 1000);
-    }
-    cau_text_say(text, after);
-}
-
-static const char *list_joint(uint32_t index, uint32_t count)
-{
-    return index == 0 ? "" : index + 1 == count ? " or " : ", ";
-}
 
 /* Faults are judged against the run without any, so what is wrong with that run comes first. */
 static void append_own_harm(struct cau_text *text, const struct verify_space *space)
@@ -166,98 +127,6 @@ char *verify_no_fault_text(const struct verify_answer *answer)
     return cau_text_take(&text);
 }
 
-static void append_case(struct printer *printer, uint32_t index)
-{
-    const struct verify_case *one = &printer->answer->cases->list[index];
-    char file[VERIFY_FILE_MAX];
-    verify_describe_case(&printer->line, printer->scenario, one);
-    cau_text_say(&printer->line, one->result.guessed ? " (resource placement guessed)" : "");
-    if (printer->answer->out != NULL) {
-        cau_text_printf(&printer->line, " [%s]", verify_case_file(index, file));
-    }
-}
-
-static void print_defects(struct printer *printer)
-{
-    const struct verify_cases *cases = printer->answer->cases;
-    for (uint32_t i = 0; i < cases->count; i++) {
-        const struct verify_case *one = &cases->list[i];
-        if (one->requirement == UINT32_MAX && one->result.harm == VERIFY_DEFECT) {
-            cau_text_say(&printer->line, "in Caucus itself: ");
-            append_case(printer, i);
-            cau_text_printf(&printer->line, "%s%s; in ", one->violation[0] != '\0' ? "; " : "",
-                            one->violation);
-            append_number(&printer->line, "", one->count, one->count == 1 ? " run." : " runs.");
-            flush(printer, "DEFECT");
-        }
-    }
-}
-
-static void print_requirements(struct printer *printer)
-{
-    const struct verify_answer *answer = printer->answer;
-    const struct sim_requirements *required = answer->required;
-    for (uint32_t i = 0, r = 0; i < required->count; i++) {
-        const struct sim_judgement *judgement = &answer->assessment->judgements[i];
-        bool searched = r < required->worst_count && required->worst[r].index == i;
-        const struct verify_case *violation =
-            searched ? verify_violation(answer->cases, r++) : NULL;
-        cau_text_printf(&printer->line, "%s: ", required->texts[i]);
-        if (violation != NULL && judgement->verdict == SIM_FAIL) {
-            append_case(printer, (uint32_t)(violation - answer->cases->list));
-        } else {
-            sim_judgement_append_reason(&printer->line, judgement);
-        }
-        cau_text_say(&printer->line, ".");
-        flush(printer, sim_verdict_words[judgement->verdict]);
-    }
-    if (required->count > 0) {
-        fputc('\n', printer->to);
-    }
-}
-
-static void print_singles(struct printer *printer)
-{
-    const struct verify_catalog *catalog = &printer->space->catalog;
-    const uint64_t *by_harm = printer->answer->findings->by_harm[1];
-    char span[CAU_UNIT_MAX];
-    append_number(&printer->line, "all ", verify_findings_tried(printer->answer->findings, 1), "");
-    cau_text_printf(&printer->line, " single faults: %d kind%s at ",
-                    __builtin_popcount(catalog->kinds),
-                    __builtin_popcount(catalog->kinds) == 1 ? "" : "s");
-    append_number(&printer->line, "", printer->space->plain.moments.count,
-                  " moments of the typical run, lasting ");
-    for (uint32_t i = 0; i < catalog->duration_count; i++) {
-        cau_text_printf(&printer->line, "%s%s", list_joint(i, catalog->duration_count),
-                        catalog->durations[i] == SIM_NEVER
-                            ? "indefinitely"
-                            : forecast_span(catalog->durations[i], span));
-    }
-    append_number(&printer->line, ". In ",
-                  by_harm[VERIFY_HARMLESS] + by_harm[VERIFY_INCOMPLETE] + by_harm[VERIFY_LEFT_OUT],
-                  " of them, the fault causes no more downtime than a failover. ");
-}
-
-static void print_combinations(struct printer *printer)
-{
-    const struct verify_search *search = printer->answer->search;
-    const struct verify_findings *findings = printer->answer->findings;
-    if (search->faults < 2) {
-        cau_text_say(&printer->line, "No pairs");
-    } else if (verify_search_has_all_pairs(search, findings)) {
-        append_number(&printer->line, "All ", verify_findings_tried(findings, 2), " pairs");
-    } else {
-        append_number(&printer->line, "A sample of ", verify_findings_tried(findings, 2), " of ");
-        append_number(&printer->line, "", findings->pairs, " pairs");
-    }
-    if (search->faults > 2) {
-        append_number(&printer->line, ", and a sample of ", verify_findings_tried(findings, 3),
-                      " triples");
-    }
-    cau_text_say(&printer->line, ".");
-    flush(printer, "Covered");
-}
-
 static void append_timings(struct cau_text *text, const struct verify_timings *timings)
 {
     static const char *const meanings[SIM_TIMING_KINDS] = {
@@ -299,51 +168,7 @@ char *verify_basis_text(const struct verify_answer *answer)
                                          : "");
     append_timings(&text, &answer->worst->timings);
     append_assumptions(&text, &base->scenario);
-    for (uint32_t i = 0; i < base->scenario.ignored_option_count; i++) {
-        cau_text_printf(&text, "%s%s", i == 0 ? ". The model ignores the cluster's " : ", ",
-                        base->scenario.ignored_options[i]);
-    }
+    sim_append_ignored_options(&text, ". The model ignores the cluster's ", &base->scenario);
     cau_text_say(&text, ". Lost writes are not simulated.");
     return cau_text_take(&text);
-}
-
-static void print_basis(struct printer *printer)
-{
-    CAU_OWNED char *basis = verify_basis_text(printer->answer);
-    cau_text_say(&printer->line, basis);
-    if (printer->answer->findings->guessed > 0) {
-        append_number(&printer->line, " In ", printer->answer->findings->guessed,
-                      " runs the placement of resources was guessed, because the capture had not "
-                      "asked the scheduler about that state.");
-    }
-    flush(printer, "");
-    cau_text_say(&printer->line,
-                 printer->answer->out != NULL
-                     ? "`caucus simulate` replays case N from case-NN.json in the output directory."
-                     : "--out DIR writes a chart, and each case as a scenario.");
-    flush(printer, "");
-}
-
-void verify_print(FILE *to, const struct verify_answer *answer)
-{
-    struct printer printer = {.to = to,
-                              .answer = answer,
-                              .space = answer->search->space,
-                              .scenario = &answer->search->space->base.scenario};
-    CAU_OWNED char *headline = verify_headline(answer);
-    CAU_OWNED char *no_fault = verify_no_fault_text(answer);
-    cau_text_init(&printer.line);
-    print_requirements(&printer);
-    cau_text_say(&printer.line, headline);
-    flush(&printer, "Worst case");
-    cau_text_say(&printer.line, no_fault);
-    flush(&printer, "No fault");
-    fputc('\n', to);
-    print_defects(&printer);
-    verify_print_table(to, answer->cases);
-    fputc('\n', to);
-    print_singles(&printer);
-    print_combinations(&printer);
-    print_basis(&printer);
-    cau_text_done(&printer.line);
 }

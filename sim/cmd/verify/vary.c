@@ -1,6 +1,6 @@
 /* `caucus verify --vary`: the search for each value, and one row for the worst that it finds. */
-#include "core/util/owned.h"
 #include "sim/cmd/answer.h"
+#include "sim/cmd/forecast_answer.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/sample.h"
 
@@ -95,29 +95,29 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
                           struct sim_estimate_options sample)
 {
     uint32_t faults = 0;
-    CAU_TEXT(details);
-    int code = vary_table_init(table, &sample.engine, &details);
+    CAU_TEXT(note);
+    int code = vary_table_init(table, &sample.engine, &note);
     for (uint32_t i = 0; code == 0 && i < table->vary->row_count; i++) {
         code = search_row(table, i, *search, options, sample, &faults);
     }
+    if (code != 0) {
+        return code;
+    }
+    OUTPUT *out = vary_table_output(table);
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, table->question, NULL);
     json_put_uint(&json, "Faults", faults);
-    cau_text_say(&details, streq(sample.engine, "heap") ? "" : VERIFY_LINKS_NOTE);
-    cau_text_printf(
-        &details,
-        "Based on   %" PRIu32
-        " single faults at every moment. They are not equally likely, so the\n"
-        "           percentages are not probabilities. Node counts are means. The downtime is "
-        "that\n           of the longest outage that ends. All columns except \"Run finishes\" "
-        "count each\n           fault at its worst moment. Time without a spare copy is for a "
-        "fault-free run.\n%s",
-        faults,
-        search->faults > 1 ? "           Combinations of faults count only for the requirements.\n"
-                           : "");
-    sim_append_ignored_options(&details, "Ignored    ", sample.scenario);
-    code = code == 0 ? vary_table_answer(table, details.data, &json) : code;
-    vary_table_clear(table);
-    return code;
+    output_field(out, "Based on",
+                 "%" PRIu32
+                 " single faults at every moment. They are not equally likely, so the percentages "
+                 "are not probabilities. Node counts are means. The downtime is that of the "
+                 "longest outage that ends. All columns except \"Run finishes\" count each fault "
+                 "at its worst moment. Time without a spare copy is for a fault-free run.%s",
+                 faults,
+                 search->faults > 1 ? " Combinations of faults count only for the requirements."
+                                    : "");
+    forecast_output_assumptions(out, sample.scenario);
+    output_field(out, "Note", "%s", streq(sample.engine, "heap") ? note.data : VERIFY_LINKS_NOTE);
+    return vary_table_answer(table, out, &json);
 }

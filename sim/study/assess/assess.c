@@ -24,20 +24,6 @@ void sim_assessment_clear(struct sim_assessment *assessment)
     assessment->verdict = SIM_PASS;
 }
 
-void sim_assessment_append(struct cau_text *text, const char *label,
-                           const struct sim_assessment *assessment,
-                           const struct sim_requirements *required)
-{
-    int width = (int)strlen(label);
-    for (uint32_t i = 0; i < required->count; i++) {
-        if (assessment->judgements[i].detail != NULL) {
-            cau_text_printf(text, "%-*s", width, label);
-            sim_judgement_append(text, required->texts[i], &assessment->judgements[i]);
-            label = "";
-        }
-    }
-}
-
 static void add_judgement(struct sim_assessment *assessment,
                           const struct sim_requirement *requirement, struct sim_judgement judgement)
 {
@@ -135,28 +121,19 @@ static void describe_count(struct cau_text *text, const struct sim_requirement *
     }
 }
 
-/* Finds the missing evidence that needs no further runs. */
-static enum sim_missing find_missing(const struct sim_estimate_options *options,
-                                     const struct sim_estimate *estimate, uint32_t index)
+/* What the sample shows without further runs. */
+static struct sim_evidence evidence_of(const struct sim_estimate_options *options,
+                                       const struct sim_estimate *estimate, uint32_t index)
 {
     const struct sim_requirement *requirement = &options->requirements[index];
-    if (!estimate->took_node_out) {
-        return SIM_MISSING_RUN;
-    }
-    if (sim_lacks_rates(options->scenario)) {
-        return SIM_MISSING_RATES;
-    }
-    if (requirement->event == CAMPAIGN_QUORUM_LOST && sim_lacks_votes(options->scenario)) {
-        return SIM_MISSING_VOTES;
-    }
-    if (requirement->event != CAMPAIGN_QUORUM_LOST && estimate->unasked_out > 0 &&
-        sim_verdict_of(&estimate->possible[index], requirement->below) != SIM_PASS) {
-        return SIM_MISSING_PLACEMENTS;
-    }
-    if (requirement->event == SIM_EVENT_DOWN && scenario_fencing_is_unread(options->scenario)) {
-        return SIM_MISSING_FENCING;
-    }
-    return SIM_MISSING_NOTHING;
+    return (struct sim_evidence){
+        .took_node_out = estimate->took_node_out,
+        .needs_rates = true,
+        .about_quorum = requirement->event == CAMPAIGN_QUORUM_LOST,
+        .needs_fencing = requirement->event == SIM_EVENT_DOWN,
+        .guessed_placements =
+            estimate->unasked_out > 0 &&
+            sim_verdict_of(&estimate->possible[index], requirement->below) != SIM_PASS};
 }
 
 /* Repeats the runs with unmeasured operations at their timeouts. Leaves `ret` alone if there are
@@ -216,7 +193,8 @@ int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estima
         if (one->own) {
             continue;
         }
-        enum sim_missing missing = find_missing(options, estimate, i);
+        enum sim_missing missing =
+            sim_find_missing(options->scenario, evidence_of(options, estimate, i));
         if (missing == SIM_MISSING_NOTHING &&
             sim_verdict_of(&estimate->required[i], one->below) == SIM_PASS) {
             rc = slow.runs == 0 ? sample_at_timeouts(&slow, *options, reterr_why) : 0;

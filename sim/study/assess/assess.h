@@ -20,11 +20,6 @@ struct sim_assessment {
 };
 void sim_assessment_clear(struct sim_assessment *assessment);
 
-/* Appends a line for each judgement; the first begins with `label`, and the others are aligned. */
-void sim_assessment_append(struct cau_text *text, const char *label,
-                           const struct sim_assessment *assessment,
-                           const struct sim_requirements *required);
-
 /* Raises options->runs to what a pilot study expects the probabilities to need, or marks one in
  * options->rare if that would be too many. The pilot's runs are not used again, so the choice does
  * not bias the verdict. */

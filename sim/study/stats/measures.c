@@ -119,3 +119,12 @@ const char *measure_format(enum measure measure, double value, char buf[MEASURE_
     double unit = value >= 10 * RESULT_MINUTE ? RESULT_MINUTE : RESULT_SECOND;
     return cau_duration_write((int64_t)(round(value / unit) * unit) * 1000000, buf);
 }
+
+void measures_put_json(struct json_writer *json, const double figures[MEASURES])
+{
+    for (uint32_t i = 0; i < MEASURES; i++) {
+        double value = figures[i] / (measures[i].unit == MEASURE_MS ? RESULT_SECOND : 1);
+        json_put_raw(json, measures[i].key, isfinite(value) ? "%.10g" : "null",
+                     measures[i].inverted ? 1 - value : value);
+    }
+}

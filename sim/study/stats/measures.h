@@ -3,6 +3,7 @@
 #ifndef MEASURES_H
 #define MEASURES_H
 
+#include "core/util/json_write.h"
 #include "core/util/units.h"
 #include "sim/study/stats/result.h"
 
@@ -60,5 +61,8 @@ const char *measure_format(enum measure measure, double value, char buf[MEASURE_
 
 /* A probability as a percentage. Neither it nor its opposite is ever rounded to 0. */
 const char *measure_percent(double share, char buf[MEASURE_TEXT_MAX]);
+
+/* Writes a member for each measure. Durations are in seconds. */
+void measures_put_json(struct json_writer *json, const double figures[MEASURES]);
 
 #endif

@@ -8,8 +8,8 @@
 
 #include <sys/param.h>
 
-static enum sim_missing find_missing(const struct verify_timings *timings, uint32_t index,
-                                     uint32_t *ret_nodes_out)
+static struct sim_evidence evidence_of(const struct verify_timings *timings, uint32_t index,
+                                       uint32_t *ret_nodes_out)
 {
     const struct sim_requirement *requirement = &timings->search.requirements[index];
     const struct scenario *scenario = &timings->search.space->base.scenario;
@@ -21,21 +21,14 @@ static enum sim_missing find_missing(const struct verify_timings *timings, uint3
         needs_durations |= pass->space.base.timing.kind == SIM_TIMING_UNMEASURED &&
                            pass->findings->extremes[index].value > requirement->limit;
     }
-    if (!timings->search.space->judge.planned.took_node_out) {
-        return SIM_MISSING_RUN;
-    }
-    if (requirement->quantity == SIM_NO_QUORUM && sim_lacks_votes(scenario)) {
-        return SIM_MISSING_VOTES;
-    }
-    if (requirement->quantity != SIM_NO_QUORUM && *ret_nodes_out > 0 &&
-        scenario_placement_is_unasked(scenario, *ret_nodes_out)) {
-        return SIM_MISSING_PLACEMENTS;
-    }
-    if (requirement->quantity == SIM_DOWNTIME && scenario_fencing_is_unread(scenario) &&
-        (timings->search.space->catalog.kinds & verify_kinds_without_run()) != 0) {
-        return SIM_MISSING_FENCING;
-    }
-    return needs_durations ? SIM_MISSING_DURATIONS : SIM_MISSING_NOTHING;
+    return (struct sim_evidence){
+        .took_node_out = timings->search.space->judge.planned.took_node_out,
+        .about_quorum = requirement->quantity == SIM_NO_QUORUM,
+        .needs_fencing = requirement->quantity == SIM_DOWNTIME &&
+                         (timings->search.space->catalog.kinds & verify_kinds_without_run()) != 0,
+        .guessed_placements =
+            *ret_nodes_out > 0 && scenario_placement_is_unasked(scenario, *ret_nodes_out),
+        .fails_at_timeouts = needs_durations};
 }
 
 static bool overlap_costs_quorum(const struct verify_timings *timings)
@@ -85,9 +78,7 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
                             service->name);
         }
     }
-    for (uint32_t i = 0; i < scenario->ignored_option_count; i++) {
-        cau_text_printf(text, "%s%s", i == 0 ? "; ignoring " : ", ", scenario->ignored_options[i]);
-    }
+    sim_append_ignored_options(text, "; ignoring ", scenario);
     if (scenario->captured && scenario->note != NULL && *scenario->note != '\0') {
         cau_text_say(text, "; under the capture's assumptions");
     }
@@ -99,7 +90,8 @@ static struct sim_judgement judge(const struct verify_worst *worst, uint32_t ind
     const struct scenario *scenario = &worst->timings.search.space->base.scenario;
     const struct verify_case *violation = verify_violation(&worst->cases, index);
     uint32_t nodes_out;
-    enum sim_missing missing = find_missing(&worst->timings, index, &nodes_out);
+    enum sim_missing missing =
+        sim_find_missing(scenario, evidence_of(&worst->timings, index, &nodes_out));
     CAU_TEXT(detail);
     if (violation != NULL) {
         verify_describe_case(&detail, scenario, violation);

@@ -1,16 +1,15 @@
-/* See report.h. */
-#include "sim/study/tune/report.h"
+/* See tune_report.h. */
+#include "sim/cmd/tune_report.h"
 
 #include "core/util/csv.h"
-#include "core/util/owned.h"
 #include "scenarios/format/profile.h"
+#include "sim/cmd/forecast_answer.h"
 #include "sim/run/room.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <math.h>
 
-#define INDENT      "           "
 #define VALUE_SHOWN 24 /* bytes of a value in a list of settings */
 #define FRONT_SHOWN 8u
 
@@ -90,40 +89,44 @@ static bool is_on_front(const struct tune *tune, uint32_t index)
     return !beaten;
 }
 
-static void append_front(struct cau_text *text, const struct tune *tune)
+static void add_front(struct output *out, const struct tune *tune)
 {
-    cau_text_printf(text,
-                    "\nBest trade-offs found, in the %" PRIu32 " runs of the search\n"
-                    "  Duration  Any failure  No spare vote  Downtime  Policy (* recommended)\n",
-                    tune->runs);
+    output_paragraph(out,
+                     "Best trade-offs found, in the %" PRIu32 " runs of the search:", tune->runs);
+    output_table(out, "Best trade-offs",
+                 "#Duration|#Any failure|#No spare vote|#Downtime|Policy (* recommended)");
     for (uint32_t i = 0, shown = 0; i < tune->count; i++) {
-        char buf[COSTS][MEASURE_TEXT_MAX];
+        char buf[MEASURE_TEXT_MAX];
         double costs[COSTS];
         if (i != tune->best && i != 0 && (!is_on_front(tune, i) || shown++ >= FRONT_SHOWN)) {
             continue;
         }
         costs_of(tune, i, costs);
-        cau_text_printf(text, "%c %8s  %11s  %13s  %8s  %s", i == tune->best ? '*' : ' ',
-                        measure_format(MEASURE_DURATION, costs[DURATION] * RESULT_MINUTE, buf[0]),
-                        measure_percent(costs[RISK], buf[1]),
-                        measure_format(MEASURE_NO_SPARE_VOTE, costs[NO_SPARE_VOTE], buf[2]),
-                        measure_format(MEASURE_DOWNTIME, costs[DOWNTIME], buf[3]),
-                        i == 0 ? "present" : "");
-        append_settings(text, tune, i, VALUE_SHOWN);
-        cau_text_say(text, "\n");
+        CAU_TEXT(settings);
+        append_settings(&settings, tune, i, VALUE_SHOWN);
+        output_cell(out, "%s",
+                    measure_format(MEASURE_DURATION, costs[DURATION] * RESULT_MINUTE, buf))
+            ->chosen = i == tune->best;
+        output_cell(out, "%s", measure_percent(costs[RISK], buf));
+        output_cell(out, "%s", measure_format(MEASURE_NO_SPARE_VOTE, costs[NO_SPARE_VOTE], buf));
+        output_cell(out, "%s", measure_format(MEASURE_DOWNTIME, costs[DOWNTIME], buf));
+        output_cell(out, "%s", i == 0 ? "current" : settings.data);
     }
 }
 
 /* ---- the report ---- */
 
+static double figure_of(const struct tune *tune, enum measure measure, uint32_t index)
+{
+    struct tune_sample sample = tune->trials[index].samples[TUNE_TEST];
+    return measure == MEASURE_DURATION ? tune_duration(sample, tune->quantile).value * RESULT_MINUTE
+                                       : mean_of(measure, sample);
+}
+
 static const char *format_figure(const struct tune *tune, enum measure measure, uint32_t index,
                                  char buf[MEASURE_TEXT_MAX])
 {
-    struct tune_sample sample = tune->trials[index].samples[TUNE_TEST];
-    double figure = measure == MEASURE_DURATION
-                        ? tune_duration(sample, tune->quantile).value * RESULT_MINUTE
-                        : mean_of(measure, sample);
-    return measure_format(measure, figure, buf);
+    return measure_format(measure, figure_of(tune, measure, index), buf);
 }
 
 static bool applies(const struct tune *tune, enum measure measure)
@@ -132,9 +135,9 @@ static bool applies(const struct tune *tune, enum measure measure)
 }
 
 /* Every measure in which the recommended policy is significantly worse, however little. */
-static void append_trades(struct cau_text *text, const struct tune *tune)
+static void add_trades(struct output *out, const struct tune *tune)
 {
-    const char *label = "Trade-off  ";
+    bool any = false;
     for (enum measure i = 0; i < MEASURE_DURATION; i++) {
         char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
         struct stats_interval more = tune_excess(&(struct tune_limit){.measure = i},
@@ -143,59 +146,56 @@ static void append_trades(struct cau_text *text, const struct tune *tune)
         const char *present = format_figure(tune, i, 0, a);
         const char *best = format_figure(tune, i, tune->best, b);
         if (applies(tune, i) && more.low > 0 && strcmp(present, best) != 0) {
-            cau_text_printf(text, "%swith the present policy %s (%s against %s)\n", label,
-                            measures[i].better, present, best);
-            label = INDENT;
+            output_field(out, "Trade-off", "with the current policy %s (%s against %s)",
+                         measures[i].better, present, best);
+            any = true;
         }
     }
     if (tune->caveat != NULL) {
-        cau_text_printf(
-            text, "%squorum is lost less often overall, but with other durations\n" INDENT "%s\n",
-            label, tune->caveat);
-    } else if (*label != ' ') {
-        cau_text_printf(text, "%snone: it is significantly worse in no measure\n", label);
+        output_field(out, "Trade-off",
+                     "quorum is lost less often overall, but with other durations %s",
+                     tune->caveat);
+    } else if (!any) {
+        output_field(out, "Trade-off", "none: it is significantly worse in no measure");
     }
 }
 
-static void append_recommendation(struct cau_text *text, const struct tune *tune, const char *flags)
+static void add_recommendation(struct output *out, const struct tune *tune, const char *flags)
 {
     const struct tune_trial *best = &tune->trials[tune->best];
     struct stats_interval ratio = tune_ratio_interval(
         best->samples[TUNE_TEST], tune->trials[0].samples[TUNE_TEST], tune->quantile);
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
-    const char *label = "Reasons    ";
-    cau_text_printf(text, "Use %s: runs take %s instead of %s (%s), within all limits.\n", flags,
-                    format_figure(tune, MEASURE_DURATION, tune->best, a),
-                    format_figure(tune, MEASURE_DURATION, 0, b), objective_name(tune));
-    sim_assessment_append(text, "", &best->assessment, tune->required);
-    cau_text_say(text, "\n");
+    output_lead(out, OUTPUT_NEUTRAL, "Use %s: runs take %s instead of %s (%s), within all limits.",
+                flags, format_figure(tune, MEASURE_DURATION, tune->best, a),
+                format_figure(tune, MEASURE_DURATION, 0, b), objective_name(tune));
+    required_output(out, tune->required, &best->assessment);
     if (tune->trials[0].assessment.verdict != SIM_PASS) {
-        sim_assessment_append(text, "Present    ", &tune->trials[0].assessment, tune->required);
+        output_paragraph(out, "With the current policy:");
+        required_output(out, tune->required, &tune->trials[0].assessment);
     }
     if (ratio.high < 1) {
-        cau_text_printf(
-            text, "Gain       %.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)\n",
-            100 * (1 - ratio.value), 100 * (1 - ratio.high), 100 * (1 - ratio.low));
+        output_field(out, "Gain",
+                     "%.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)",
+                     100 * (1 - ratio.value), 100 * (1 - ratio.high), 100 * (1 - ratio.low));
     }
-    append_trades(text, tune);
+    add_trades(out, tune);
     for (uint32_t k = 0; k < tune->space->count; k++) {
         if (tune->reasons[k] != NULL && !isnan(best->candidate.values[k])) {
-            cau_text_printf(text, "%swithout %s, %s\n", label, tune->space->knobs[k].option->name,
-                            tune->reasons[k]);
-            label = INDENT;
+            output_field(out, "Reasons", "without %s, %s", tune->space->knobs[k].option->name,
+                         tune->reasons[k]);
         }
     }
-    cau_text_printf(
-        text,
-        "Faults     no single fault that was tried causes a new loss of quorum or of a "
-        "service;\n" INDENT "%" PRIu64 " of the %" PRIu64
-        " cases of `caucus verify --faults 1` were tried, with the timing of this seed\n",
-        tune->tried, tune->placements);
+    output_field(out, "Faults",
+                 "no single fault that was tried causes a new loss of quorum or of a "
+                 "service; %" PRIu64 " of the %" PRIu64
+                 " cases of `caucus verify --faults 1` were tried, with the timing of this seed",
+                 tune->tried, tune->placements);
 }
 
 /* What more speed would cost: the fastest rejected policy, if possible one that a fault rules out.
  */
-static void append_rejected(struct cau_text *text, const struct tune *tune)
+static void add_rejected(struct output *out, const struct tune *tune)
 {
     struct tune_sample best = tune->trials[tune->best].samples[TUNE_SEARCH];
     double least = 1;
@@ -218,64 +218,59 @@ static void append_rejected(struct cau_text *text, const struct tune *tune)
             least > 0
                 ? xasprintf("saves %s%.0f %%", tune->best != 0 ? "another " : "", 100 * (1 - least))
                 : xasprintf("is aborted less often");
-        cau_text_printf(text, "Rejected   a policy that %s, because %s:\n" INDENT, gain,
-                        tune->trials[fastest].rejected);
-        append_settings(text, tune, fastest, VALUE_SHOWN);
-        cau_text_say(text, "\n");
+        CAU_TEXT(settings);
+        append_settings(&settings, tune, fastest, VALUE_SHOWN);
+        output_field(out, "Rejected", "a policy that %s, because %s:\n%s", gain,
+                     tune->trials[fastest].rejected, settings.data);
     }
     if (tune->failed_tests > 0) {
-        cau_text_printf(text,
-                        "Note       %" PRIu32
-                        " of the search's winners failed the final test, the last because\n" INDENT
-                        "%s\n",
-                        tune->failed_tests, tune->trials[tune->failed].rejected);
+        output_field(out, "Note",
+                     "%" PRIu32
+                     " of the search's winners failed the final test, the last because %s",
+                     tune->failed_tests, tune->trials[tune->failed].rejected);
     }
 }
 
-static void append_notes(struct cau_text *text, const struct tune *tune)
+static void add_notes(struct output *out, const struct tune *tune)
 {
     const struct tune_space *space = tune->space;
-    CAU_OWNED char *assumed = scenario_assumptions(space->base);
     CAU_OWNED char *room = tune->best == 0 ? sim_room_note(space->base) : NULL;
     bool scripted = false;
-    if (assumed != NULL) {
-        cau_text_printf(text, "Assumed    %s\n", assumed);
-    }
-    sim_append_ignored_options(text, "Ignored    ", space->base);
+    forecast_output_assumptions(out, space->base);
     if (room != NULL) {
-        cau_text_printf(text, "Note       %s\n", room);
+        output_field(out, "Note", "%s", room);
     }
     for (uint32_t k = 0; k < space->count; k++) {
         if (space->knobs[k].too_short) {
-            cau_text_printf(text,
-                            "Note       %s was not varied: its range is shorter than the slowest "
-                            "step that it must cover\n",
-                            space->knobs[k].option->name);
+            output_field(out, "Note",
+                         "%s was not varied: its range is shorter than the slowest "
+                         "step that it must cover",
+                         space->knobs[k].option->name);
         }
     }
     if (tune->faults.defect) {
-        cau_text_say(
-            text,
-            "Note       a candidate was rejected because of a bug in Caucus; see candidates.csv\n");
+        output_field(out, "Note",
+                     "a candidate was rejected because of a bug in Caucus; see candidates.csv");
     }
     for (uint32_t i = 0; i < space->base->fault_count; i++) {
         scripted |= !space->base->faults[i].when.repeats;
     }
     if (scripted) {
-        cau_text_say(text,
-                     "Note       some faults occur at the same moment in every run, so the result "
-                     "may suit\n" INDENT "only that moment; `every` makes them random\n");
+        output_field(out, "Note",
+                     "some faults occur at the same moment in every run, so the result "
+                     "may suit only that moment; `every` makes them random");
     }
 }
 
-static void append_row(struct cau_text *text, const char *title, const char *present,
-                       const char *best, const char *limit)
+static void add_row(struct output *out, const char *title, const char *present, const char *best,
+                    const char *limit)
 {
-    cau_text_printf(text, "  %-28s %9s", title, present);
+    output_cell(out, "%s", title);
+    output_cell(out, "%s", present);
     if (best != NULL) {
-        cau_text_printf(text, " %12s%s%s", best, *limit != '\0' ? "  " : "", limit);
+        output_cell(out, "%s", best);
+        output_cell(out, "%s", limit);
     }
-    cau_text_say(text, "\n");
 }
 
 /* A recommended policy has passed every limit. */
@@ -292,14 +287,14 @@ static const char *passed(const struct tune_limit *limit)
                                                                        : rules[limit->rule];
 }
 
-static void append_table(struct cau_text *text, const struct tune *tune)
+static void add_table(struct output *out, const struct tune *tune)
 {
     const struct tune_limits *limits = &tune->limits;
     bool both = tune->best != 0;
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
-    CAU_OWNED char *head = xasprintf("In %" PRIu32 " held-out runs", tune->test_runs);
-    cau_text_say(text, "\n");
-    append_row(text, head, "Present", both ? "Recommended" : NULL, "Limit");
+    CAU_OWNED char *head = xasprintf("In %" PRIu32 " held-out runs|#Current%s", tune->test_runs,
+                                     both ? "|#Recommended|Limit" : "");
+    output_table(out, "Final test", head);
     for (enum measure i = MEASURES; i-- > MEASURE_SERVICE_LOST;) {
         const char *limit = "";
         CAU_OWNED char *title =
@@ -309,8 +304,8 @@ static void append_table(struct cau_text *text, const struct tune *tune)
             limit = limits->list[k].measure == i ? passed(&limits->list[k]) : limit;
         }
         if (applies(tune, i)) {
-            append_row(text, title, format_figure(tune, i, 0, a),
-                       both ? format_figure(tune, i, tune->best, b) : NULL, limit);
+            add_row(out, title, format_figure(tune, i, 0, a),
+                    both ? format_figure(tune, i, tune->best, b) : NULL, limit);
         }
     }
     for (uint32_t i = 0; i < limits->event_count; i++) {
@@ -322,45 +317,80 @@ static void append_table(struct cau_text *text, const struct tune *tune)
             xasprintf("Event %s", limit->requirement.event < CAMPAIGN_EVENTS
                                       ? campaign_event_words.list[limit->requirement.event]
                                       : "");
-        append_row(text, i < limits->given_count ? title : event, a, both ? b : NULL,
-                   sim_lacks_rates(tune->space->base)
-                       ? "INCONCLUSIVE: no failure rates; see --assume"
-                       : passed(limit));
+        add_row(out, i < limits->given_count ? title : event, a, both ? b : NULL,
+                sim_lacks_rates(tune->space->base) ? "INCONCLUSIVE: no failure rates; see --assume"
+                                                   : passed(limit));
     }
 }
 
-void tune_append_report(struct cau_text *text, const struct tune *tune, const char *flags)
+void tune_output(struct output *out, const struct tune *tune, const char *flags)
 {
     uint64_t runs = 0;
     for (uint32_t i = 0; i < tune->count; i++) {
         runs += tune->trials[i].samples[TUNE_SEARCH].runs + tune->trials[i].samples[TUNE_TEST].runs;
     }
     if (tune->best != 0) {
-        append_recommendation(text, tune, flags);
+        add_recommendation(out, tune, flags);
     } else {
         static const char *const answers[] = {
             [SIM_PASS] =
-                "Keep the present policy: no other was shown to be faster within the limits.",
-            [SIM_INCONCLUSIVE] = "No recommendation: it is not known whether the present policy "
+                "Keep the current policy: no other was shown to be faster within the limits.",
+            [SIM_INCONCLUSIVE] = "No recommendation: it is not known whether the current policy "
                                  "meets the requirements, and no faster one was shown to.",
-            [SIM_FAIL] = "No recommendation: the present policy fails a requirement, and no other "
+            [SIM_FAIL] = "No recommendation: the current policy fails a requirement, and no other "
                          "was shown to meet all requirements and limits."};
         const struct sim_assessment *present = &tune->trials[0].assessment;
-        cau_text_printf(text, "%s\n", answers[present->verdict]);
-        sim_assessment_append(text, "", present, tune->required);
-        cau_text_say(text, "\n");
+        output_lead(out, OUTPUT_NEUTRAL, "%s", answers[present->verdict]);
+        required_output(out, tune->required, present);
     }
-    append_rejected(text, tune);
-    cau_text_printf(text,
-                    "Based on   %" PRIu32 " candidates and %" PRIu64 " simulated runs of %s, seed "
-                    "%" PRIu64 ", engine %s\n",
-                    tune->count - 1, runs,
-                    tune->again.scenario != NULL ? tune->again.scenario : "the captured cluster",
-                    tune->again.seed, tune->again.engine);
-    append_notes(text, tune);
-    append_table(text, tune);
+    add_rejected(out, tune);
+    output_field(out, "Based on",
+                 "%" PRIu32 " candidates and %" PRIu64 " simulated runs of %s, seed "
+                 "%" PRIu64 ", engine %s",
+                 tune->count - 1, runs,
+                 tune->again.scenario != NULL ? tune->again.scenario : "the captured cluster",
+                 tune->again.seed, tune->again.engine);
+    add_notes(out, tune);
+    add_table(out, tune);
     if (tune->best != 0) {
-        append_front(text, tune);
+        add_front(out, tune);
+    }
+}
+
+/* ---- JSON ---- */
+
+static void put_policy(struct json_writer *json, const char *key, const struct tune *tune,
+                       uint32_t index)
+{
+    const struct sim_assessment *assessment = &tune->trials[index].assessment;
+    double figures[MEASURES];
+    for (enum measure i = 0; i < MEASURES; i++) {
+        figures[i] = applies(tune, i) ? figure_of(tune, i, index) : NAN;
+    }
+    json_begin_object(json, key);
+    measures_put_json(json, figures);
+    json_begin_array(json, "Requirements");
+    for (uint32_t i = 0; i < tune->required->count; i++) {
+        if (assessment->judgements[i].detail != NULL) {
+            json_begin_object(json, NULL);
+            json_put_string(json, "Text", tune->required->texts[i]);
+            sim_judgement_put_json(json, &assessment->judgements[i]);
+            json_end(json);
+        }
+    }
+    json_end(json);
+    json_end(json);
+}
+
+void tune_json(struct json_writer *json, const struct tune *tune, const char *flags)
+{
+    json_put_string(json, "Objective", objective_name(tune));
+    json_put_string(json, "Flags", flags);
+    put_policy(json, "Current", tune, 0);
+    if (tune->best != 0) {
+        put_policy(json, "Recommended", tune, tune->best);
+    } else {
+        json_put_raw(json, "Recommended", "null");
     }
 }
 

@@ -2,11 +2,12 @@
 #ifndef TUNE_REPORT_H
 #define TUNE_REPORT_H
 
-#include "core/util/text.h"
+#include "analysis/output/output.h"
 #include "sim/study/tune/search.h"
 
 /* `flags` are those of the recommended policy. */
-void tune_append_report(struct cau_text *text, const struct tune *tune, const char *flags);
+void tune_output(struct output *out, const struct tune *tune, const char *flags);
+void tune_json(struct json_writer *json, const struct tune *tune, const char *flags);
 
 /* candidates.csv */
 void tune_append_candidates(struct cau_text *text, const struct tune *tune);

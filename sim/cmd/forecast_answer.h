@@ -1,0 +1,51 @@
+/* A forecast with its worst case and verdicts, and the sections in which commands present it. */
+#ifndef SIM_CMD_FORECAST_ANSWER_H
+#define SIM_CMD_FORECAST_ANSWER_H
+
+#include "core/driver/words.h"
+#include "scenarios/format/plan.h"
+#include "sim/cmd/forecast_worst.h"
+#include "sim/cmd/required.h"
+
+struct forecast_answer {
+    const struct scenario *scenario;
+    const struct sim_requirements *required;
+    struct sim_estimate_options options;
+    struct scenario_plan plan; /* for its names */
+    struct forecast forecast;
+    struct forecast_worst worst;
+    struct sim_assessment assessment;
+    char *engine_note;
+};
+
+/* Simulates `runs` runs, or a default number if that is 0, and judges the probabilities. Returns 0,
+ * or an exit code after a message. Call forecast_answer_clear in any case. */
+int forecast_answer_sample(struct forecast_answer *ret, const struct question *question,
+                           const struct sim_requirements *required, uint32_t runs);
+/* Also searches for the worst case, and judges the other requirements. */
+int forecast_answer_make(struct forecast_answer *ret, const struct question *question,
+                         const struct sim_requirements *required, uint32_t runs);
+void forecast_answer_clear(struct forecast_answer *answer);
+
+/* forecast_text.c: the fields from "Order" to "Risk", and those about what is not known. */
+void forecast_output_run(struct output *out, const struct forecast_answer *answer);
+void forecast_output_basis(struct output *out, const struct forecast_answer *answer);
+/* Example failure rates, ignored cluster options, and a first window that the start cuts short. */
+void forecast_output_assumptions(struct output *out, const struct scenario *scenario);
+
+/* Durations that stand for the others; SIM_NEVER: there is none. */
+struct forecast_usual {
+    sim_nsec restart, install;
+};
+struct forecast_usual forecast_usual(const struct scenario *scenario);
+
+/* forecast_guard.c: a table of all services, and the fields about services. */
+void forecast_output_services(struct output *out, const struct forecast_answer *answer);
+void forecast_output_downtime(struct output *out, const struct forecast_answer *answer);
+void forecast_output_waits(struct output *out, const struct forecast_answer *answer);
+void forecast_output_caveats(struct output *out, const struct forecast_answer *answer);
+
+/* forecast_json.c: the members that follow those of answer_begin_json. */
+void forecast_json(struct json_writer *json, const struct forecast_answer *answer);
+
+#endif
