@@ -9,6 +9,7 @@
 #include "real-backend/node/cluster/store.h"
 #include "real-backend/node/look.h"
 #include "real-backend/node/service.h"
+#include "real-backend/node/suspects.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -40,7 +41,7 @@ static const struct {
     [WIRE_RESTART] = {node_restart, node_restart},
     [WIRE_ABLE] = {node_able, node_able},
     [WIRE_MANAGE] = {node_manage, node_manage},
-    [WIRE_SCAN] = {node_plugin, node_plugin},
+    [WIRE_SCAN] = {node_scan, node_scan},
     [WIRE_STAGE] = {node_plugin, node_plugin},
     [WIRE_INSTALL] = {service_install, node_plugin},
     [WIRE_SCRIPT] = {node_script, node_script},

@@ -60,7 +60,7 @@ struct watch {
     struct replication_probe replication;
     struct pace pace;
     struct look_cluster seen;                   /* the last look at the cluster */
-    char *store, *holder;                       /* ... and, without Pacemaker, at the store */
+    char *store, *holder, *marks;               /* ... and, without Pacemaker, at the store */
     cau_msec startup_at, quorum_at, cluster_at; /* when to look again, not before */
     cau_msec quick_until, membership_at;
     cau_msec waiting_since; /* there is something to see, later is better; 0: not so */
@@ -220,6 +220,7 @@ static bool see_cluster(struct watch *watch, bool may_wait)
     if (watch->clusterless) {
         cau_replace(&watch->store, local_text());
         cau_replace(&watch->holder, local_holder());
+        cau_replace(&watch->marks, local_marks());
         return true;
     }
     watch->waiting_since = watch->waiting_since == 0 ? now : watch->waiting_since;
@@ -277,6 +278,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                                                   .fencing = wire_text(cluster->fencing),
                                                   .store = wire_text(watch->store),
                                                   .holder = wire_text(watch->holder),
+                                                  .marks = watch->marks,
                                                   .too_large = cluster->too_large};
     }
     node_say(watch->out, &said);
@@ -386,6 +388,7 @@ static void watch_done(struct watch *watch)
     look_cluster_done(&watch->seen);
     free(watch->store);
     free(watch->holder);
+    free(watch->marks);
 }
 
 void look_watch(int out, int asked, bool cluster, bool clusterless)

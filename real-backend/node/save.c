@@ -29,11 +29,12 @@ bool stored_is_run(const char *run)
     return cau_guid_by_word(run, strlen(run), &guid);
 }
 
-static const char *saving; /* the run of this process's one request */
+static const struct wire_request *saving; /* this process's one request */
 
 static bool is_other_run(const char *run)
 {
-    return stored_is_run(run) && strcmp(run, saving) != 0;
+    return stored_is_run(run) && strcmp(run, saving->run) != 0 &&
+           strstr(wire_text(saving->marked_runs), run) == NULL;
 }
 
 static bool is_roles_run(const char *name)
@@ -166,7 +167,7 @@ void node_save(struct node_job *job)
     }
     CAU_OWNED char *folder = node_path(NODE_STATE "/runs/%s", run);
     CAU_OWNED char *path = node_path(NODE_STATE "/runs/%s/%s", run, name);
-    saving = run;
+    saving = request;
     node_prune(NODE_STATE "/runs", is_other_run, runs_kept() - 1);
     node_prune(NODE_STATE "/runs", is_roles_run, runs_kept());
     int rc = cau_make_dirs(folder, 0700);

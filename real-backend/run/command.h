@@ -53,7 +53,7 @@ struct run_request {
     const struct run_command *command;
     const char *cluster; /* CLUSTER, or NULL */
     const char *word;    /* of `lock` and `plugin`: what to do */
-    const char *operand; /* of `plugin`: what follows CLUSTER, or NULL */
+    const char *operand; /* of `plugin` and `rollback`: what follows CLUSTER, or NULL */
     const char *profile, *out, *resume_dir;
     bool send_notice; /* `check`: a real one to each receiver */
     char *skip;       /* `check`, `run`: rules, apart by commas; or NULL */

@@ -396,6 +396,8 @@ int run_connect(struct run *run)
         .on_reply = run_left_out_on_reply,
         .beat = show,
         .looked = run_downtime_look,
+        .add_suspects = run_add_suspects,
+        .rolls_back = rollback_target(&run->scenario->options),
         .ctx = run,
     };
     char *why = NULL;
@@ -495,6 +497,7 @@ void run_done(struct run *run)
     free(run->sites);
     cau_screen_done(&run->screen);
     preflight_clear(&run->preflight);
+    stored_run_clear(&run->fetched);
     run_left_out_clear(&run->left_out);
     service_tracker_clear(&run->downtime.tracker);
     failback_watch_clear(&run->downtime.failback);

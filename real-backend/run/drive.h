@@ -11,6 +11,7 @@
 #include "real-backend/run/ends.h"
 #include "real-backend/run/left_out.h"
 #include "real-backend/run/live.h"
+#include "real-backend/run/marks/marks.h"
 #include "real-backend/run/waiting.h"
 #include "scenarios/format/plan.h"
 
@@ -30,6 +31,7 @@ struct run_votes {
 
 struct run {
     const struct run_request *request;
+    struct cau_options *options; /* the request's, if run_apply_marks() may complete them */
     struct real_cluster cluster;
     struct scenario *scenario;
     struct scenario_plan made;         /* of a fresh run */
@@ -63,6 +65,7 @@ struct run {
     struct run_waiting waiting;
     struct run_downtime downtime;
     struct run_left_out left_out;
+    struct stored_run fetched;
     bool *states_due;        /* by node: the cluster does not know it yet */
     cau_msec other_heard_at; /* the coordinator that had the lock at first; 0 = nobody had it */
     bool other_is_silent;    /* ... for longer than a living one would be */

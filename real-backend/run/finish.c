@@ -51,6 +51,19 @@ static void print_what_if(const struct run *run)
     }
 }
 
+static void print_marks(const struct run *run)
+{
+    const struct marks *marks = real_backend_marks(run->backend);
+    struct run_request request = *run->request;
+    FILE *file = request.json ? stderr : stdout;
+    if (request.resume) {
+        request.cluster = run->live.manifest.spelled;
+        request.clusterless = run->live.manifest.clusterless;
+    }
+    fputs(marks->count > 0 ? "\n" : "", file);
+    marks_show(file, marks, &request);
+}
+
 int run_finish(struct run *run, const struct cau_status_run *status)
 {
     int code = cau_exit_code(status);
@@ -70,6 +83,7 @@ int run_finish(struct run *run, const struct cau_status_run *status)
     if (run->plan.mode == CAU_MODE_WHAT_IF && !run->request->json) {
         print_what_if(run);
     }
+    print_marks(run);
     if (!status->touched) {
         run_live_remove(&run->live);
         return code;

@@ -84,9 +84,9 @@ static int ask(struct run *run)
         fprintf(stderr, "Continue that run of cluster %s? [y/N] ", run->names.cluster);
     } else {
         fputs(wire_text(run->forecast_text), stderr);
-        fprintf(stderr, "Update %u node%s of cluster %s, restarting them if needed? [y/N] ",
-                run->plan.node_count - excluded, run->plan.node_count - excluded == 1 ? "" : "s",
-                run->names.cluster);
+        fprintf(stderr, "%s %u node%s of cluster %s, restarting them if needed? [y/N] ",
+                run->plan.policy.rollback ? "Roll back" : "Update", run->plan.node_count - excluded,
+                run->plan.node_count - excluded == 1 ? "" : "s", run->names.cluster);
     }
     fflush(stderr);
     if (fgets(line, sizeof line, stdin) != NULL && (line[0] == 'y' || line[0] == 'Y')) {
@@ -339,7 +339,7 @@ static bool wants_forecast(const struct run *run)
     bool read = !request->json && !run->continues &&
                 (asks(run) || request->options.what_if || request->as_role != NULL);
     return !request->no_forecast && !request->clusterless && request->command->which == RUN_RUN &&
-           run->plan.mode != CAU_MODE_RECOVER &&
+           run->plan.mode != CAU_MODE_RECOVER && !run->plan.policy.rollback &&
            (read || cau_options_need_estimate(&request->options));
 }
 
@@ -389,6 +389,9 @@ int run_plan(struct run *run)
     struct run_told *told = NULL;
     int code = run_reach(request, &run->cluster, &answer);
     code = code != 0 ? code : check_lock(run, &answer.snapshot);
+    if (code == 0 && run->options != NULL && will_update(request)) {
+        code = run_apply_marks(run, &answer);
+    }
     if (code != 0) {
         return code;
     }
@@ -493,7 +496,7 @@ static int begin(struct run *run)
 
 int run_cmd_run(struct run_request *request)
 {
-    struct run run = {.request = request, .live = {.lock = -1}};
+    struct run run = {.request = request, .options = &request->options, .live = {.lock = -1}};
     struct cau_terminal terminal = {.fd = -1};
     if (request->options.suspend_node != NULL || request->options.resume_node != NULL) {
         return run_cmd_leave_out(request);

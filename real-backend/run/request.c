@@ -140,6 +140,11 @@ int run_draw_guid(const struct run_request *request, struct cau_guid *ret)
     return 0;
 }
 
+static bool is_rollback(const struct run_request *request)
+{
+    return streq(request->command->name, "rollback");
+}
+
 static bool allowed(const void *into, const struct cau_option *option)
 {
     const struct run_command *command = ((const struct run_request *)into)->command;
@@ -182,7 +187,8 @@ static int take_word(void *into, const char *word)
         request->word = word;
     } else if (request->cluster == NULL) {
         request->cluster = word;
-    } else if (request->command->which == RUN_PLUGIN && request->operand == NULL) {
+    } else if ((request->command->which == RUN_PLUGIN || is_rollback(request)) &&
+               request->operand == NULL) {
         request->operand = word;
     } else {
         run_say(request, "%s: unexpected argument; the cluster is %s", word, request->cluster);
@@ -302,6 +308,7 @@ static int take_options(struct run_request *request)
             return run_say_why(request, why, CAU_EXIT_USAGE);
         }
     }
+    options->policy.rollback |= is_rollback(request);
     if (cau_options_check_sets(options, &why) != 0 || cau_options_resolve(options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_USAGE);
     }
@@ -344,6 +351,9 @@ static int check_flags(const struct run_request *request)
     if (request->resume && request->out != NULL) {
         return wrong(request, "--out",
                      "cannot be combined with --resume, which uses the run's own directory");
+    }
+    if (given->policy.rollback && given->policy.retry_suspects) {
+        return wrong(request, "--retry-suspects", "cannot be combined with a rollback");
     }
     if (request->if_any && !request->resume) {
         return wrong(request, "--if-any", "works only with --resume");
@@ -436,6 +446,14 @@ static void help_on_others(const struct cau_command *command, bool every)
 
 static void print_flags(const struct cau_command *command)
 {
+    if (streq(command->name, "rollback")) {
+        puts("\nOptions:");
+        cau_flags_row(stdout, "--nodes", "NAME,...", "roll back these nodes");
+        cau_flags_row(stdout, "--what-if", NULL, "list what would be restored, and change nothing");
+        cau_flags_row(stdout, "--force", NULL, "do not ask for confirmation");
+        cau_flags_row(stdout, "--take-over", NULL, "continue the rollback of a dead coordinator");
+        return;
+    }
     putchar('\n');
     cau_wrap(stdout,
              "CLUSTER is the ssh address of any of its nodes, [USER@]HOST[:PORT]; or a file that "

@@ -5,6 +5,7 @@
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/left_out.h"
+#include "real-backend/run/marks/marks.h"
 #include "real-backend/run/nodes.h"
 
 #include <inttypes.h>
@@ -123,7 +124,8 @@ struct shown {
     const struct snapshot_node *node;
     const struct run_holder_node *turn; /* NULL: no run has it in its turn */
     const struct run_holder *holder;
-    const char *storage; /* what is wrong with it, or "" */
+    const char *storage;     /* what is wrong with it, or "" */
+    const struct mark *mark; /* or NULL */
 };
 
 /* All that is known: of the cluster, of who has the lock, of each node. */
@@ -131,20 +133,30 @@ struct known {
     const struct real_answer *answer;
     const struct run_holder *holder;
     const struct run_told *told;
+    const struct marks *marks;
+    const struct run_request *request;
 };
 
 static struct shown shown_of(const struct known *known, uint32_t index)
 {
     const struct snapshot *snapshot = &known->answer->snapshot;
     const struct snapshot_node *node = &snapshot->nodes[index];
-    return (struct shown){snapshot, node, run_holder_node(known->holder, node->name), known->holder,
-                          wire_text(known->told[index].storage)};
+    return (struct shown){snapshot,
+                          node,
+                          run_holder_node(known->holder, node->name),
+                          known->holder,
+                          wire_text(known->told[index].storage),
+                          marks_find(known->marks, node->name)};
 }
 
 /* The node's own attribute goes with the node; what stands beside the lock stays. */
 static const char *state_of(const struct shown *shown)
 {
     const char *node_state = shown->node->node_state;
+    if (shown->mark != NULL && mark_summarize(shown->mark) != CAU_SUSPECTS_UNDONE &&
+        streq(node_state, cau_word_node_state(CAU_NODE_SUCCEEDED))) {
+        return cau_word_node_state(CAU_NODE_FAILED); /* it broke after its turn */
+    }
     return *node_state != '\0'   ? node_state
            : shown->turn != NULL ? cau_word_node_state(shown->turn->state)
                                  : "";
@@ -200,6 +212,7 @@ static void print_remarks(const struct shown *shown)
         say_held_up(shown, &why);
     }
     const char *const all[] = {
+        shown->mark != NULL ? "marked" : "",
         standby_words[facts->standby],
         facts->maintenance ? "maintenance" : "",
         shown->node->updating_suspended ? "excluded from runs" : "",
@@ -299,6 +312,7 @@ static void print_text(const struct known *known)
     if (snapshot->constraints_left) {
         puts("Leftover  location constraints of a run");
     }
+    marks_show(stdout, known->marks, known->request);
     print_owed(snapshot);
     run_print_holds(stdout, snapshot);
     CAU_TEXT(left_out);
@@ -365,6 +379,7 @@ static void print_json(const struct known *known)
         json_put_string(&json, "ExpectedEndAtMost", cau_word_time(end.most, when));
         json_put_bool(&json, "Late", end.late);
     }
+    marks_put(&json, known->marks);
     put_owed(&json, snapshot);
     run_left_out_status(&text, snapshot, known->told, true);
     json_put_bool(&json, "Resting", run_rests(snapshot, NULL));
@@ -396,7 +411,10 @@ int run_cmd_status(struct run_request *request)
         struct run_told *told =
             run_nodes_fetch(&cluster, &answer.snapshot, RUN_LEFT_OUT_FILE, NODES_MS);
         RUN_HOLDER holder = run_holder_read(&answer.snapshot);
-        (request->json ? print_json : print_text)(&(struct known){&answer, &holder, told});
+        MARKS marks = {0};
+        marks_parse(&marks, answer.snapshot.marks);
+        (request->json ? print_json
+                       : print_text)(&(struct known){&answer, &holder, told, &marks, request});
         run_nodes_done(told, &answer.snapshot);
     }
     return waited;

@@ -37,10 +37,11 @@ struct op {
     struct cau_action action; /* its progress is not kept: see `progress` */
     struct cau_result result;
     struct cau_update *updates;
-    struct wire_update *asked; /* STAGE, INSTALL: what it is about */
-    char *progress;            /* LOCK_WRITE: base64; LOCK_READ: what came, bytes */
-    char *away;                /* SUSPEND, RESUME: roles apart by blanks */
-    char *simulate;            /* SUSPEND: what would be */
+    struct cau_mark_change *marks; /* LOCK_WRITE */
+    struct wire_update *asked;     /* STAGE, INSTALL: what it is about */
+    char *progress;                /* LOCK_WRITE: base64; LOCK_READ: what came, bytes */
+    char *away;                    /* SUSPEND, RESUME: roles apart by blanks */
+    char *simulate;                /* SUSPEND: what would be */
     cau_msec submitted;
     cau_msec begun;      /* when it was sent last, or its write was done */
     cau_msec wait_until; /* how long it may stay queued; RESUME, GATE, SCAN: or watched */
@@ -242,6 +243,21 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
                            const struct wire_update *update);
 void request_scanned(struct real_backend *backend, struct op *op);
 void request_staged(struct real_backend *backend, struct op *op);
+
+/* ---- marks/requests.c ---- */
+
+/* Applies a lock write's changes, and sets `*ret_value` (malloc'd) if the marks must be written.
+ * Returns false if the write has to wait for a newer snapshot. */
+bool marks_prepare_write(struct real_backend *backend, const struct op *op, char **ret_value);
+/* Returns to the stored marks after a lock write was refused. */
+void marks_on_refusal(struct real_backend *backend);
+/* Completes the scan of a marked node. Free the result once the request is sent. */
+struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_t node,
+                                     struct wire_request *request);
+/* Returns false if the reply is no note about a mark. */
+bool marks_on_note(struct real_backend *backend, const struct op *op, const struct wire_said *note);
+/* Compares the updates of a finished scan or installation with the suspects. */
+void marks_on_result(struct real_backend *backend, struct op *op);
 
 /* ---- gate.c ---- */
 

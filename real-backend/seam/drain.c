@@ -370,6 +370,8 @@ bool drain_resume(struct real_backend *backend, struct op *op)
                                                             : WIRE_FAILBACK_FORCED,
         .text = scores,
         .clear = snapshot->constraints_left,
+        .clear_failures =
+            op->action.clear_failures && ours && node->facts.member && node->facts.clean,
         .limit_s = limit_seconds(left)};
     hold_changes_fill(&holds, &request);
     request.hold_s =

@@ -133,6 +133,11 @@ char *gate_test(struct cau_hook gate)
     return verdict.code == CAU_RC_OK || closed ? NULL : xstrdup(verdict.why);
 }
 
+static bool is_excused(const struct cau_action *action, struct cau_hook gate)
+{
+    return (action->excused & 1u << gate.kind) != 0;
+}
+
 struct question {
     const struct real_backend *backend;
     const struct cau_action *action;
@@ -150,7 +155,7 @@ static void ask_outside(const void *ctx, int socket)
     setenv("CAUCUS_RUN", cau_word_guid(question->backend->run, run), 1);
     for (uint32_t i = 0; i < options->gate_count && verdict.code == CAU_RC_OK; i++) {
         struct cau_hook gate = cau_hook_of(options->gates[i]);
-        if (kinds[gate.kind].outside != NULL) {
+        if (kinds[gate.kind].outside != NULL && !is_excused(question->action, gate)) {
             verdict = kinds[gate.kind].outside(gate);
         }
     }
@@ -179,7 +184,7 @@ bool gate_ask(struct real_backend *backend, struct op *op)
     }
     for (uint32_t i = 0; i < backend->options.gate_count && verdict.code == CAU_RC_OK; i++) {
         struct cau_hook gate = cau_hook_of(backend->options.gates[i]);
-        if (kinds[gate.kind].inside != NULL) {
+        if (kinds[gate.kind].inside != NULL && !is_excused(&op->action, gate)) {
             verdict = verdict_of(CAU_RC_REFUSED, gate, kinds[gate.kind].inside(backend, snapshot));
         }
     }

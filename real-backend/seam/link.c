@@ -4,6 +4,7 @@
 #include "core/util/clock.h"
 #include "core/util/plain.h"
 #include "core/util/strv.h"
+#include "real-backend/seam/marks/marks.h"
 
 cau_msec backend_now(struct real_backend *backend)
 {
@@ -35,7 +36,14 @@ bool link_up(const struct link *link)
 
 uint64_t link_send(struct link *link, struct wire_request *request)
 {
-    return link_up(link) ? real_session_send(link->session, request) : 0;
+    const struct marks *marks = real_view_marks(link->backend->view);
+    CAU_TEXT(runs);
+    for (uint32_t i = 0; request->run != NULL && i < marks->count; i++) {
+        cau_text_item(&runs, " ", "%s", marks->list[i].run);
+    }
+    struct wire_request sent = *request;
+    sent.marked_runs = runs.size > 0 ? runs.data : NULL;
+    return link_up(link) ? real_session_send(link->session, &sent) : 0;
 }
 
 uint32_t backend_speaker(const struct real_backend *backend)

@@ -22,6 +22,7 @@ static void op_free(struct op *op)
 {
     real_child_end(&op->child);
     free(op->updates);
+    free(op->marks);
     free(op->asked);
     free(op->progress);
     free(op->away);
@@ -110,10 +111,15 @@ void op_submit(struct real_backend *backend, const struct cau_action *action)
     struct op *op = xcalloc(1, sizeof *op);
     op->action = *action;
     op->action.progress = NULL;
+    op->action.marks = NULL;
     op->submitted = now;
     op->wait_until = patience(action, now);
     if (action->kind == CAU_ACT_LOCK_WRITE) {
         op->progress = wire_base64(action->progress, action->progress_size);
+        op->marks = xcalloc(action->mark_count, sizeof *op->marks);
+        for (uint32_t i = 0; i < action->mark_count; i++) {
+            op->marks[i] = action->marks[i];
+        }
         op->ends_run =
             action->lock_want.phase == CAU_LOCK_FREE &&
             !cau_progress_resting(action->progress, action->progress_size, &(struct cau_rest){0});

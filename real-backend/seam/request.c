@@ -21,6 +21,7 @@ bool request_on_node(uint8_t kind)
 bool request_send_to(struct real_backend *backend, struct op *op, uint32_t node,
                      struct wire_request *request, enum op_step step)
 {
+    CAU_OWNED struct wire_pair *suspects = marks_prepare_scan(backend, node, request);
     uint64_t n = node == CAU_NO_NODE ? 0 : link_send(&backend->links[node], request);
     if (n == 0) {
         return false;
@@ -71,7 +72,10 @@ static bool send_lock_write(struct real_backend *backend, struct op *op)
         return false;
     }
     const struct real_options *options = &backend->options;
-    CAU_OWNED char *holder = NULL;
+    CAU_OWNED char *holder = NULL, *marks = NULL;
+    if (!marks_prepare_write(backend, op, &marks)) {
+        return false;
+    }
     char expect[WIRE_LOCK], want[WIRE_LOCK];
     backend->claiming = op->action.lock_want.phase == CAU_LOCK_CLAIMED;
     if (op->action.lock_want.phase != CAU_LOCK_FREE && options->holder != NULL) {
@@ -82,6 +86,7 @@ static bool send_lock_write(struct real_backend *backend, struct op *op)
                                    .want = wire_lock(&op->action.lock_want, want),
                                    .progress = wire_text(op->progress),
                                    .holder = wire_text(holder),
+                                   .marks = marks,
                                    .clear =
                                        op->ends_run && any_note(real_view_snapshot(backend->view))};
     return request_send_to(backend, op, backend_speaker(backend), &request, OP_SENT);
@@ -277,6 +282,9 @@ static void take_lock(struct real_backend *backend, struct op *op, const struct 
         cau_replace(&op->progress, wire_base64_read(said->progress, &result->progress_size));
         result->progress = op->progress;
     }
+    if (!read && said->code == CAU_RC_REFUSED) {
+        marks_on_refusal(backend);
+    }
     if (!read && said->code == CAU_RC_OK) {
         result->lock = op->action.lock_want;
         backend->dirty =
@@ -324,6 +332,7 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
         }
         backend_say(backend, node, xstrdup(said->text));
     }
+    marks_on_result(backend, op);
     if (op->step == OP_WHAT_IF) {
         drain_on_what_if(backend, op, said);
     } else if (op->action.kind == CAU_ACT_LOCK_READ || op->action.kind == CAU_ACT_LOCK_WRITE) {
@@ -350,6 +359,9 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
 void request_said(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     CAU_AT_END(real_reply_clear) struct real_reply reply = {0};
+    if (marks_on_note(backend, op, said)) {
+        return;
+    }
     if (request_on_node(op->action.kind)) {
         real_reply_redact(&reply, &backend->options, said);
         said = &reply.said;

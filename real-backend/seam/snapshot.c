@@ -191,6 +191,7 @@ void snapshot_done(struct snapshot *snapshot)
     free(snapshot->lock_text);
     free(snapshot->progress);
     free(snapshot->holder);
+    free(snapshot->marks);
     free(snapshot->with_promoted);
     free(snapshot->unwell);
     free(snapshot->refusal);

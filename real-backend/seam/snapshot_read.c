@@ -293,6 +293,7 @@ static int read_store(struct snapshot *ret, const struct wire_node *self,
     ret->lock_text = xstrdup(wire_text(store.lock));
     ret->progress = xstrdup(wire_text(store.progress));
     ret->holder = xstrdup(wire_text(cluster->holder));
+    ret->marks = xstrdup(wire_text(cluster->marks));
     ret->votes = (struct cau_votes){.expected = 1, .total = 1, .needed = 1, .members = 1};
     ret->observer = (struct cau_observer){.ring = NO_RING, .node = 0, .quorate = true};
     ret->idle = true;

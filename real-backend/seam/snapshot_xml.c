@@ -363,6 +363,7 @@ static void read_config(struct snapshot *snapshot, const xmlNode *config)
     replace(&snapshot->lock_text, stored_value(options, STORE_LOCK_ID));
     replace(&snapshot->progress, stored_value(options, STORE_PROGRESS_ID));
     replace(&snapshot->holder, stored_value(options, STORE_HOLDER_ID));
+    replace(&snapshot->marks, stored_value(options, STORE_MARKS_ID));
     snapshot_read_request(&snapshot->request, stored_value(options, STORE_REQUEST_ID),
                           stored_value(options, STORE_ACK_ID));
     EACH(at, xml_child(config, "constraints"), "rsc_location")

@@ -5,6 +5,7 @@
 #include "core/util/strv.h"
 #include "real-backend/seam/capabilities.h"
 #include "real-backend/seam/guard_hold.h"
+#include "real-backend/seam/marks/marks.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <errno.h>
@@ -33,6 +34,8 @@ struct seen {
     struct services in_service; /* what would run if its standby ended; empty: not asked */
     struct measurements measurements;
     uint64_t boot_id, lock_mark;
+    uint64_t kernel_boot_id; /* the boot that `runs_newest` is about */
+    bool runs_newest;
     bool up, looked, resolved, has_snapshot, chosen, spare;
     bool late;          /* it has not answered the last OBSERVE yet */
     bool pending;       /* an installation or script of ours has no result yet */
@@ -45,6 +48,7 @@ struct real_view {
     const struct cau_names *names;
     const char *const *sites; /* as known beforehand, or NULL */
     struct guard_rules rules;
+    struct marks marks;
     struct seen *seen;
     struct cau_node_facts *facts, *told, *listed;
     struct cau_view last; /* the view told last */
@@ -86,8 +90,10 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
     size_t count = names->node_count;
     view->names = names;
     view->sites = sites;
-    view->rules = (struct guard_rules){
-        .replication = replication_at, .measurements = measurements_at, .ctx = view};
+    view->rules = (struct guard_rules){.replication = replication_at,
+                                       .measurements = measurements_at,
+                                       .marks = &view->marks,
+                                       .ctx = view};
     view->clusterless = clusterless;
     view->speaker = CAU_NO_NODE;
     view->seen = xcalloc(count, sizeof *view->seen);
@@ -122,6 +128,7 @@ void real_view_free(struct real_view *view)
         services_clear(&view->seen[i].in_service);
         measurements_clear(&view->seen[i].measurements);
     }
+    marks_clear(&view->marks);
     free(view->seen);
     free(view->facts);
     free(view->told);
@@ -139,6 +146,17 @@ struct guard_rules *real_view_rules(struct real_view *view)
 struct measurements *real_view_measurements(struct real_view *view, uint32_t node)
 {
     return &view->seen[node].measurements;
+}
+
+struct marks *real_view_marks(struct real_view *view)
+{
+    return &view->marks;
+}
+
+void real_view_set_kernel(struct real_view *view, uint32_t node, bool runs_newest)
+{
+    view->seen[node].kernel_boot_id = view->seen[node].boot_id;
+    view->seen[node].runs_newest = runs_newest;
 }
 
 void real_view_set_in_service(struct real_view *view, uint32_t node, const char *simulate_xml)
@@ -507,10 +525,17 @@ static bool is_sbd_lost(const struct real_view *view, const struct seen *seen)
            cau_fact_blocks(cau_fact_if_fresh(fact, seen->node_at, view->observed_at), true);
 }
 
+static enum cau_fact runs_newest_kernel(const struct seen *seen)
+{
+    bool scanned = seen->kernel_boot_id == seen->boot_id;
+    return (scanned ? seen->runs_newest : !seen->kernel_failed) ? CAU_FACT_GOOD : CAU_FACT_BAD;
+}
+
 static void join_facts(struct real_view *view)
 {
     CAU_AT_END(guard_clear) struct guard guard = {0};
     if (real_view_snapshot(view) != NULL) {
+        marks_adopt(&view->marks, real_view_snapshot(view));
         guard_init(&guard, &view->rules, real_view_snapshot(view));
     }
     for (uint32_t i = 0; i < view->names->node_count; i++) {
@@ -521,6 +546,7 @@ static void join_facts(struct real_view *view)
         if (in != NULL) {
             guard_facts(&guard, in, &seen->in_service, facts);
             facts->hold_releasable = guard_hold_is_releasable(&guard, in);
+            marks_fill_facts(&guard, in, runs_newest_kernel(seen), facts);
         }
         facts->node = i;
         facts->reachable = seen->up && seen->looked;

@@ -13,6 +13,7 @@
 
 #define STORE  NODE_STATE "/store.json"
 #define HOLDER NODE_STATE "/holder" /* beside it: earlier versions read the store strictly */
+#define MARKS  NODE_STATE "/marks"
 
 struct file {
     struct node_store store;
@@ -31,6 +32,12 @@ char *local_holder(void)
 {
     char *text = node_read(HOLDER);
     return text != NULL ? text : xstrdup("");
+}
+
+char *local_marks(void)
+{
+    char *text = node_read(MARKS);
+    return text != NULL ? text : xstrdup(node_has(MARKS) ? "(unreadable)" : "");
 }
 
 static void end(struct file *file)
@@ -88,6 +95,10 @@ void local_lock_write(struct node_job *job)
     if (strcmp(file.store.lock, wire_text(request->expect)) != 0) {
         node_say_lock(job, CAU_RC_REFUSED, file.store.lock, file.store.progress,
                       "the lock was changed in the meantime");
+        return;
+    }
+    if (request->marks != NULL && node_write(MARKS, request->marks) != 0) {
+        node_say_lock(job, CAU_RC_UNKNOWN, NULL, NULL, MARKS " could not be written");
         return;
     }
     if (request->holder != NULL) {

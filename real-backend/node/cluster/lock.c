@@ -74,6 +74,9 @@ static enum cib_answer swap_lock(const struct wire_request *request, char **ret_
     if (request->holder != NULL) {
         cib_append_nvpair(&xml, STORE_HOLDER_ID, STORE_HOLDER, request->holder);
     }
+    if (request->marks != NULL) {
+        cib_append_nvpair(&xml, STORE_MARKS_ID, STORE_MARKS, request->marks);
+    }
     cau_text_say(&xml, "</cluster_property_set></crm_config>");
     return cib_modify(&xpath, &xml, ret_why);
 }
@@ -103,9 +106,10 @@ void node_lock_write(struct node_job *job)
     const struct wire_request *request = job->request;
     CAU_OWNED char *why = NULL;
     if (!is_lock(wire_text(request->expect)) || !is_lock(wire_text(request->want)) ||
-        !is_base64(wire_text(request->progress)) || !is_base64(wire_text(request->holder))) {
+        !is_base64(wire_text(request->progress)) || !is_base64(wire_text(request->holder)) ||
+        !is_base64(wire_text(request->marks))) {
         node_say_end(job, CAU_RC_FAILED, 0,
-                     "LockWrite: expect and want must be locks, progress and holder base64");
+                     "LockWrite: expect and want must be locks, progress, holder and marks base64");
         return;
     }
     switch (swap_lock(request, &why)) {

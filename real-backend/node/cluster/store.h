@@ -8,6 +8,7 @@
  *         caucus-lock            the lock, as wire_lock prints it; "" = none
  *         caucus-progress        base64
  *         caucus-holder          base64 of {who, why, since}: for people; nothing is decided by it
+ *         caucus-marks           base64: the nodes that an update broke (seam/marks/marks.h)
  *       cluster_property_set "caucus-request"
  *         caucus-request         ID:WHO:WHAT of the newest request; WHO may hold a colon
  *         caucus-request-ack     the id that was taken up last
@@ -41,6 +42,8 @@
 #define STORE_PROGRESS_ID   "caucus-lock-progress"
 #define STORE_HOLDER        "caucus-holder"
 #define STORE_HOLDER_ID     "caucus-lock-holder"
+#define STORE_MARKS         "caucus-marks"
+#define STORE_MARKS_ID      "caucus-lock-marks"
 #define STORE_SET_REQUEST   "caucus-request"
 #define STORE_REQUEST       "caucus-request"
 #define STORE_REQUEST_ID    "caucus-request-value"
@@ -96,6 +99,7 @@ node_verb local_lock_read, local_lock_write, local_suspend, local_resume, local_
 char *local_lock(void);   /* malloc'd, "" = none; NULL: it cannot be read */
 char *local_text(void);   /* the file's text, malloc'd, "" when there is none */
 char *local_holder(void); /* who has its lock, from a file beside it; likewise */
+char *local_marks(void);  /* likewise */
 
 /* ---- the CIB (cib.c) ---- */
 

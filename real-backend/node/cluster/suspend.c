@@ -25,6 +25,7 @@
 #define IS_TRUE                                                                                    \
     "contains(' on true yes y 1 ',concat(' ',translate(@value,'ENORSTUY','enorstuy'),' '))"
 #define BACK_MS     60000 /* how long roles are waited for, unless the request says */
+#define CLEANUP_MS  30000
 #define POLL_MS     50
 #define STILL_POLLS 20 /* so often nothing is under way: they will not come */
 
@@ -472,12 +473,26 @@ void node_release(struct node_job *job)
     }
 }
 
+/* A failed start bans the service from the node, also after its packages have been replaced. */
+static void clear_failures(struct node_job *job)
+{
+    const char *const argv[] = {"crm_resource", "--cleanup", "--node", job->request->node, NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = CLEANUP_MS};
+    if (node_held(job) == CAU_RC_OK && (node_tool_run(&tool) != 0 || tool.status != 0)) {
+        node_say_note(job, "cleanup",
+                      "its earlier failures were not cleared; run `crm_resource --cleanup`");
+    }
+}
+
 void node_resume(struct node_job *job)
 {
     const struct wire_request *request = job->request;
     CAU_OWNED char *why = NULL;
     if (refused_at_once(job)) {
         return;
+    }
+    if (request->clear_failures) {
+        clear_failures(job);
     }
     bool by_score = request->failback == WIRE_FAILBACK_BY_SCORE;
     bool later = request->failback == WIRE_FAILBACK_LATER;

@@ -142,6 +142,23 @@ static void clocks(struct check *check)
     }
 }
 
+static void check_marks(struct check *check)
+{
+    MARKS marks = {0};
+    marks_parse(&marks, check->snapshot->marks);
+    if (marks.unreadable) {
+        check_find(check, NULL, "", MARKS_UNREADABLE);
+    }
+    for (uint32_t i = 0; i < marks.count; i++) {
+        const struct mark *mark = &marks.list[i];
+        CAU_OWNED char *description = mark_describe(&marks, mark);
+        CAU_OWNED char *advice = mark_advise(&marks, mark, check->request);
+        CAU_OWNED char *command = mark_next_command(&marks, mark, check->request);
+        check_find(check, NULL, command, "%s %s. Next: %s; " MARKS_OVERRIDE, mark->node,
+                   description, advice);
+    }
+}
+
 /* ---- the self-updating role ---- */
 
 static void ask_peers(struct check *check)
@@ -380,6 +397,8 @@ const struct check_rule check_rules[] = {
     {"unmanaged", CHECK_ERROR | CHECK_SEVERAL, NULL, check_services_unmanaged, NULL},
     /* No `cli-ban` constraint from moving or banning a service is in effect. */
     {"bans", CHECK_WARNING | CHECK_QUICK, NULL, check_bans, NULL},
+    /* No node is [marked](BAD-UPDATE.md). */
+    {"marks", CHECK_WARNING, NULL, check_marks, "caucus status CLUSTER"},
     /* No earlier run has left a hold on a primary. */
     {"holds", CHECK_WARNING | CHECK_QUICK, NULL, check_holds, "caucus status CLUSTER"},
     /* The replicas of each promotable service are measured, or proven by its agent's score. */

@@ -194,7 +194,7 @@ static int keep(const struct request *request, struct history_source *source)
 static int carry_out(void *arguments)
 {
     struct request *request = arguments;
-    struct history_source source = {0};
+    struct history_source source = {.command = "report"};
     if (mistake_in(request) != NULL) {
         return cau_usage_error("report", "%s; see `caucus %s --help`", mistake_in(request),
                                request->name);

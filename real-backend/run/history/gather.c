@@ -37,9 +37,9 @@ static void leave_out(struct history_source *source, const struct real_asked *as
     const char *run = asked->requests->run;
     source->incomplete = true;
     if (run != NULL && asked->first != 0 && !asked->timed_out) {
-        cau_say("report", "run %.8s: node %s is skipped: %s", run, node, why);
+        cau_say(source->command, "run %.8s: node %s is skipped: %s", run, node, why);
     } else {
-        cau_say("report", "node %s is skipped: %s", node, why);
+        cau_say(source->command, "node %s is skipped: %s", node, why);
         run_pairs_add(&source->silent, node, "");
     }
 }

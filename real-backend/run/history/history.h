@@ -26,6 +26,7 @@ struct history {
 };
 
 struct history_source {
+    const char *command; /* for messages */
     struct real_cluster cluster;
     struct real_answer answer;
     struct run_pairs silent; /* node -> "": it did not answer, and is not asked again */

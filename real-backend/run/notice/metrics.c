@@ -82,6 +82,9 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         {"nodes", "Nodes of the cluster.", notice->nodes},
         {"nodes_done", "Nodes that have a result.", run->nodes_done},
         {"nodes_failed", "Nodes that have failed.", run->nodes_failed},
+        {"nodes_marked", "Nodes whose updates are held back as suspect.", notice->nodes_marked},
+        {"mark_timestamp_seconds", "When the oldest mark was set, or 0.",
+         notice->oldest_mark / 1000},
         {"start_timestamp_seconds", "When the run started.", run->began / 1000},
         {"seen_timestamp_seconds", "When the coordinator last wrote this file.", notice->at / 1000},
     };

@@ -46,6 +46,11 @@ struct notices {
     struct receiver receivers[];
 };
 
+static const char *kind_of(const struct run *run)
+{
+    return run->plan.policy.rollback ? "rollback" : "update";
+}
+
 /* ---- receivers ---- */
 
 /* The run may have ended by now, and then nobody else hears of it. */
@@ -152,15 +157,25 @@ static const char *service_of(const struct run *run, uint32_t node, uint8_t why)
     return name != NULL ? name : run->notices->unexpected;
 }
 
+/* The oldest comes first. */
+static const struct marks *marks_of(const struct run *run)
+{
+    static const struct marks none;
+    return run->backend != NULL ? real_backend_marks(run->backend) : &none;
+}
+
 /* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another.
  */
 static void post(struct run *run, enum notice_event event, uint32_t node, uint8_t why, char *text)
 {
     struct notices *all = run->notices;
+    const struct marks *marks = marks_of(run);
     struct notice notice = {.event = event,
                             .run = status_of(run),
                             .at = run_now(),
                             .nodes = run->plan.node_count,
+                            .nodes_marked = marks->count,
+                            .oldest_mark = marks->count > 0 ? marks->list->since : 0,
                             .why = why,
                             .needs_somebody = all->needs_somebody,
                             .unexpected_downtime = all->unexpected != NULL,
@@ -274,7 +289,7 @@ void notice_record(struct run *run, const struct cau_record *record)
         bool again = all->locked || run->continues || run->request->resume;
         all->locked = true;
         post(run, again ? NOTICE_CONTINUE : NOTICE_BEGIN, CAU_NO_NODE, CAU_WHY_NONE,
-             xasprintf("%s %s the update%s%s", who, again ? "continues" : "has started",
+             xasprintf("%s %s the %s%s%s", who, again ? "continues" : "has started", kind_of(run),
                        reason != NULL ? ": " : "", wire_text(reason)));
     } else if (record->type == CAU_REC_NODE_STATUS || record->type == CAU_REC_NODE_RESULT) {
         watch_node(run, record);
@@ -350,6 +365,17 @@ static void print_broken_nodes(FILE *file, const struct run *run)
     fputs(any ? ")" : "", file);
 }
 
+static void print_oldest_mark(FILE *file, const struct run *run)
+{
+    const struct marks *marks = marks_of(run);
+    if (marks->count > 0) {
+        CAU_OWNED char *description = mark_describe(marks, marks->list);
+        CAU_OWNED char *advice = mark_advise(marks, marks->list, run->request);
+        fprintf(file, ". %s%s %s. Next: %s; " MARKS_OVERRIDE, marks->list->node,
+                marks->count > 1 ? ", among others," : "", description, advice);
+    }
+}
+
 /* Its result, and the summary that the terminal gets. */
 static char *say_end(struct run *run, const struct cau_status_run *status)
 {
@@ -365,7 +391,7 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
     const struct cau_left_out left_out = parsed.left_out;
     CAU_OWNED char *brief = cau_left_out_brief(&left_out);
     run->notices->omissions = left_out.count > 0;
-    fprintf(file, "the update has ended as %s", cau_word_status(status->status));
+    fprintf(file, "the %s has ended as %s", kind_of(run), cau_word_status(status->status));
     if (left_out.count > 0) {
         fprintf(file, ", WITH OMISSIONS (%s)", brief);
     }
@@ -384,8 +410,10 @@ static char *say_end(struct run *run, const struct cau_status_run *status)
         fprintf(file, "%s %s%s", status->why != CAU_WHY_NONE || downtime.unexpected > 0 ? ";" : ":",
                 left_out.list[0].message, left_out.count > 1 ? "; more in the report" : "");
     }
+    print_oldest_mark(file, run);
     if (report != NULL) {
         fputs("\n\n", file);
+        marks_show(file, marks_of(run), run->request);
         cau_summary_print(file, report);
         fprintf(file, "\nRun       %s", run->live.path);
     }

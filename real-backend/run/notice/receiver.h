@@ -23,7 +23,9 @@ struct notice {
     struct cau_status_run run;
     cau_msec at;
     uint32_t nodes;
-    uint8_t why; /* enum cau_reason */
+    uint32_t nodes_marked;
+    cau_msec oldest_mark; /* or 0 */
+    uint8_t why;          /* enum cau_reason */
     bool needs_somebody;
     bool unexpected_downtime; /* at the end, of `service` and perhaps others */
     bool omissions;           /* at the end: something was left out */

@@ -165,6 +165,12 @@ static int merge_options(struct task *task)
 /* What the first run would refuse, at night, is refused now. */
 static int check_options(const struct task *task)
 {
+    const struct cau_policy *policy = &task->request->options.policy;
+    if (policy->retry_suspects || policy->rollback) {
+        run_say(task->request, "%s: is a decision for one run, and the role does not store it",
+                policy->rollback ? "rollback" : "retry_suspects");
+        return CAU_EXIT_USAGE;
+    }
     char *why = NULL;
     struct scenario *scenario = run_scenario(&task->answer, NULL, &task->request->options, &why);
     if (scenario == NULL) {

@@ -118,7 +118,9 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
             cau_facts_add_stranded(facts, row, &with_node);
         }
     }
-    add_capabilities(guard, index_of(guard, node), facts);
+    if (note_of(guard, node)->services != NULL) {
+        add_capabilities(guard, index_of(guard, node), facts);
+    }
 }
 
 /* ---- in words ---- */

@@ -22,6 +22,7 @@
 #include "core/driver/words.h"
 #include "core/util/owned.h"
 #include "real-backend/seam/capabilities.h"
+#include "real-backend/seam/marks/marks.h"
 #include "real-backend/seam/replication.h"
 
 #include <stdlib.h>
@@ -276,6 +277,18 @@ static void parse_note(struct guard *guard, uint32_t node)
     }
 }
 
+/* A marked node is compared with what it could do before the update that broke it. */
+static void parse_marked_baseline(struct guard *guard, uint32_t node)
+{
+    const struct mark *mark = marks_find(guard->rules->marks, guard->snapshot->nodes[node].name);
+    CAU_OWNED char *words = mark != NULL ? xstrdup(mark->baseline) : NULL;
+    for (char *rest = words, *word; (word = strsep(&rest, " ")) != NULL;) {
+        if (*word == READING_SIGN) {
+            readings_parse_word(&guard->notes[node].baseline, word);
+        }
+    }
+}
+
 void guard_notes_parse(struct guard *guard)
 {
     const struct snapshot *snapshot = guard->snapshot;
@@ -284,6 +297,8 @@ void guard_notes_parse(struct guard *guard)
         if (is_of_this_run(guard, snapshot->nodes[i].note)) {
             note->services = xcalloc(snapshot->services.count + 1, sizeof *note->services);
             parse_note(guard, i);
+        } else {
+            parse_marked_baseline(guard, i);
         }
     }
 }

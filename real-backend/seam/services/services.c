@@ -173,6 +173,7 @@ static void service_clear(struct service *service)
     free(service->agent);
     free(service->failed_on);
     free(service->crashed_on);
+    free(service->promotion_failed_on);
 }
 
 void services_clear(struct services *services)

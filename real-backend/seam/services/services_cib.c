@@ -446,6 +446,9 @@ static void parse_failures(struct services *services, const xmlNode *state)
         char **hosts = service == NULL ? NULL : hosts_for(service, failure);
         if (hosts != NULL) {
             snapshot_add_word(hosts, host);
+            if (xml_attribute_is(failure, "operation", "promote")) {
+                snapshot_add_word(&service->promotion_failed_on, host);
+            }
             char *reason = cau_redact(wire_text(xml_attribute(failure, "exit-reason")));
             *ARRAY_APPEND(service->exit_reasons, service->exit_reason_count) =
                 (struct service_exit_reason){xstrdup(host), cau_plain_line(reason)};

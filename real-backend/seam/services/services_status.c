@@ -101,6 +101,7 @@ static struct service *service_for(struct services *services, const struct scope
                                 .agent = copy_agent(resource),
                                 .failed_on = xstrdup(""),
                                 .crashed_on = xstrdup(""),
+                                .promotion_failed_on = xstrdup(""),
                                 .kind = scope->kind,
                                 .promotable = scope->promotable,
                                 .orphan = true};

@@ -1,0 +1,79 @@
+/* See suspects.h. */
+#include "real-backend/node/suspects.h"
+
+#include "real-backend/node/apt/apt.h"
+#include "real-backend/node/base/kernel.h"
+#include "real-backend/node/rpm/rpm.h"
+
+/* Both of these append a line for each NAME=VERSION, and return NULL or an error message. */
+
+static char *append_debs(struct cau_text *lines, const struct strv *ids)
+{
+    CAU_AT_END(apt_state_done) struct apt_state state = {0};
+    char *error = ids->count > 0 ? apt_state_read(&state) : NULL;
+    for (uint32_t i = 0; error == NULL && i < ids->count; i++) {
+        CAU_OWNED char *name = xstrdup(ids->list[i]);
+        char *version = name;
+        const struct apt_package *now = apt_state_find(&state, strsep(&version, "="));
+        enum wire_suspect found = WIRE_SUSPECT_UNDONE;
+        if (apt_is_present(now) && streq(now->version, version)) {
+            found = WIRE_SUSPECT_INSTALLED;
+        } else if (apt_is_present(now) && apt_older(wire_text(version), now->version)) {
+            found = WIRE_SUSPECT_REPLACED;
+        }
+        cau_text_printf(lines, "%c%s\n", (char)found, ids->list[i]);
+    }
+    return error;
+}
+
+static char *append_rpms(struct cau_text *lines, const struct rpm_list *packages)
+{
+    CAU_AT_END(rpm_state_done) struct rpm_state state = {0};
+    char *error = packages->count > 0 ? rpm_state_read(&state) : NULL;
+    for (uint32_t i = 0; error == NULL && i < packages->count; i++) {
+        const struct rpm_package *suspect = &packages->list[i];
+        const struct rpm_package *now = rpm_newest(&state.installed, suspect);
+        int order = now != NULL ? rpm_compare(now->version, suspect->version) : -1;
+        enum wire_suspect found = order == 0  ? WIRE_SUSPECT_INSTALLED
+                                  : order > 0 ? WIRE_SUSPECT_REPLACED
+                                              : WIRE_SUSPECT_UNDONE;
+        cau_text_printf(lines, "%c%s\n", (char)found, suspect->id);
+    }
+    return error;
+}
+
+static char *report_suspects(struct node_job *job)
+{
+    STRV debs = {0};
+    RPM_LIST rpms = {0};
+    CAU_TEXT(lines);
+    for (uint32_t i = 0; i < job->request->suspect_count; i++) {
+        const struct wire_pair *suspect = &job->request->suspects[i];
+        if (streq(suspect->name, "apt")) {
+            strv_add(&debs, wire_text(suspect->value));
+        } else if (streq(suspect->name, "dnf") || streq(suspect->name, "zypper")) {
+            rpm_add_id(&rpms, wire_text(suspect->value));
+        }
+    }
+    char *error = append_debs(&lines, &debs);
+    if (error == NULL) {
+        error = append_rpms(&lines, &rpms);
+    }
+    node_say_note(job, WIRE_NOTE_SUSPECTS, lines.data);
+    return error;
+}
+
+void node_scan(struct node_job *job)
+{
+    if (job->request->marked) {
+        struct utsname running;
+        uname(&running);
+        CAU_OWNED char *kernel = kernel_waiting(&running), *error = report_suspects(job);
+        if (error != NULL) {
+            node_say_end(job, CAU_RC_FAILED, 0, "cannot look up the suspect updates: %s", error);
+            return;
+        }
+        node_say_note(job, WIRE_NOTE_KERNEL, wire_text(kernel));
+    }
+    node_plugin(job);
+}

@@ -1,0 +1,67 @@
+/* Marks in the commands: where their suspects come from, what a rollback undoes, and what users
+ * are shown. seam/marks/marks.h stores them. */
+#ifndef RUN_MARKS_H
+#define RUN_MARKS_H
+
+#include "core/util/json_write.h"
+#include "real-backend/run/command.h"
+#include "real-backend/seam/marks/marks.h"
+
+struct run;
+struct history;
+struct history_run;
+
+/* What the nodes have stored of one run. */
+struct stored_run {
+    char *id, *records, *pins;
+};
+
+/* ---- suspects.c ---- */
+
+void stored_run_clear(struct stored_run *stored);
+
+/* Lists the runs that the online nodes have kept. Returns 0, or an exit code. */
+int run_list_history(const struct run *run, const struct real_answer *answer, struct history *ret);
+
+/* Has that run updated the node? A rollback does not count. */
+bool run_has_updated(const struct history_run *past, const char *node);
+
+/* Adds to a mark what an earlier run has installed on its node. */
+void run_add_stored_suspects(struct run *run, struct marks *marks, struct mark *mark,
+                             const char *id);
+
+/* For real_options.add_suspects; `ctx` is the run. */
+void run_add_suspects(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid changer);
+
+/* ---- rollback.c ---- */
+
+/* Returns the RunId that these options undo, or NULL. */
+const char *rollback_target(const struct cau_options *options);
+
+/* Completes the options from the cluster's marks: the run, nodes and plug-in of a rollback, and the
+ * nodes of only_failed_of. Returns 0, or an exit code after a message. */
+int run_apply_marks(struct run *run, const struct real_answer *answer);
+
+/* ---- show.c ---- */
+
+#define MARKS_OVERRIDE "a run with --retry-suspects installs these updates anyway"
+#define MARKS_UNREADABLE                                                                           \
+    "the cluster property caucus-marks is damaged or from a later version, so every update is "    \
+    "suspect; `caucus run --retry-suspects` discards it"
+
+bool plugin_can_undo(const char *plugin);
+
+/* These return malloc'd text. The description follows the node's name. */
+char *mark_describe(const struct marks *marks, const struct mark *mark);
+char *mark_next_command(const struct marks *marks, const struct mark *mark,
+                        const struct run_request *request);
+char *mark_advise(const struct marks *marks, const struct mark *mark,
+                  const struct run_request *request);
+
+/* Prints a line for each mark, and the ways out. */
+void marks_show(FILE *file, const struct marks *marks, const struct run_request *request);
+
+/* Adds the member "Marks". */
+void marks_put(struct json_writer *json, const struct marks *marks);
+
+#endif

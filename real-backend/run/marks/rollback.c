@@ -1,0 +1,297 @@
+/* `caucus rollback` is a run whose plug-in has the argument Undo=RUNID. This file chooses that run,
+ * the nodes and the plug-in, and writes them into the options. */
+#include "core/driver/exit.h"
+#include "real-backend/run/drive.h"
+#include "real-backend/run/history/history.h"
+#include "real-backend/run/holder.h"
+
+#include <strings.h>
+
+#define UNDO "Undo"
+
+struct rollback {
+    struct run *run;
+    const struct real_answer *answer;
+    struct marks marks;
+    struct history history;
+    const char *target; /* a RunId */
+    struct strv nodes;
+};
+
+static void rollback_clear(struct rollback *rollback)
+{
+    marks_clear(&rollback->marks);
+    history_done(&rollback->history);
+    strv_clear(&rollback->nodes);
+}
+
+const char *rollback_target(const struct cau_options *options)
+{
+    for (uint32_t i = 0; i < options->plugin_argument_count; i++) {
+        const struct cau_table *table = &options->plugin_arguments[i];
+        bool is_ours = i >= options->plugin_name_count || plugin_can_undo(options->plugin_names[i]);
+        for (uint32_t k = 0; is_ours && k < table->count; k++) {
+            if (strcasecmp(table->pairs[k].name, UNDO) == 0) {
+                return table->pairs[k].value;
+            }
+        }
+    }
+    return NULL;
+}
+
+static int set_option(struct run *run, const char *name, struct cau_value value)
+{
+    char *error = NULL;
+    int rc = cau_option_set(run->options, cau_option_find(name), &value, &error);
+    return rc == 0 ? 0 : run_say_why(run->request, error, CAU_EXIT_USAGE);
+}
+
+static int set_names(struct run *run, const char *option, const struct strv *names)
+{
+    return set_option(
+        run, option,
+        (struct cau_value){.kind = CAU_VALUE_NAMES, .names = names->list, .count = names->count});
+}
+
+/* ---- the run and its nodes ---- */
+
+/* Lists the nodes that a run has updated, among those that the options allow. `past` is NULL if
+ * only marks know of the run. */
+static void list_nodes(struct rollback *rollback, const char *id, const struct history_run *past,
+                       bool only_marked)
+{
+    const struct snapshot *snapshot = &rollback->answer->snapshot;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        const struct mark *mark = marks_find(&rollback->marks, node->name);
+        bool updated = (past != NULL && run_has_updated(past, node->name)) ||
+                       (mark != NULL && streq(mark->run, id));
+        if (updated && run_takes_part(node, rollback->run->options) &&
+            (mark != NULL || !only_marked)) {
+            strv_add(&rollback->nodes, node->name);
+        }
+    }
+    rollback->target = id;
+}
+
+static const struct history_run *find_run(const struct history *history, const char *id)
+{
+    for (uint32_t i = 0; i < history->count; i++) {
+        if (streq(history->runs[i].id, id)) {
+            return &history->runs[i];
+        }
+    }
+    return NULL;
+}
+
+static int choose_named_run(struct rollback *rollback, const char *prefix)
+{
+    const struct run_request *request = rollback->run->request;
+    const char *id = NULL;
+    uint32_t runs = rollback->history.count;
+    bool ambiguous = false;
+    for (uint32_t i = 0; i < runs + rollback->marks.count; i++) {
+        const char *known =
+            i < runs ? rollback->history.runs[i].id : rollback->marks.list[i - runs].run;
+        if (*prefix != '\0' && strncasecmp(known, prefix, strlen(prefix)) == 0) {
+            ambiguous |= id != NULL && !streq(id, known);
+            id = known;
+        }
+    }
+    if (id == NULL || ambiguous) {
+        run_say(request, "%s: %s RunId starts with this; see `caucus report list`", prefix,
+                ambiguous ? "more than one" : "no");
+        return CAU_EXIT_INPUT;
+    }
+    const struct history_run *past = find_run(&rollback->history, id);
+    list_nodes(rollback, id, past, request->options.only_node_count == 0);
+    if (rollback->nodes.count == 0) {
+        list_nodes(rollback, id, past, false);
+    }
+    if (rollback->nodes.count == 0) {
+        run_say(request, "run %.8s updated none of the selected nodes", id);
+        return CAU_EXIT_REFUSED;
+    }
+    return 0;
+}
+
+/* Prefers the run of a mark that is not undone yet. */
+static int choose_last_run(struct rollback *rollback)
+{
+    const struct run_request *request = rollback->run->request;
+    bool only_marked = request->options.only_node_count == 0;
+    for (uint32_t i = rollback->marks.count; i-- > 0 && rollback->nodes.count == 0;) {
+        const struct mark *mark = &rollback->marks.list[i];
+        if (mark_summarize(mark) != CAU_SUSPECTS_UNDONE) {
+            list_nodes(rollback, mark->run, find_run(&rollback->history, mark->run), only_marked);
+        }
+    }
+    for (uint32_t i = rollback->history.count; i-- > 0 && rollback->nodes.count == 0;) {
+        const struct history_run *past = &rollback->history.runs[i];
+        list_nodes(rollback, past->id, past, only_marked);
+    }
+    if (rollback->nodes.count > 0) {
+        return 0;
+    }
+    run_say(request, "%s",
+            only_marked ? "no selected node is marked; name the run to undo (see `caucus report "
+                          "list`), or the nodes with --nodes"
+                        : "no stored run has updated the selected nodes");
+    return CAU_EXIT_REFUSED;
+}
+
+static int choose_run_and_nodes(struct rollback *rollback)
+{
+    struct run *run = rollback->run;
+    const struct cau_options *options = run->options;
+    for (uint32_t i = 0; i < options->only_node_count; i++) {
+        if (snapshot_find_node(&rollback->answer->snapshot, options->only_nodes[i]) == NULL) {
+            run_say(run->request, "--nodes: the cluster has no node %s", options->only_nodes[i]);
+            return CAU_EXIT_USAGE;
+        }
+    }
+    int code = run_list_history(run, rollback->answer, &rollback->history);
+    if (code != 0) {
+        return code;
+    }
+    code = run->request->operand != NULL ? choose_named_run(rollback, run->request->operand)
+                                         : choose_last_run(rollback);
+    if (code != 0) {
+        return code;
+    }
+    for (uint32_t i = 0; i < options->only_node_count; i++) {
+        if (!strv_contains(&rollback->nodes, options->only_nodes[i])) {
+            run_say(run->request,
+                    "note: %s is left out: it is excluded, or run %.8s did not update it",
+                    options->only_nodes[i], rollback->target);
+        }
+    }
+    CAU_OWNED char *nodes = strv_join(&rollback->nodes, ", ");
+    run_say(run->request, "selected run %s on %s; only packages are restored, not data",
+            rollback->target, nodes);
+    return set_names(run, "nodes", &rollback->nodes);
+}
+
+static int choose_unfinished(struct rollback *rollback)
+{
+    const struct run_request *request = rollback->run->request;
+    char *words = rollback->marks.rollback;
+    const char *id = strsep(&words, " "), *prefix = wire_text(request->operand);
+    if (strncasecmp(id, prefix, strlen(prefix)) != 0) {
+        run_say(request, "%s: the unfinished rollback undoes run %.8s", prefix, id);
+        return CAU_EXIT_REFUSED;
+    }
+    run_say(request, "note: the unfinished run is the rollback of run %.8s", id);
+    rollback->target = id;
+    strv_split(&rollback->nodes, wire_text(words), " ");
+    rollback->run->options->policy.rollback = true;
+    return set_names(rollback->run, "nodes", &rollback->nodes);
+}
+
+/* ---- the plug-in ---- */
+
+static void list_plugins(struct rollback *rollback, struct strv *ret)
+{
+    MARKS changes = {0};
+    for (uint32_t i = 0; i < rollback->nodes.count; i++) {
+        struct mark *mark = marks_add(&changes, rollback->nodes.list[i], 0);
+        run_add_stored_suspects(rollback->run, &changes, mark, rollback->target);
+    }
+    for (uint32_t i = 0; i < changes.update_count; i++) {
+        strv_add_once(ret, changes.updates[i].plugin);
+    }
+    if (ret->count == 0) {
+        strv_add(ret, wire_usual_plugin(&rollback->answer->look.node));
+    }
+}
+
+/* Keeps the user's arguments for that plug-in, and drops the other plug-ins of a profile. */
+static int set_plugin(struct rollback *rollback, const struct strv *plugin)
+{
+    const struct cau_options *options = rollback->run->options;
+    CAU_AT_END(cau_table_done) struct cau_table table = {0};
+    for (uint32_t i = 0; i < options->plugin_argument_count && table.count == 0; i++) {
+        const struct cau_table *given = &options->plugin_arguments[i];
+        bool applies =
+            i >= options->plugin_name_count || strv_contains(plugin, options->plugin_names[i]);
+        for (uint32_t k = 0; applies && k < given->count; k++) {
+            cau_table_add(&table, given->pairs[k].name, given->pairs[k].value);
+        }
+    }
+    cau_table_add(&table, UNDO, rollback->target);
+    const struct cau_value arguments = {.kind = CAU_VALUE_TABLES, .tables = &table, .count = 1};
+    int code = set_names(rollback->run, "cau_plugin_name", plugin);
+    return code != 0 ? code : set_option(rollback->run, "cau_plugin_arguments", arguments);
+}
+
+static int choose_plugin(struct rollback *rollback)
+{
+    const struct run_request *request = rollback->run->request;
+    STRV used = {0}, chosen = {0};
+    CAU_TEXT(others);
+    list_plugins(rollback, &used);
+    for (uint32_t i = 0; i < used.count; i++) {
+        if (plugin_can_undo(used.list[i]) && chosen.count == 0) {
+            strv_add(&chosen, used.list[i]);
+        } else {
+            cau_text_item(&others, ", ", "%s", used.list[i]);
+        }
+    }
+    if (chosen.count == 0 || strv_contains(&used, "release-upgrade")) {
+        run_say(request,
+                "run %.8s cannot be undone: it used %s, and only apt, dnf and zypper can go back",
+                rollback->target, others.data);
+        return CAU_EXIT_REFUSED;
+    }
+    if (others.size > 0) {
+        run_say(request, "warning: the updates of %s are not undone", others.data);
+    }
+    return set_plugin(rollback, &chosen);
+}
+
+/* ---- any run ---- */
+
+/* A node whose service failed later has no failed result, but must be checked first. */
+static int include_marked(struct rollback *rollback)
+{
+    const struct snapshot *snapshot = &rollback->answer->snapshot;
+    const struct cau_options *options = rollback->run->options;
+    for (uint32_t i = 0; i < options->only_node_count; i++) {
+        strv_add(&rollback->nodes, options->only_nodes[i]);
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (marks_find(&rollback->marks, snapshot->nodes[i].name) != NULL) {
+            strv_add_once(&rollback->nodes, snapshot->nodes[i].name);
+        }
+    }
+    return set_names(rollback->run, "nodes", &rollback->nodes);
+}
+
+int run_apply_marks(struct run *run, const struct real_answer *answer)
+{
+    const struct run_request *request = run->request;
+    const struct cau_policy *policy = &run->options->policy;
+    CAU_AT_END(rollback_clear) struct rollback rollback = {.run = run, .answer = answer};
+    marks_parse(&rollback.marks, answer->snapshot.marks);
+    if (rollback.marks.unreadable && !policy->retry_suspects) {
+        return run_say_why(request, xstrdup(MARKS_UNREADABLE), CAU_EXIT_REFUSED);
+    }
+    if (rollback_target(run->options) != NULL) {
+        run_say(request,
+                "the plug-in argument " UNDO " is reserved; use `caucus rollback CLUSTER RUN`");
+        return CAU_EXIT_USAGE;
+    }
+    bool continues = request->take_over || request->when_expired ||
+                     (policy->rollback && run_rests(&answer->snapshot, NULL));
+    if (!policy->rollback && !(continues && rollback.marks.rollback != NULL)) {
+        bool only_failed = cau_option_is_given(run->options, cau_option_find("only_failed_of"));
+        return only_failed ? include_marked(&rollback) : 0;
+    }
+    if (continues && rollback.marks.rollback == NULL) {
+        run_say(request, "the unfinished run is an update; continue it with `caucus run`, or end "
+                         "it with `caucus recover`");
+        return CAU_EXIT_REFUSED;
+    }
+    int code = continues ? choose_unfinished(&rollback) : choose_run_and_nodes(&rollback);
+    return code != 0 ? code : choose_plugin(&rollback);
+}

@@ -1,0 +1,117 @@
+/* Renders marks for `status`, `check`, the end of a run and its notices. */
+#include "core/util/plain.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/run/marks/marks.h"
+
+#define SUSPECTS_LISTED 5u
+
+bool plugin_can_undo(const char *plugin)
+{
+    return streq(plugin, "apt") || streq(plugin, "dnf") || streq(plugin, "zypper");
+}
+
+static bool is_undone(const struct mark *mark)
+{
+    return mark_summarize(mark) == CAU_SUSPECTS_UNDONE;
+}
+
+static bool can_roll_back(const struct marks *marks, const struct mark *mark)
+{
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && plugin_can_undo(marks->updates[i].plugin)) {
+            return !is_undone(mark);
+        }
+    }
+    return false;
+}
+
+char *mark_describe(const struct marks *marks, const struct mark *mark)
+{
+    char age[RUN_AGO];
+    uint32_t count = 0;
+    CAU_TEXT(suspects);
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && count++ < SUSPECTS_LISTED) {
+            cau_text_item(&suspects, ", ", "%s", marks->updates[i].id);
+        }
+    }
+    if (count > SUSPECTS_LISTED) {
+        cau_text_printf(&suspects, " and %u more", count - SUSPECTS_LISTED);
+    }
+    return cau_plain_line(xasprintf("was marked %s ago (%s%s%s, run %.8s); %sheld back: %s",
+                                    run_ago(run_now() - mark->since, age),
+                                    cau_word_reason(mark->why), *mark->service != '\0' ? ": " : "",
+                                    mark->service, mark->run, is_undone(mark) ? "undone and " : "",
+                                    mark->unknown ? "all updates" : suspects.data));
+}
+
+char *mark_next_command(const struct marks *marks, const struct mark *mark,
+                        const struct run_request *request)
+{
+    CAU_TEXT(command);
+    cau_text_printf(&command, "caucus %s ", can_roll_back(marks, mark) ? "rollback" : "run");
+    cau_text_word(&command, request->cluster != NULL ? request->cluster : "CLUSTER");
+    cau_text_say(&command, request->clusterless ? " --backend local" : "");
+    return cau_text_take(&command);
+}
+
+char *mark_advise(const struct marks *marks, const struct mark *mark,
+                  const struct run_request *request)
+{
+    CAU_OWNED char *command = mark_next_command(marks, mark, request);
+    if (can_roll_back(marks, mark)) {
+        return xasprintf("`%s`, or run again after a repair or with a newer version", command);
+    }
+    return xasprintf("`%s` %s", command,
+                     is_undone(mark) ? "once there is a newer version"
+                                     : "after a repair, or with a newer version");
+}
+
+void marks_show(FILE *file, const struct marks *marks, const struct run_request *request)
+{
+    STRV advice = {0};
+    if (marks->unreadable) {
+        fputs("Marked    " MARKS_UNREADABLE "\n", file);
+    }
+    for (uint32_t i = 0; i < marks->count; i++) {
+        const struct mark *mark = &marks->list[i];
+        CAU_OWNED char *node = cau_plain_line(xstrdup(mark->node));
+        CAU_OWNED char *description = mark_describe(marks, mark);
+        CAU_OWNED char *next = mark_advise(marks, mark, request);
+        fprintf(file, "Marked    %s %s\n", node, description);
+        strv_add_once(&advice, next);
+    }
+    for (uint32_t i = 0; i < advice.count; i++) {
+        fprintf(file, "Next      %s\n", advice.list[i]);
+    }
+    if (marks->count > 0) {
+        fputs("          " MARKS_OVERRIDE "\n", file);
+    }
+}
+
+void marks_put(struct json_writer *json, const struct marks *marks)
+{
+    char since[32];
+    json_put_bool(json, "MarksReadable", !marks->unreadable);
+    json_begin_array(json, "Marks");
+    for (uint32_t i = 0; i < marks->count; i++) {
+        const struct mark *mark = &marks->list[i];
+        json_begin_object(json, NULL);
+        json_put_string(json, "Node", mark->node);
+        json_put_string(json, "Reason", cau_word_reason(mark->why));
+        json_put_string(json, "Service", *mark->service != '\0' ? mark->service : NULL);
+        json_put_string(json, "RunId", mark->run);
+        json_put_string(json, "Since", cau_word_time(mark->since, since));
+        json_put_bool(json, "Undone", is_undone(mark));
+        json_put_bool(json, "SuspectsKnown", !mark->unknown);
+        json_begin_array(json, "Suspects");
+        for (uint32_t k = 0; k < marks->update_count; k++) {
+            if (mark_state(mark, k) != WIRE_SUSPECT_NONE) {
+                json_put_string(json, NULL, marks->updates[k].id);
+            }
+        }
+        json_end(json);
+        json_end(json);
+    }
+    json_end(json);
+}

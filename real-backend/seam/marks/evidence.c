@@ -1,0 +1,71 @@
+/* Describes a marked node to the rules of core/services/evidence.h. See marks.h. */
+#include "core/services/evidence.h"
+
+#include "core/driver/words.h"
+#include "real-backend/seam/capabilities.h"
+#include "real-backend/seam/marks/marks.h"
+#include "real-backend/seam/snapshot_xml.h"
+
+static void add_service(const struct guard *guard, const struct mark *mark, uint32_t index,
+                        struct cau_node_facts *facts)
+{
+    const struct service *service = &guard->snapshot->services.list[index];
+    const struct service_instance *own = service_instance_on(service, mark->node);
+    const struct cau_service_evidence seen = {
+        .own = own != NULL ? guard_describe_instance(guard, service, own) : 0,
+        .failure = (uint8_t)guard_failure(service, mark->node),
+        .promotion_failed = mark->promotion};
+    cau_evidence_add_service(facts, &guard->rows[index], &seen);
+}
+
+void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
+                      enum cau_fact runs_newest, struct cau_node_facts *facts)
+{
+    const struct services *services = &guard->snapshot->services;
+    const struct mark *mark = marks_find(guard->rules->marks, node->name);
+    if (mark == NULL) {
+        return;
+    }
+    facts->mark = mark->why;
+    facts->mark_service = *mark->service != '\0' ? cau_service_id(mark->service) : 0;
+    facts->mark_checks = mark->checks;
+    facts->suspects = (uint8_t)mark_summarize(mark);
+    cau_evidence_begin(facts,
+                       facts->mark_service == 0 || services_find(services, mark->service) != NULL);
+    for (uint32_t i = 0; i < services->count; i++) {
+        add_service(guard, mark, i, facts);
+    }
+    CAU_AT_END(losses_clear) struct losses losses = {0};
+    capabilities_compare(&losses, guard, (uint32_t)(node - guard->snapshot->nodes));
+    for (uint32_t i = 0; i < losses.count; i++) {
+        cau_evidence_add_capability(facts, losses.list[i].capability, losses.list[i].now);
+    }
+    cau_evidence_add_kernel(facts, runs_newest);
+}
+
+/* Would the loss of some capability count as evidence about this mark? */
+static bool needs_baseline(const struct mark *mark)
+{
+    struct cau_node_facts facts = {.mark = mark->why};
+    cau_evidence_begin(&facts, true);
+    for (int capability = 0; capability < CAU_CAPABILITIES; capability++) {
+        cau_evidence_add_capability(&facts, (enum cau_capability)capability, CAU_FACT_BAD);
+    }
+    return facts.evidence != CAU_EVIDENCE_GOOD;
+}
+
+void mark_record_cause(struct mark *mark, const struct snapshot *snapshot, uint32_t service_id)
+{
+    const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        if (cau_service_id(service->name) == service_id) {
+            cau_replace(&mark->service, xstrdup(service->name));
+            mark->promotion |= snapshot_has_word(service->promotion_failed_on, mark->node);
+        }
+    }
+    /* The baseline ends the drain's note, which may be that of an abandoned run. */
+    if (node != NULL && *mark->baseline == '\0' && needs_baseline(mark)) {
+        cau_replace(&mark->baseline, xstrdup(wire_text(strchr(node->note, READING_SIGN))));
+    }
+}
