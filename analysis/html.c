@@ -375,6 +375,16 @@ static void say_cause(FILE *to, const struct run_update *update)
     fputs("</pre></details>", to);
 }
 
+static void write_removals(FILE *to, const struct run_node *node)
+{
+    for (size_t i = 0; i < node->removal_count; i++) {
+        markup_say(to,
+                   "<tr><td><bdi>%s</bdi></td><td><code>%s</code></td><td>%s &rarr; none</td>"
+                   "<td></td><td>removed</td><td></td><td></td></tr>\n",
+                   node->name, node->removals[i].name, node->removals[i].version);
+    }
+}
+
 static void say_updates(FILE *to, const struct run *run)
 {
     if (run->update_count == 0) {
@@ -386,10 +396,12 @@ static void say_updates(FILE *to, const struct run *run)
     for (size_t n = 0; n < run->node_count; n++) {
         for (size_t i = run->nodes[n].first_update; i; i = run->updates[i - 1].next) {
             const struct run_update *update = &run->updates[i - 1];
-            markup_say(
-                to,
-                "<tr><td><bdi>%s</bdi></td><td><code>%s</code></td><td title=\"%s\">%s</td><td>",
-                run->nodes[n].name, update->id, update->description, update->title);
+            markup_say(to, "<tr><td><bdi>%s</bdi></td><td><code>%s</code></td><td title=\"%s\">%s",
+                       run->nodes[n].name, update->id, update->description, update->title);
+            if (*update->previous != '\0') {
+                markup_say(to, "<br>%s &rarr; %s", update->previous, update->version);
+            }
+            fputs("</td><td>", to);
             say_status(to, "span", *update->staged ? update->staged : "not done");
             fputs("</td><td>", to);
             say_status(to, "span", run_update_result(&run->nodes[n], update));
@@ -404,8 +416,15 @@ static void say_updates(FILE *to, const struct run *run)
                     : update->restart   ? "required"
                                         : "no");
         }
+        write_removals(to, &run->nodes[n]);
     }
     markup_end_table(to);
+    for (size_t n = 0; n < run->node_count; n++) {
+        if (run->nodes[n].undo_obstacle != NULL) {
+            markup_say(to, "<p><bdi>%s</bdi>: %s</p>\n", run->nodes[n].name,
+                       run->nodes[n].undo_obstacle);
+        }
+    }
 }
 
 static void say_faults(FILE *to, const struct run *run)

@@ -13,6 +13,18 @@ void reader_left_out(struct reader *reader, const cJSON *result, struct run_node
         node->trial_boot = json_get_bool(result, "TrialBoot");
         node->trial_detail = json_text(reader, result, "TrialBootDetail");
     }
+    if (json_get(result, "UndoObstacle") != NULL) {
+        node->undo_obstacle = json_text(reader, result, "UndoObstacle");
+    }
+    const cJSON *removed = json_get_array(result, "RemovedPackages");
+    if (removed != NULL) {
+        node->removal_count = 0;
+    }
+    JSON_FOR_EACH (item, removed) {
+        *RUN_APPEND(reader->run->memory, node->removals, node->removal_count) =
+            (struct run_removal){json_text(reader, item, "PackageName"),
+                                 json_text(reader, item, "PreviousVersion")};
+    }
     if (!cJSON_IsArray(list)) {
         return;
     }

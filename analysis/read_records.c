@@ -252,6 +252,11 @@ static int take_node_result(struct reader *reader, const cJSON *object, int64_t 
     return 0;
 }
 
+static const char *read_version(struct reader *reader, const cJSON *object, const char *key)
+{
+    return cJSON_IsNull(json_get(object, key)) ? "none" : json_text(reader, object, key);
+}
+
 /* The node's update of that id, made when it is new. */
 static struct run_update *update_of(struct reader *reader, struct run_node *node,
                                     const cJSON *object)
@@ -270,6 +275,8 @@ static struct run_update *update_of(struct reader *reader, struct run_node *node
                                   .id = id,
                                   .title = json_text(reader, object, "UpdateTitle"),
                                   .description = json_text(reader, object, "UpdateDescription"),
+                                  .previous = read_version(reader, object, "PreviousVersion"),
+                                  .version = read_version(reader, object, "Version"),
                                   .staged = "",
                                   .installed = "",
                                   .cause = ""};

@@ -83,6 +83,7 @@ struct run_update {
     uint32_t node;
     int64_t at_ms;
     const char *id, *title, *description;
+    const char *previous, *version; /* of its package; "none" = not installed, "" = unknown */
     const char *staged, *installed; /* result words, "" when it did not come to that */
     int64_t error;                  /* the installer's code of the last result */
     const char *cause;              /* why it failed last, as its node said it, or "" */
@@ -105,6 +106,10 @@ struct run_omission {
     const char *kind, *message;
 };
 
+struct run_removal {
+    const char *name, *version;
+};
+
 struct run_node {
     const char *name;
     const char *status;          /* "" while it has no result */
@@ -124,6 +129,9 @@ struct run_node {
     bool trial_boot;
     struct run_omission *omissions; /* what was left out on it */
     size_t omission_count;
+    struct run_removal *removals; /* packages that its updates removed */
+    size_t removal_count;
+    const char *undo_obstacle; /* or NULL */
     bool restart_pending, left_suspended, details_missing, excluded;
 };
 

@@ -82,6 +82,9 @@ static void say_updates(FILE *to, const struct run *run, const struct run_node *
         const struct run_update *update = &run->updates[at - 1];
         const char *result = run_update_result(node, update);
         fprintf(to, "  update %s: %s", update->id, result);
+        if (*update->previous != '\0') {
+            fprintf(to, " (%s -> %s)", update->previous, update->version);
+        }
         if (update->error != 0) {
             fprintf(to, ", code %" PRId64, update->error);
         }
@@ -117,6 +120,12 @@ static void say_node(FILE *to, const struct run *run, const struct run_node *nod
     }
     say_spans(to, node);
     say_updates(to, run, node);
+    for (size_t i = 0; i < node->removal_count; i++) {
+        fprintf(to, "  removed %s %s\n", node->removals[i].name, node->removals[i].version);
+    }
+    if (node->undo_obstacle != NULL) {
+        fprintf(to, "  note: %s\n", node->undo_obstacle);
+    }
 }
 
 static void say_roles(FILE *to, const struct run *run)

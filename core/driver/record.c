@@ -9,6 +9,8 @@
  *     ClusterResult           RunId ClusterName Status StartTimestamp RunDuration ErrorRecordData
  * Notes
  *
+ * Updates of packages also have PackageName, Version and PreviousVersion; null is "not installed".
+ *
  * Each begins with Type; each but the two results of updates (UpdateTimestamp) goes on with
  * Timestamp. ErrorRecordData is {FullyQualifiedErrorId, Message} or null; where the node said more
  * than the id does, Detail is that in one line. The same of an update that failed is ErrorText, and
@@ -111,12 +113,45 @@ static void say_node_status(struct json_writer *json, const struct cau_record *r
     }
 }
 
+static void append_version(struct json_writer *json, const char *key, const char *version)
+{
+    if (version != NULL) {
+        json_put_string(json, key, *version != '\0' ? version : NULL);
+    }
+}
+
+static void append_package(struct json_writer *json, const struct cau_package_change *change,
+                           bool offered)
+{
+    json_put_string(json, "PackageName", change->name);
+    append_version(json, "PreviousVersion", change->previous);
+    append_version(json, "Version", change->version);
+    if (change->security) {
+        json_put_bool(json, "Security", true);
+    }
+    if (!offered) {
+        return;
+    }
+    json_put_bool(json, "RebootExpected", change->restart);
+    json_put_uint(json, "DownloadSize", change->size);
+    if (change->undo_obstacle != NULL) {
+        json_put_bool(json, "CanUndo", *change->undo_obstacle == '\0');
+        if (*change->undo_obstacle != '\0') {
+            json_put_string(json, "UndoObstacle", change->undo_obstacle);
+        }
+    }
+}
+
 static void say_update(struct json_writer *json, const struct cau_record *record,
                        const struct cau_names *names)
 {
     const char *name = "", *title = "", *description = "";
     if (names->update != NULL) {
         names->update(names, record->update, &name, &title, &description);
+    }
+    struct cau_package_change change = {.description = description};
+    if (names->package != NULL) {
+        names->package(names, record->node, record->update, &change);
     }
     json_put_string(json, "NodeName", cau_name_node(names, record->node));
     if (name[0] != '\0') {
@@ -125,8 +160,11 @@ static void say_update(struct json_writer *json, const struct cau_record *record
         json_put_raw(json, "UpdateId", "\"0x%" PRIx64 "\"", record->update);
     }
     json_put_string(json, "UpdateTitle", title);
-    json_put_string(json, "UpdateDescription", description);
+    json_put_string(json, "UpdateDescription", change.description);
     json_put_string(json, "Plugin", cau_name_plugin(names, record->plugin));
+    if (change.name != NULL) {
+        append_package(json, &change, record->type == CAU_REC_UPDATE_INFO);
+    }
     if (record->type == CAU_REC_UPDATE_INFO) {
         if (record->feature_set) {
             json_put_bool(json, "FeatureSet", true);

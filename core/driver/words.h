@@ -7,6 +7,15 @@
 
 #include "core/caucus.h"
 
+/* What an update changes on one node. */
+struct cau_package_change {
+    const char *name, *description;
+    const char *previous, *version; /* "" = not installed; NULL = unknown */
+    const char *undo_obstacle;      /* "" = it can be undone; NULL = unknown */
+    uint64_t size;
+    bool security, restart;
+};
+
 /* Names of this run's things, lent by whoever loaded the scenario or read the cluster. */
 struct cau_names {
     const char *cluster;
@@ -21,6 +30,9 @@ struct cau_names {
      * what its tool printed. Every pointer set, "" when unknown. May be NULL. */
     void (*failure)(const struct cau_names *self, uint32_t node, uint64_t id,
                     const char **ret_cause, const char **ret_log);
+    /* Leaves *ret alone if the update names no package. May be NULL. */
+    void (*package)(const struct cau_names *self, uint32_t node, uint64_t id,
+                    struct cau_package_change *ret);
     const void *data;
     /* By node: further members of its NodeResult, as JSON that begins with a comma; or NULL. */
     const char *const *result_members;

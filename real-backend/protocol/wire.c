@@ -101,6 +101,9 @@ static const struct cau_field update_rows[] = {
     PLAIN(struct wire_update, title, TEXT),
     PLAIN(struct wire_update, description, TEXT),
     PLAIN(struct wire_update, log, TEXT),
+    PLAIN(struct wire_update, previous, TEXT),
+    PLAIN(struct wire_update, undo_obstacle, TEXT),
+    PLAIN(struct wire_update, security, BOOL),
     PLAIN(struct wire_update, size, UINT),
     PLAIN(struct wire_update, error, INT),
     WORD(struct wire_update, outcome, outcome),
@@ -111,6 +114,15 @@ static const struct cau_field update_rows[] = {
     PLAIN(struct wire_update, cluster_stack, BOOL),
 };
 const struct cau_fields wire_fields_update = WIRE_FIELDS(struct wire_update, "update", update_rows);
+
+static const struct cau_field packages_rows[] = {
+    COUNTED(struct wire_packages, approved, TEXTS, approved_count),
+    PLAIN(struct wire_packages, only_approved, BOOL),
+    PLAIN(struct wire_packages, keep_old, BOOL),
+    PLAIN(struct wire_packages, keep_earlier, BOOL),
+};
+const struct cau_fields wire_fields_packages =
+    WIRE_FIELDS(struct wire_packages, "packages", packages_rows);
 
 static const struct cau_field agent_rows[] = {
     NEEDED(struct wire_agent, id, TEXT),
@@ -170,6 +182,7 @@ static const struct cau_field request_rows[] = {
     PLAIN(struct wire_request, clear, BOOL),
     PLAIN(struct wire_request, cluster, BOOL),
     PLAIN(struct wire_request, skip_checks, BOOL),
+    ROW(struct wire_request, packages, STRUCT, .sub = &wire_fields_packages),
     PLAIN(struct wire_request, lock, BOOL),
     PLAIN(struct wire_request, stop_stack, BOOL),
     PLAIN(struct wire_request, offset, UINT),

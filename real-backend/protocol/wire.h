@@ -119,10 +119,12 @@ struct wire_update {
     const char *id, *name, *version, *title;
     const char *description; /* of a failed one: the cause, in one line */
     const char *log;         /* likewise: the last lines of what the tool printed, or NULL */
-    uint64_t size;           /* bytes to download; 0 = nothing or not known */
+    const char *previous; /* the version that it replaces on this node; "" = none, NULL = unknown */
+    const char *undo_obstacle; /* why it could not be undone; "" = it could, NULL = unknown */
+    uint64_t size;             /* bytes to download; 0 = nothing or not known */
     int32_t error;
     uint8_t outcome; /* enum cau_update_outcome */
-    bool restart, long_restart_hint;
+    bool restart, long_restart_hint, security;
     bool firmware;      /* its restart has to go through the firmware */
     bool feature_set;   /* changes the cluster's software: the CRM feature set may rise */
     bool cluster_stack; /* replaces Corosync or Pacemaker, or a library that they run on */
@@ -145,6 +147,16 @@ struct wire_agent {
     uint32_t parameter_count;
 };
 
+/* What only the built-in package plug-ins are asked. */
+struct wire_packages {
+    const char *const *approved; /* ids */
+    uint32_t approved_count;
+    bool only_approved; /* SCAN: offer no other versions */
+    bool keep_old;      /* STAGE: keep the files for a rollback; SCAN: predict that */
+    bool keep_earlier;  /* the node is marked: delete no such files of earlier runs */
+};
+extern const struct cau_fields wire_fields_packages;
+
 struct wire_request {
     uint64_t n;      /* rises, from 1 */
     uint64_t target; /* ACK: id of an operator's request; CANCEL: n of one of ours */
@@ -160,6 +172,7 @@ struct wire_request {
     const struct wire_pair *arguments; /* of the plug-in */
     const struct wire_pair *pins;      /* name -> version, the same on all nodes */
     const struct wire_update *updates;
+    struct wire_packages packages;
     const struct wire_agent *agents;
     const struct wire_hold *holds;
     const char *const *releases; /* ids of holds to delete, before any is written */

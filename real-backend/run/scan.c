@@ -77,6 +77,8 @@ static void ask_plugin(struct place *place)
                                    .arguments = run->arguments[place->plugin],
                                    .argument_count = run->argument_counts[place->plugin],
                                    .skip_checks = run->scenario->options.skip_update_checks};
+    request.packages.keep_old = run->scenario->options.keep_old_packages;
+    real_texts_prepare_scan(run->texts, (uint8_t)place->plugin, &request);
     place->n = real_session_send(place->session, &request);
     cau_msec limit = run->plan.policy.scan_limit_ms;
     uv_timer_start(&place->timer, on_late, limit < INT32_MAX ? (uint64_t)limit : INT32_MAX, 0);
@@ -103,8 +105,15 @@ static void take_update(struct place *place, const struct wire_update *update)
         return;
     }
     uint8_t plugin = (uint8_t)place->plugin;
-    *ARRAY_APPEND(place->offers, place->offer_count) =
-        (struct offer){real_texts_add(place->scan->run->texts, plugin, update), plugin};
+    struct run *run = place->scan->run;
+    if (!real_texts_is_approved(run->texts, plugin, update)) {
+        run_say(run->request, "note: node %s: not approved: %s", run->names.nodes[place->node],
+                update->id);
+        return;
+    }
+    uint64_t id = real_texts_add(run->texts, plugin, update);
+    real_texts_add_for_node(run->texts, place->node, id, update);
+    *ARRAY_APPEND(place->offers, place->offer_count) = (struct offer){id, plugin};
 }
 
 static void on_said(void *ctx, const struct wire_said *said)

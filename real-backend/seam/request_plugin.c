@@ -24,7 +24,8 @@ static void collect_asked(struct real_backend *backend, struct op *op)
     op->asked_count = 0;
     op->asked = xcalloc(count, sizeof *op->asked);
     for (uint32_t i = 0; i < count; i++) {
-        const struct wire_update *update = real_texts_get(backend->options.texts, ids[i]);
+        const struct wire_update *update =
+            real_texts_get_for_node(backend->options.texts, op->action.node, ids[i]);
         if (update != NULL) {
             op->asked[op->asked_count++] = *update;
         }
@@ -60,7 +61,11 @@ bool request_plugin_send(struct real_backend *backend, struct op *op)
         .update_count = op->asked_count,
         .stop_stack = action->kind == CAU_ACT_INSTALL && action->mode == CAU_INSTALL_STACK_STOPPED,
         .skip_checks = scan && options->skip_checks};
-    request.pin_count = scan ? real_texts_pins(options->texts, action->plugin, &request.pins) : 0;
+    request.packages.keep_old = options->escapes != NULL && options->escapes->keep_old_packages;
+    if (scan) {
+        request.pin_count = real_texts_pins(options->texts, action->plugin, &request.pins);
+        real_texts_prepare_scan(options->texts, action->plugin, &request);
+    }
     op->update_count = 0;
     if (!request_send_to(backend, op, action->node, &request, OP_SENT)) {
         return false;
@@ -81,12 +86,37 @@ static void refuse(struct real_backend *backend, struct op *op, char *why)
     op_finish(op, CAU_RC_FAILED, 0);
 }
 
+/* A rollback pins nothing, because each node returns to its own versions. */
+static bool needs_pin(const struct real_options *options, uint8_t plugin,
+                      const struct wire_update *update)
+{
+    for (uint32_t i = 0; options->arguments != NULL && i < options->argument_counts[plugin]; i++) {
+        if (streq(options->arguments[plugin][i].name, PLUGIN_UNDO)) {
+            return false;
+        }
+    }
+    return update->name[0] != '\0' && update->version[0] != '\0';
+}
+
+/* Only the package plug-ins leave out such updates themselves. */
+static void note_unapproved(struct real_backend *backend, const struct op *op, const char *id)
+{
+    const struct real_options *options = &backend->options;
+    char *text = xasprintf("not approved: %s", id);
+    if (options->on_reply != NULL) {
+        options->on_reply(
+            options->ctx, &op->action,
+            &(struct wire_said){.kind = WIRE_NOTE, .n = op->n, .name = "unapproved", .text = text});
+    }
+    backend_say(backend, op->action.node, text);
+}
+
 /* A plug-in may ignore the pins. Its next scan would not show that, so it is noted here. */
 static void note_drift(struct real_backend *backend, const struct op *op, uint64_t id)
 {
     const struct real_options *options = &backend->options;
     const struct wire_update *update = real_texts_get(options->texts, id);
-    if (options->on_reply == NULL || update->name[0] == '\0' || update->version[0] == '\0') {
+    if (options->on_reply == NULL || !needs_pin(options, op->action.plugin, update)) {
         return;
     }
     const char *pin =
@@ -118,7 +148,13 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
     if (!asked || (!scan && update->outcome == CAU_UPDATE_OFFERED)) {
         return;
     }
+    if (update->outcome == CAU_UPDATE_OFFERED &&
+        !real_texts_is_approved(backend->options.texts, op->action.plugin, update)) {
+        note_unapproved(backend, op, update->id);
+        return;
+    }
     uint64_t id = real_texts_add(backend->options.texts, op->action.plugin, update);
+    real_texts_add_for_node(backend->options.texts, op->action.node, id, update);
     if (update->outcome == CAU_UPDATE_FAILED || update->outcome == CAU_UPDATE_CANCELED) {
         real_texts_failed(backend->options.texts, op->action.node, id, update->description,
                           update->log);
@@ -155,7 +191,7 @@ static bool pin_updates(struct real_backend *backend, const struct op *op, bool 
     bool drift = false;
     for (uint32_t i = 0; i < op->update_count; i++) {
         const struct wire_update *update = real_texts_get(texts, op->updates[i].id);
-        if (update == NULL || update->name[0] == '\0' || update->version[0] == '\0') {
+        if (update == NULL || !needs_pin(&backend->options, op->action.plugin, update)) {
             continue;
         }
         const char *pinned =

@@ -17,7 +17,8 @@
 
 struct known {
     struct wire_update update;
-    uint64_t id; /* 0: no entry */
+    uint64_t id;   /* 0: no entry */
+    uint32_t node; /* CAU_NO_NODE: the entry for all nodes */
     uint8_t plugin;
 };
 
@@ -44,7 +45,10 @@ struct pins {
 };
 
 struct real_texts {
-    void *entries; /* a tree by id */
+    void *entries; /* a tree by id and node */
+    char *restriction;
+    struct strv approved[CAU_PLUGINS_MAX];
+    bool approvals_unwritten;
     struct pins pins[CAU_PLUGINS_MAX];
     struct offer *offers;
     size_t offer_count;
@@ -60,11 +64,13 @@ struct line {
     const char *update, *name, *version, *title, *description;
     const char *pin;         /* a name whose version is `version`; NULL = not a pin */
     const char *cause, *log; /* of a failure; NULL = it is none */
+    const char *previous;
+    const char *restriction, *approved; /* lines of their own */
     const struct ref *offered;
     uint64_t size;
     uint32_t node, offered_count; /* node: CAU_NO_NODE = neither offer nor failure */
     uint8_t plugin;
-    bool restart, long_restart_hint, feature_set, cluster_stack;
+    bool restart, long_restart_hint, feature_set, cluster_stack, security;
 };
 struct ref {
     uint64_t id;
@@ -82,6 +88,10 @@ static const struct cau_field list_line[] = {
     PLAIN(struct line, version, TEXT),
     PLAIN(struct line, title, TEXT),
     PLAIN(struct line, description, TEXT),
+    PLAIN(struct line, previous, TEXT),
+    PLAIN(struct line, restriction, TEXT),
+    PLAIN(struct line, approved, TEXT),
+    PLAIN(struct line, security, BOOL),
     PLAIN(struct line, size, UINT),
     PLAIN(struct line, restart, BOOL),
     PLAIN(struct line, long_restart_hint, BOOL),
@@ -117,28 +127,38 @@ static uint64_t hash(uint8_t plugin, const char *id)
 
 static int by_id(const void *a, const void *b)
 {
-    uint64_t left = ((const struct known *)a)->id, right = ((const struct known *)b)->id;
+    const struct known *x = a, *y = b;
+    uint64_t left = x->id != y->id ? x->id : x->node, right = x->id != y->id ? y->id : y->node;
     return (left > right) - (left < right);
 }
 
-static struct known *entry_of(const struct real_texts *texts, uint64_t id)
+static struct known *entry_of(const struct real_texts *texts, uint32_t node, uint64_t id)
 {
-    struct known **at = tfind(&(struct known){.id = id}, &texts->entries, by_id);
+    struct known **at = tfind(&(struct known){.id = id, .node = node}, &texts->entries, by_id);
     return at == NULL ? NULL : *at;
 }
 
-static void insert(struct real_texts *texts, uint64_t id, uint8_t plugin,
+static char *copy_or_null(const char *text)
+{
+    return text != NULL ? xstrdup(text) : NULL;
+}
+
+static void insert(struct real_texts *texts, uint32_t node, uint64_t id, uint8_t plugin,
                    const struct wire_update *update)
 {
     struct known *entry = xcalloc(1, sizeof *entry);
     entry->id = id;
     entry->plugin = plugin;
+    entry->node = node;
     entry->update = *update;
     entry->update.id = xstrdup(update->id);
     entry->update.name = xstrdup(wire_text(update->name));
     entry->update.version = xstrdup(wire_text(update->version));
     entry->update.title = xstrdup(wire_text(update->title));
     entry->update.description = xstrdup(wire_text(update->description));
+    entry->update.previous = copy_or_null(node != CAU_NO_NODE ? update->previous : NULL);
+    entry->update.undo_obstacle = copy_or_null(node != CAU_NO_NODE ? update->undo_obstacle : NULL);
+    entry->update.log = NULL;
     entry->update.error = 0;
     entry->update.outcome = 0;
     if (tsearch(entry, &texts->entries, by_id) == NULL) {
@@ -152,7 +172,9 @@ static void insert(struct real_texts *texts, uint64_t id, uint8_t plugin,
                               .title = entry->update.title,
                               .description = entry->update.description,
                               .size = update->size,
-                              .node = CAU_NO_NODE,
+                              .node = node,
+                              .previous = entry->update.previous,
+                              .security = update->security,
                               .restart = update->restart,
                               .long_restart_hint = update->long_restart_hint,
                               .feature_set = update->feature_set,
@@ -163,9 +185,9 @@ uint64_t real_texts_add(struct real_texts *texts, uint8_t plugin, const struct w
 {
     uint64_t id = hash(plugin, update->id);
     for (;; id = id == UINT64_MAX ? 1 : id + 1) {
-        const struct known *entry = entry_of(texts, id);
+        const struct known *entry = entry_of(texts, CAU_NO_NODE, id);
         if (entry == NULL) {
-            insert(texts, id, plugin, update);
+            insert(texts, CAU_NO_NODE, id, plugin, update);
             return id;
         }
         if (entry->plugin == plugin && strcmp(entry->update.id, update->id) == 0) {
@@ -176,8 +198,85 @@ uint64_t real_texts_add(struct real_texts *texts, uint8_t plugin, const struct w
 
 const struct wire_update *real_texts_get(const struct real_texts *texts, uint64_t id)
 {
-    const struct known *entry = entry_of(texts, id);
+    const struct known *entry = entry_of(texts, CAU_NO_NODE, id);
     return entry == NULL ? NULL : &entry->update;
+}
+
+void real_texts_add_for_node(struct real_texts *texts, uint32_t node, uint64_t id,
+                             const struct wire_update *update)
+{
+    if (update->previous != NULL && entry_of(texts, node, id) == NULL) {
+        insert(texts, node, id, entry_of(texts, CAU_NO_NODE, id)->plugin, update);
+    }
+}
+
+const struct wire_update *real_texts_get_for_node(const struct real_texts *texts, uint32_t node,
+                                                  uint64_t id)
+{
+    const struct known *entry = entry_of(texts, node, id);
+    return entry != NULL ? &entry->update : real_texts_get(texts, id);
+}
+
+/* ---- approvals ---- */
+
+void real_texts_restrict(struct real_texts *texts, const char *digest)
+{
+    if (streq(texts->restriction, digest)) {
+        return;
+    }
+    for (size_t i = 0; i < CAU_PLUGINS_MAX; i++) {
+        strv_clear(&texts->approved[i]);
+    }
+    cau_replace(&texts->restriction, xstrdup(digest));
+    texts->approvals_unwritten = texts->append == NULL;
+    say(texts, &(struct line){.restriction = digest, .node = CAU_NO_NODE});
+}
+
+const char *real_texts_restriction(const struct real_texts *texts)
+{
+    return texts->restriction;
+}
+
+void real_texts_approve(struct real_texts *texts, uint8_t plugin, const char *id)
+{
+    if (!strv_contains(&texts->approved[plugin], id)) {
+        strv_add(&texts->approved[plugin], id);
+        say(texts, &(struct line){.plugin = plugin, .approved = id, .node = CAU_NO_NODE});
+    }
+}
+
+const struct strv *real_texts_approved(const struct real_texts *texts, uint8_t plugin)
+{
+    return &texts->approved[plugin];
+}
+
+bool real_texts_is_approved(const struct real_texts *texts, uint8_t plugin,
+                            const struct wire_update *update)
+{
+    return texts->restriction == NULL || strv_contains(&texts->approved[plugin], update->id) ||
+           streq(update->id, PKG_RESTART_ID) ||
+           (update->previous != NULL && streq(update->previous, update->version));
+}
+
+void real_texts_prepare_scan(const struct real_texts *texts, uint8_t plugin,
+                             struct wire_request *request)
+{
+    request->packages.only_approved = texts->restriction != NULL;
+    request->packages.approved = (const char *const *)texts->approved[plugin].list;
+    request->packages.approved_count = texts->approved[plugin].count;
+}
+
+static void write_approvals(struct real_texts *texts)
+{
+    say(texts, &(struct line){.restriction = texts->restriction, .node = CAU_NO_NODE});
+    for (uint8_t plugin = 0; plugin < CAU_PLUGINS_MAX; plugin++) {
+        const struct strv *ids = &texts->approved[plugin];
+        for (uint32_t i = 0; i < ids->count; i++) {
+            say(texts,
+                &(struct line){.plugin = plugin, .approved = ids->list[i], .node = CAU_NO_NODE});
+        }
+    }
+    texts->approvals_unwritten = false;
 }
 
 /* ---- pins ---- */
@@ -251,8 +350,9 @@ uint32_t real_texts_offered(const struct real_texts *texts, uint32_t node, uint8
 
 bool real_texts_fit(const struct wire_update *update)
 {
-    const char *const words[] = {update->id, update->name, update->version, update->title};
-    const char *const texts[] = {update->description, update->log};
+    const char *const words[] = {update->id, update->name, update->version, update->title,
+                                 update->previous};
+    const char *const texts[] = {update->description, update->log, update->undo_obstacle};
     bool fit = wire_text(update->id)[0] != '\0';
     for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
         fit = fit && strlen(wire_text(words[i])) <= PLUGIN_WORD_MAX;
@@ -315,6 +415,9 @@ void real_texts_on_line(struct real_texts *texts,
 {
     texts->append = append;
     texts->ctx = ctx;
+    if (texts->approvals_unwritten) {
+        write_approvals(texts);
+    }
 }
 
 static void take_offer(struct real_texts *texts, const struct line *line)
@@ -326,7 +429,7 @@ static void take_offer(struct real_texts *texts, const struct line *line)
     real_texts_offer(texts, line->node, line->plugin, updates, line->offered_count);
 }
 
-/* Returns false when the line is none of the four. */
+/* Returns false when the line is of no known kind. */
 static bool take_line(struct real_texts *texts, const struct line *line)
 {
     if (line->plugin >= CAU_PLUGINS_MAX) {
@@ -339,13 +442,24 @@ static bool take_line(struct real_texts *texts, const struct line *line)
                                      .title = line->title,
                                      .description = line->description,
                                      .size = line->size,
+                                     .previous = line->previous,
+                                     .security = line->security,
                                      .restart = line->restart,
                                      .long_restart_hint = line->long_restart_hint,
                                      .feature_set = line->feature_set,
                                      .cluster_stack = line->cluster_stack};
-        if (entry_of(texts, line->id) == NULL) {
-            insert(texts, line->id, line->plugin, &update);
+        if (entry_of(texts, line->node, line->id) == NULL) {
+            insert(texts, line->node, line->id, line->plugin, &update);
         }
+        return true;
+    }
+    if (line->restriction != NULL) {
+        real_texts_restrict(texts, line->restriction);
+        texts->approvals_unwritten = false;
+        return true;
+    }
+    if (line->approved != NULL) {
+        real_texts_approve(texts, line->plugin, line->approved);
         return true;
     }
     if (line->pin != NULL && line->version != NULL) {
@@ -409,6 +523,31 @@ void real_texts_of(const struct cau_names *self, uint64_t id, const char **ret_n
     *ret_description = update == NULL ? "" : update->description;
 }
 
+static void describe_package(const struct cau_names *self, uint32_t node, uint64_t id,
+                             struct cau_package_change *ret)
+{
+    const struct wire_update *update = real_texts_get_for_node(self->data, node, id);
+    if (update != NULL && *update->name != '\0' &&
+        (*update->version != '\0' || update->previous != NULL)) {
+        *ret = (struct cau_package_change){.name = update->name,
+                                           .description = update->description,
+                                           .previous = update->previous,
+                                           .version = update->version,
+                                           .undo_obstacle = update->undo_obstacle,
+                                           .size = update->size,
+                                           .security = update->security,
+                                           .restart = update->restart};
+    }
+}
+
+void real_texts_attach(const struct real_texts *texts, struct cau_names *names)
+{
+    names->update = real_texts_of;
+    names->failure = real_texts_failure;
+    names->package = describe_package;
+    names->data = texts;
+}
+
 /* ---- life ---- */
 
 struct real_texts *real_texts_new(void)
@@ -429,6 +568,8 @@ static void free_entry(void *node)
     free_text(entry->update.version);
     free_text(entry->update.title);
     free_text(entry->update.description);
+    free_text(entry->update.previous);
+    free_text(entry->update.undo_obstacle);
     free(entry);
 }
 
@@ -444,6 +585,7 @@ void real_texts_free(struct real_texts *texts)
             free_text(texts->pins[i].list[k].value);
         }
         free(texts->pins[i].list);
+        strv_clear(&texts->approved[i]);
     }
     for (size_t i = 0; i < texts->offer_count; i++) {
         free(texts->offers[i].updates);
@@ -454,5 +596,6 @@ void real_texts_free(struct real_texts *texts)
     }
     free(texts->failures);
     free(texts->offers);
+    free(texts->restriction);
     free(texts);
 }

@@ -7,6 +7,7 @@
 #define REAL_TEXTS_H
 
 #include "core/driver/words.h"
+#include "core/util/strv.h"
 #include "real-backend/protocol/wire.h"
 
 struct real_texts;
@@ -24,6 +25,29 @@ bool real_texts_fit(const struct wire_update *update);
 
 /* The update of an id, or NULL. Valid until the texts are freed. */
 const struct wire_update *real_texts_get(const struct real_texts *texts, uint64_t id);
+
+/* Keeps the update as one node reported it first, if it names the version that it replaces there.
+ */
+void real_texts_add_for_node(struct real_texts *texts, uint32_t node, uint64_t id,
+                             const struct wire_update *update);
+/* That update, or else real_texts_get's. */
+const struct wire_update *real_texts_get_for_node(const struct real_texts *texts, uint32_t node,
+                                                  uint64_t id);
+
+/* Limits the run to approved updates. `digest` names their list. If it is another than before, the
+ * earlier approvals are dropped. */
+void real_texts_restrict(struct real_texts *texts, const char *digest);
+const char *real_texts_restriction(const struct real_texts *texts); /* the digest, or NULL */
+void real_texts_approve(struct real_texts *texts, uint8_t plugin, const char *id);
+const struct strv *real_texts_approved(const struct real_texts *texts, uint8_t plugin);
+
+/* Repairs and restarts change no version, and need no approval. */
+bool real_texts_is_approved(const struct real_texts *texts, uint8_t plugin,
+                            const struct wire_update *update);
+
+/* Adds the approved updates to the request for a scan. */
+void real_texts_prepare_scan(const struct real_texts *texts, uint8_t plugin,
+                             struct wire_request *request);
 
 /* Pins the version of a name for a plug-in unless there is one; returns the pinned version. */
 const char *real_texts_pin(struct real_texts *texts, uint8_t plugin, const char *name,
@@ -45,10 +69,13 @@ void real_texts_failed(struct real_texts *texts, uint32_t node, uint64_t id, con
                        const char *log);
 
 /* As one line per update, pin, offer and failure, and back: what a resumed run reads. Called with
- * each new line if `append` is set. */
+ * each new line if `append` is set, and at once with approvals that are not yet written. */
 void real_texts_on_line(struct real_texts *texts,
                         void (*append)(void *ctx, const char *line, size_t size), void *ctx);
 int real_texts_read(struct real_texts *texts, const char *data, size_t size, char **reterr_why);
+
+/* Makes `names` look up updates and failures in `texts`. */
+void real_texts_attach(const struct real_texts *texts, struct cau_names *names);
 
 /* For cau_names.update, with cau_names.data = texts. */
 void real_texts_of(const struct cau_names *self, uint64_t id, const char **ret_name,

@@ -8,9 +8,13 @@
 #define LINES_BYTES 4096 /* a mail must have room for the rest of the summary */
 
 static const char *const kinds[CAU_OMISSION_KINDS] = {
-    [CAU_OMISSION_HELD] = "held",         [CAU_OMISSION_BLOCKED] = "blocked",
-    [CAU_OMISSION_EXCLUDED] = "excluded", [CAU_OMISSION_SOURCE] = "source",
-    [CAU_OMISSION_MODULE] = "module",     [CAU_OMISSION_DRIFT] = "drift",
+    [CAU_OMISSION_HELD] = "held",
+    [CAU_OMISSION_BLOCKED] = "blocked",
+    [CAU_OMISSION_EXCLUDED] = "excluded",
+    [CAU_OMISSION_SOURCE] = "source",
+    [CAU_OMISSION_MODULE] = "module",
+    [CAU_OMISSION_DRIFT] = "drift",
+    [CAU_OMISSION_UNAPPROVED] = "unapproved",
 };
 const struct cau_words cau_words_omission = {"kind of omission", kinds, CAU_OMISSION_KINDS};
 

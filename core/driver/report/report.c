@@ -5,6 +5,7 @@
  *         ["Risks": [see risks.h],]
  *         "NodeResults": [{Node, Status, ErrorRecordData, NumberOfSucceededUpdates, ...,
  *             [LeftOut, TrialBoot, TrialBootDetail: see left_out.h,]
+ *             [RemovedPackages, PlannedRemovals, UndoObstacle, ApprovedDigest,]
  *             "InstallResults": [...], "TransientInstallErrors": [...],
  *             "TimingBreakdownUTC": [{State, Timestamp}]}]}}
  *
@@ -32,7 +33,8 @@
 struct node {
     const char *name; /* its own */
     cJSON *result;
-    cJSON *noted; /* the last LeftOut, TrialBoot and TrialBootDetail of any of its results */
+    cJSON *noted;   /* the last noted_members of any of its results */
+    cJSON *offered; /* by update: the PreviousVersion of its first offer */
     cJSON *installs, *errors, *timing;
     const char *state; /* last of `timing` */
 };
@@ -64,6 +66,7 @@ static void node_free(void *data)
     struct node *node = data;
     cJSON_Delete(node->result);
     cJSON_Delete(node->noted);
+    cJSON_Delete(node->offered);
     cJSON_Delete(node->installs);
     cJSON_Delete(node->errors);
     cJSON_Delete(node->timing);
@@ -96,6 +99,7 @@ static struct node *node_of(struct fold *fold, const cJSON *record, const char *
     struct node *node = xmalloc(sizeof(*node));
     *node = (struct node){.name = xstrdup(value),
                           .noted = cJSON_CreateObject(),
+                          .offered = cJSON_CreateObject(),
                           .installs = xcheck(cJSON_CreateArray()),
                           .errors = cJSON_CreateArray(),
                           .timing = cJSON_CreateArray()};
@@ -163,6 +167,20 @@ static void supersede(struct node *node, cJSON *old)
     cJSON_Delete(cJSON_DetachItemViaPointer(node->installs, old));
 }
 
+/* A successor that repairs an interrupted installation no longer sees the old version. */
+static bool fold_offer(struct fold *fold, const cJSON *record)
+{
+    if (json_get(record, "PreviousVersion") == NULL) {
+        return true;
+    }
+    struct node *node = node_of(fold, record, "NodeName");
+    const char *update = node == NULL ? NULL : string_of(fold, record, "UpdateId");
+    if (update != NULL && json_get(node->offered, update) == NULL) {
+        COPY(json_set(node->offered, update, cJSON_CreateObject()), record, "PreviousVersion");
+    }
+    return update != NULL;
+}
+
 static bool fold_install(struct fold *fold, const cJSON *record)
 {
     struct node *node = node_of(fold, record, "NodeName");
@@ -171,17 +189,22 @@ static bool fold_install(struct fold *fold, const cJSON *record)
         return false;
     }
     cJSON *old = find_install(node, update);
+    cJSON *result = json_append(node->installs, cJSON_CreateObject());
+    COPY(result, record, "NodeName", "UpdateId", "UpdateTitle", "UpdateDescription", "Plugin",
+         "?PackageName", "?PreviousVersion", "?Version", "?Security", "UpdateResultCode",
+         "ErrorCode", "?ErrorText", "?ErrorLog", "RebootRequired", "LongRebootHint",
+         "UpdateTimestamp");
     if (old != NULL) {
         supersede(node, old);
     }
-    COPY(json_append(node->installs, cJSON_CreateObject()), record, "NodeName", "UpdateId",
-         "UpdateTitle", "UpdateDescription", "Plugin", "UpdateResultCode", "ErrorCode",
-         "?ErrorText", "?ErrorLog", "RebootRequired", "LongRebootHint", "UpdateTimestamp");
+    COPY(result, json_get(node->offered, update), "?PreviousVersion");
     return true;
 }
 
 /* A successor repeats a result without them. */
-static const char *const noted_members[] = {"?LeftOut", "?TrialBoot", "?TrialBootDetail", NULL};
+static const char *const noted_members[] = {
+    "?LeftOut",         "?TrialBoot",    "?TrialBootDetail", "?RemovedPackages",
+    "?PlannedRemovals", "?UndoObstacle", "?ApprovedDigest",  NULL};
 
 static void keep_last(cJSON **last, const cJSON *record)
 {
@@ -226,6 +249,7 @@ static bool fold_record(struct fold *fold, cJSON *record)
     case CAU_REC_UPDATE_INSTALL_RESULT:
         return fold_install(fold, record);
     case CAU_REC_UPDATE_INFO:
+        return fold_offer(fold, record);
     case CAU_REC_UPDATE_STAGING_RESULT:
     case CAU_REC_TYPES:
         return true;

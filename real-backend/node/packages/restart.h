@@ -8,8 +8,6 @@
 
 #include "real-backend/node/packages/packages.h"
 
-#define PKG_RESTART_ID "pending-restart"
-
 /* The reason for a restart that these services give, malloc'd; NULL if there are none. */
 char *pkg_services_reason(const struct strv *services);
 

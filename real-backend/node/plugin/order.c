@@ -176,6 +176,9 @@ static void hear_update(struct ear *ear, struct wire_update *update)
         update->name = update->name == NULL ? request->updates[at].name : update->name;
         update->version = update->version == NULL ? request->updates[at].version : update->version;
         update->title = update->title == NULL ? request->updates[at].title : update->title;
+        update->previous =
+            update->previous == NULL ? request->updates[at].previous : update->previous;
+        update->security |= request->updates[at].security;
         pass_on(ear, update);
     }
 }
@@ -398,8 +401,6 @@ void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret)
 {
     struct ear ear = {.order = order, .end = ret};
     *ret = (struct plugin_end){.code = CAU_RC_OK};
-    CAU_TEXT(input);
-    plugin_write_request(&input, order->request);
     if (order->request->verb != PLUGIN_SCAN) {
         ear.mentioned = xcalloc(order->request->update_count, sizeof(*ear.mentioned));
     }
@@ -408,6 +409,12 @@ void plugin_order_run(const struct plugin_order *order, struct plugin_end *ret)
         ret->code = CAU_RC_FAILED;
         report_silence(&ear);
     } else {
+        struct plugin_request request = *order->request;
+        if (!streq(path, PLUGIN_SELF)) {
+            request.packages = (struct wire_packages){0};
+        }
+        CAU_TEXT(input);
+        plugin_write_request(&input, &request);
         run_it(&ear, path, input.data);
     }
     for (uint32_t i = 0; i < ear.id_count; i++) {

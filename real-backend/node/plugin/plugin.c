@@ -255,6 +255,7 @@ void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step 
         .updates = asked->updates,
         .update_count = asked->update_count,
         .skip_checks = asked->skip_checks,
+        .packages = asked->packages,
     };
     struct plugin_order order = {
         .name = wire_text(asked->plugin),

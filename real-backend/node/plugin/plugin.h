@@ -26,6 +26,9 @@
 /* ... of an installation, whose package under way is better finished than torn */
 #define PLUGIN_INSTALL_GRACE_MS 600000
 
+#define PKG_RESTART_ID "pending-restart" /* see packages/restart.h */
+#define PLUGIN_UNDO    "Undo"            /* the argument that names a run to roll back */
+
 enum plugin_verb {
     PLUGIN_SCAN,
     PLUGIN_STAGE,
@@ -44,6 +47,7 @@ struct plugin_request {
     const struct wire_pair *arguments; /* a name may occur more than once */
     const struct wire_pair *pins;
     const struct wire_update *updates;
+    struct wire_packages packages; /* not sent to external plug-ins */
     uint32_t argument_count, pin_count, update_count;
     uint8_t verb;     /* enum plugin_verb */
     bool skip_checks; /* SCAN: whether packages and space are fit is not asked */

@@ -88,6 +88,11 @@ void plugin_write_request(struct cau_text *text, const struct plugin_request *re
     if (request->skip_checks) {
         json_put_bool(&json, "skip_checks", true);
     }
+    const struct wire_packages *packages = &request->packages;
+    if (packages->only_approved || packages->keep_old || packages->keep_earlier) {
+        json_put_key(&json, "packages");
+        cau_fields_write(text, &wire_fields_packages, packages);
+    }
     json_begin_array(&json, "updates");
     for (uint32_t i = 0; i < request->update_count; i++) {
         json_put_key(&json, NULL);
@@ -195,6 +200,7 @@ static const struct cau_field request_rows[] = {
     OWN("arguments", read_arguments),
     OWN("pins", read_pins),
     PLAIN(struct plugin_request, skip_checks, BOOL),
+    ROW(struct plugin_request, packages, STRUCT, .sub = &wire_fields_packages),
     ROW(struct plugin_request, updates, LIST, .sub = &wire_fields_update,
         COUNT_IN(struct plugin_request, update_count)),
 };
@@ -240,6 +246,7 @@ static bool check_update(struct cau_json *json, const struct wire_update *update
     }
     return plain(json, "update.id", update->id) && plain(json, "update.name", update->name) &&
            plain(json, "update.version", update->version) &&
+           plain(json, "update.previous", update->previous) &&
            plain(json, "update.title", update->title) &&
            fits(json, "update.description", update->description, PLUGIN_TEXT_MAX);
 }

@@ -99,11 +99,12 @@ struct rpm_task {
     struct strv advisories, severities; /* the arguments; none = any */
     enum rpm_dead_source dead_source;
     bool agree_to_licenses;
-    struct strv frozen;      /* names that dry runs must not change */
-    struct strv unlicensed;  /* those of them whose licence nobody has agreed to */
-    struct rpm_list hidden;  /* versions that dry runs must not install */
-    const char *variable;    /* NAME=VALUE for the next tools, or NULL */
-    struct strv dead, alive; /* repositories, if a refresh has found a dead one */
+    struct strv frozen;             /* names that dry runs must not change */
+    struct strv unlicensed;         /* those of them whose licence nobody has agreed to */
+    struct rpm_list hidden;         /* versions that dry runs must not install */
+    const char *variable;           /* NAME=VALUE for the next tools, or NULL */
+    struct strv dead, alive;        /* repositories, if a refresh has found a dead one */
+    struct rpm_list security_fixes; /* of a scan */
     struct rpm_state state;
     struct cau_text output; /* of the last tool */
     char *errors;           /* likewise */

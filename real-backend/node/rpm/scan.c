@@ -410,6 +410,8 @@ static void offer_change(const struct rpm_task *task, const struct rpm_package *
         .version = change->version,
         .title = title,
         .description = here == NULL ? "new on this node" : now,
+        .previous = old,
+        .security = rpm_brings_fix(change, &task->state.installed, &task->security_fixes),
         .size = change->size,
         .restart = restart,
         .long_restart_hint = restart && change->size > PKG_LONG_RESTART,
@@ -425,6 +427,7 @@ static void offer_repair(const struct rpm_state *state, const struct rpm_package
         .id = package->id,
         .name = package->key,
         .version = package->version,
+        .previous = package->version,
         .title = title,
         .description = "its installation was interrupted, or one of its scripts failed",
         .restart = rpm_wants_restart(state, package->name),
@@ -448,12 +451,27 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
     return rpm_check(task, pkg_check_removals(&losses, &task->options));
 }
 
+/* Finds all security advisories, whichever the arguments select. */
+static bool find_security_fixes(struct rpm_task *task)
+{
+    struct strv advisories = task->advisories, severities = task->severities;
+    bool security = task->options.security;
+    task->advisories = task->severities = (struct strv){0};
+    task->options.security = true;
+    bool ok = task->manager->fixes(task, &task->security_fixes);
+    task->advisories = advisories;
+    task->severities = severities;
+    task->options.security = security;
+    return ok;
+}
+
 void rpm_scan(struct rpm_task *task)
 {
     RPM_PLAN plan = {0};
     RPM_LIST restart_fixes = {0};
     if (!look(task, &plan) ||
-        (plan.changes.count > 0 && !task->manager->restart_fixes(task, &restart_fixes))) {
+        (plan.changes.count > 0 &&
+         (!task->manager->restart_fixes(task, &restart_fixes) || !find_security_fixes(task)))) {
         plugin_say_failed(task->error, "%s", task->why);
         return;
     }

@@ -176,6 +176,7 @@ void rpm_task_clear(struct rpm_task *task)
     strv_clear(&task->frozen);
     strv_clear(&task->unlicensed);
     rpm_list_done(&task->hidden);
+    rpm_list_done(&task->security_fixes);
     strv_clear(&task->advisories);
     strv_clear(&task->severities);
     strv_clear(&task->dead);

@@ -6,6 +6,7 @@
 #include "core/driver/times.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
+#include "real-backend/node/plugin/plugin.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/nodes.h"
 
@@ -74,7 +75,9 @@ static cJSON *adopt_newer(cJSON *nodes, const cJSON *copy, const char *name)
 
 static void update_members(struct run *run, uint32_t index)
 {
-    static const char *const names[] = {"LeftOut", "TrialBoot", "TrialBootDetail"};
+    static const char *const names[] = {"LeftOut",         "TrialBoot",       "TrialBootDetail",
+                                        "RemovedPackages", "PlannedRemovals", "UndoObstacle",
+                                        "ApprovedDigest"};
     const cJSON *node = find_node(run->left_out.nodes, run->names.nodes[index]);
     CAU_TEXT(text);
     for (size_t i = 0; get(node, LATE) == NULL && i < ARRAY_SIZE(names); i++) {
@@ -236,6 +239,9 @@ static void replace_scan(struct run *run, const struct cau_action *action, const
     const char *plugin = cau_name_plugin(&run->names, action->plugin);
     cJSON *node = begin_change(run, action->node), *list = get_list(node, "LeftOut");
     add_name(get_list(node, SCANNED), plugin);
+    if (real_texts_restriction(run->texts) != NULL) {
+        json_set_string(node, "ApprovedDigest", real_texts_restriction(run->texts));
+    }
     for (cJSON *old = list->child, *next; old != NULL; old = next) {
         next = old->next;
         if (strcmp(get_string(old, "Step"), SCAN) == 0 &&
@@ -247,6 +253,51 @@ static void replace_scan(struct run *run, const struct cau_action *action, const
         add_omission(list, cJSON_Duplicate(omission, true));
     }
     end_change(run, action->node);
+}
+
+/* `text` is like "removed: a=1, b=2". Every later scan repeats it. */
+static void add_removed(cJSON *list, const char *text)
+{
+    STRV ids = {0};
+    strv_split(&ids, text, ", ");
+    for (uint32_t i = 0; i < ids.count && json_count(list) < PLUGIN_UPDATES_MAX; i++) {
+        char *version = ids.list[i];
+        JSON_OWNED *package = cJSON_CreateObject();
+        json_set_string(package, "PackageName", strsep(&version, "="));
+        json_set_string(package, "PreviousVersion", version);
+        bool is_new = version != NULL;
+        JSON_FOR_EACH (known, list) {
+            is_new = is_new && !cJSON_Compare(known, package, true);
+        }
+        if (is_new) {
+            json_append(list, cJSON_Duplicate(package, true));
+        }
+    }
+}
+
+/* Adds a message to those in a string member, unless it is there already. */
+static void add_message(cJSON *node, const char *member, const char *text)
+{
+    const char *old = get_string(node, member);
+    if (strstr(old, text) == NULL && strlen(old) < (size_t)16 * MESSAGE_MAX) {
+        CAU_OWNED char *all = xasprintf("%s%s%s", old, *old != '\0' ? "; " : "", text);
+        json_set_string(node, member, all);
+    }
+}
+
+static void record_package_note(struct run *run, uint32_t index, const char *note, const char *text)
+{
+    if (streq(note, "uninstalled")) {
+        add_removed(get_list(begin_change(run, index), "RemovedPackages"), text);
+    } else if (streq(note, "no-undo")) {
+        add_message(begin_change(run, index), "UndoObstacle", text);
+    } else if (streq(note, "removed") && run->plan.mode == CAU_MODE_WHAT_IF) {
+        add_message(begin_change(run, index), "PlannedRemovals", text);
+    } else {
+        return;
+    }
+    end_change(run, index);
+    run->records_due = true;
 }
 
 void run_left_out_on_reply(void *ctx, const struct cau_action *action,
@@ -275,6 +326,8 @@ void run_left_out_on_reply(void *ctx, const struct cau_action *action,
         json_set_string(node, "TrialBootDetail", wire_text(reply->text));
         end_change(run, action->node);
         run->records_due = true; /* no later scan finds this out again */
+    } else {
+        record_package_note(run, action->node, note, wire_text(reply->text));
     }
 }
 
