@@ -190,6 +190,9 @@ endforeach()
 caucus_test_long(verify.audit verify $<TARGET_FILE:audit>)
 caucus_test_long(verify.scenarios verify "${CMAKE_CURRENT_SOURCE_DIR}/verify/scenarios.sh")
 set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
+foreach(name IN ITEMS undo_dnf undo_zypper)
+    caucus_test_long(plugin.${name} plugin "${CMAKE_CURRENT_SOURCE_DIR}/plugin/${name}.sh")
+endforeach()
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
 caucus_test_long(vm.sbd vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/sbd.sh")
 # Tests that take more than about 20 seconds are not for everybody who changes something. .ci/run runs them (test
@@ -203,7 +206,7 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       plugin.effect_zypper swarm.mutants cli.stop_waiting cli.replication cli.capture_questions
                       cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt cli.campaign cli.wrong_inputs
                       cli.tune released.waiting_run real.verdicts cli.replication_local cli.capabilities_lost
-                      cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts)
+                      cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts plugin.undo_apt)
     math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})

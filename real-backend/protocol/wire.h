@@ -153,7 +153,7 @@ struct wire_packages {
     uint32_t approved_count;
     bool only_approved; /* SCAN: offer no other versions */
     bool keep_old;      /* STAGE: keep the files for a rollback; SCAN: predict that */
-    bool keep_earlier;  /* the node is marked: delete no such files of earlier runs */
+    bool keep_earlier;  /* some node is marked: delete no such files of earlier runs */
 };
 extern const struct cau_fields wire_fields_packages;
 

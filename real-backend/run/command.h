@@ -59,6 +59,7 @@ struct run_request {
     char *skip;       /* `check`, `run`: rules, apart by commas; or NULL */
     cau_msec wait_ms; /* `lock take`, `status`: for somebody else's lock */
     bool json, progress, quiet, resume, take_over, when_expired, if_any, clusterless, no_forecast;
+    const char *approved;       /* see history/approved.h; or NULL */
     struct cau_options options; /* defaults, profile, command line */
     struct run_setting settings[RUN_SETTINGS_MAX];
     size_t setting_count;

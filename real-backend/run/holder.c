@@ -74,6 +74,9 @@ char *run_holder_write(const struct run_holder *holder)
         if (holder->by_role) {
             json_put_int(&json, "role", 1);
         }
+        if (*wire_text(holder->approved) != '\0') {
+            json_put_string(&json, "approved", holder->approved);
+        }
         json_put_int(&json, "patience", holder->patience);
         put_nodes(&json, holder);
         if (holder->wait_count > 0) {
@@ -130,6 +133,7 @@ struct run_holder run_holder_read(const struct snapshot *snapshot)
     const cJSON *json = beside != NULL ? beside : by_hand;
     struct run_holder holder = {.who = get_line(json, "who"),
                                 .why = get_line(json, "why"),
+                                .approved = get_line(json, "approved"),
                                 .since = get_positive(json, "since"),
                                 .process = (long)get_positive(json, "process"),
                                 .by_hand = by_hand != NULL || run_rests(snapshot, NULL),
@@ -194,6 +198,7 @@ void run_holder_done(struct run_holder *holder)
     free(holder->nodes);
     free(holder->who);
     free(holder->why);
+    free(holder->approved);
 }
 
 void run_holder_put(const struct run_holder *holder, struct json_writer *json)

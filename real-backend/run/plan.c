@@ -7,6 +7,7 @@
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
+#include "real-backend/run/history/approved.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/nodes.h"
 #include "real-backend/run/notice/notice.h"
@@ -250,9 +251,7 @@ static int make_plan(struct run *run)
             strcmp(run->names.nodes[i], wire_text(run->request->as_role)) == 0;
     }
     run->texts = real_texts_new();
-    run->names.update = real_texts_of;
-    run->names.failure = real_texts_failure;
-    run->names.data = run->texts;
+    real_texts_attach(run->texts, &run->names);
     int code = run_draw_guid(run->request, &run->plan.run);
     return code != 0 ? code : run_draw_guid(run->request, &run->plan.orchestrator);
 }
@@ -370,6 +369,7 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
         run_keep_apart(run, answer);
     }
     code = run_phases(run, (run_phase *[]){make_plan, check_kinds, NULL});
+    code = code != 0 ? code : run_approve(run, &answer->snapshot);
     if (code != 0) {
         return code;
     }

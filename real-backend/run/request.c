@@ -33,6 +33,9 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_TEXT, RUN_RUN | RUN_SCAN | RUN_CHECK | RUN_ROLE, AT(profile)},
     {"--set", "NAME=VALUE...", "the same as --NAME VALUE; policy.NAME=VALUE works too",
      CAU_FLAG_CALL, RUN_RUN | RUN_SCAN | RUN_CHECK | RUN_ROLE, .take = take_set},
+    {"--approved", "FILE",
+     "only the versions in this report.json, or in this JSON output of a scan", CAU_FLAG_TEXT,
+     RUN_RUN | RUN_SCAN, AT(approved)},
     {.what = "Output"},
     {"--out", "DIR", "the run directory [a new one, next to the other runs of this host]",
      CAU_FLAG_TEXT, RUN_RUN | RUN_RECOVER, AT(out)},
@@ -322,7 +325,7 @@ static int check_flags(const struct run_request *request)
     const struct cau_option *force = cau_option_find("force");
     const struct cau_option *confirm = cau_option_find("confirm");
     const struct cau_option *credential = cau_option_find("credential");
-    bool other = request->profile != NULL;
+    bool other = request->profile != NULL || request->approved != NULL;
     for (size_t i = 0; i < cau_option_count; i++) {
         const struct cau_option *option = &cau_option_table[i];
         bool harmless = option == force || option == confirm || option == credential;

@@ -182,9 +182,7 @@ static int read_journal(struct run *run)
     }
     run->plan = *cau_journal_plan(run->reader);
     run->names = *cau_journal_names(run->reader);
-    run->names.update = real_texts_of;
-    run->names.failure = real_texts_failure;
-    run->names.data = run->texts;
+    real_texts_attach(run->texts, &run->names);
     if (scenario_plan_init(&run->made, run->scenario, 0, 0, &why) == 0) { /* for sentences only */
         run->names.stuck = run->made.names.stuck;
         run->names.pause = run->made.names.pause;

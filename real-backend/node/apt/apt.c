@@ -1,6 +1,7 @@
 /* The plug-in apt: its arguments, and which verb does what. See apt.h, real-backend/UPDATES.md. */
 #include "real-backend/node/apt/apt.h"
 
+#include "real-backend/node/apt/undo.h"
 #include "real-backend/node/packages/restart.h"
 
 static const struct plugin_argument arguments[] = {
@@ -11,6 +12,8 @@ static const struct plugin_argument arguments[] = {
     {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},
     {"AllowRemove", "false", "true: updates may remove packages", false},
     {"NeedRestart", "true", "true: restart the node if services still run replaced files", false},
+    {PLUGIN_UNDO, "", UNDO_HELP, false},
+    {"UndoAnyway", "", UNDO_ANYWAY_HELP, false},
 };
 
 static const char *const verbs[] = {"Capabilities", "Scan", "Stage", "Install", "Probe"};
@@ -30,7 +33,7 @@ void apt_answer(const struct plugin_request *request, const struct apt_release *
     } else if (good && request->verb == PLUGIN_PROBE) {
         apt_probe(request);
     } else if (good && pkg_is_root("apt")) {
-        answers[request->verb](request, &options);
+        (undo_is_requested(request) ? apt_undo_answer : answers[request->verb])(request, &options);
     }
     pkg_options_clear(&options.common);
 }

@@ -13,7 +13,7 @@
 
 /* A package that dpkg knows. */
 struct apt_package {
-    char *name, *version, *summary;
+    char *name, *version, *arch, *summary;
     char *full;         /* as dpkg tells it from that of another architecture: "libc6:amd64" */
     char *want;         /* "install", "hold", "deinstall", ... */
     char *status;       /* "installed", "half-configured", ... */
@@ -164,11 +164,14 @@ char *apt_sentence(const char *what, const struct node_tool *run);
 /* ---- the check of space (room.c) ---- */
 
 /* Do the changes fit where they are written, and what has to be finished (`repairs`: names)? NULL,
- * or a sentence with each file system that is too full. */
+ * or a sentence with each file system that is too full. For `scan`, see struct room. */
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct strv *repairs);
+                     const struct strv *repairs, const struct plugin_request *scan);
 
 /* ---- restarts (restart.c) ---- */
+
+/* By its name, or because the version that is here asked for one when it was installed. */
+bool apt_wants_restart(const char *name);
 
 /* Why everything just installed needs a restart, going by what runs; malloc'd, or NULL. */
 char *apt_needrestart(const struct apt_options *options);

@@ -4,7 +4,7 @@
  *     repair (dpkg --configure -a) ─► simulate: nothing but what was asked for? ─► apt-get install
  *     ─► dpkg-query: which versions are there? ─► who wants a restart?
  */
-#include "real-backend/node/apt/work.h"
+#include "real-backend/node/apt/undo.h"
 
 #include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
@@ -123,6 +123,7 @@ static void run_install(struct apt_work *work, const struct strv *ids, const cha
     /* new packages are only what others need: apt may remove them later, old kernels above all */
     strv_split(&argv, "-oAPT::Get::Mark-Auto=true install", " ");
     apt_add_ids(&argv, ids);
+    undo_begin_phase(work->request->run, UNDO_INSTALLING);
     apt_mark_begun(work->options);
     apt_call(&run, &argv, work->options, on_line, work);
     if (run.status == 0) {
@@ -239,6 +240,7 @@ void apt_install(const struct plugin_request *request, const struct apt_options 
         struct before before = {.required = access(REQUIRED, F_OK) == 0,
                                 .release = options->release != NULL || apt_release_begun(options)};
         install_all(&work);
+        apt_undo_report_removals(request, options);
         work.ended = pkg_asked_to_end();
         report_installed(&work, &before);
     } else {

@@ -30,6 +30,7 @@ void apt_parse_state(struct apt_state *ret, const char *output, const char *nati
         *ARRAY_APPEND(ret->list, ret->count) = (struct apt_package){
             .name = xasprintf("%.*s%s%s", (int)strcspn(columns[NAME], ":"), columns[NAME],
                               foreign ? ":" : "", foreign ? columns[ARCH] : ""),
+            .arch = xstrdup(columns[ARCH]),
             .full = xstrdup(columns[NAME]),
             .version = xstrdup(columns[VERSION]),
             .want = xstrdup(columns[WANT]),
@@ -73,7 +74,7 @@ void apt_state_done(struct apt_state *state)
     for (uint32_t i = 0; i < state->count; i++) {
         struct apt_package *package = &state->list[i];
         char *texts[] = {package->name, package->full,   package->version, package->summary,
-                         package->want, package->status, package->flags};
+                         package->want, package->status, package->flags,   package->arch};
         for (size_t j = 0; j < ARRAY_SIZE(texts); j++) {
             free(texts[j]);
         }

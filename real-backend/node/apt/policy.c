@@ -161,13 +161,17 @@ static bool has_pinned_fix(const struct apt_version_table *table, const struct p
 }
 
 void apt_policy_find_omissions(const struct apt_policy *policy, const struct pkg_options *options,
-                               struct strv *excluded, struct strv *pinned)
+                               struct strv *excluded, struct strv *pinned, struct strv *unapproved)
 {
     for (uint32_t i = 0; i < policy->count; i++) {
         const struct apt_version_table *table = &policy->tables[i];
         const struct apt_version *usual = choose_without_patterns(table, options);
         if (usual != NULL && pkg_is_version_excluded(options, table->name, usual->version)) {
             strv_addf(excluded, "%s=%s", table->name, usual->version);
+        } else if (usual != NULL && pkg_is_queried(options, table->name) &&
+                   (usual->security || !options->security) &&
+                   !pkg_is_approved(options, table->name, usual->version)) {
+            strv_addf(unapproved, "%s=%s", table->name, usual->version);
         }
         if (pkg_is_queried(options, table->name) && has_pinned_fix(table, options)) {
             strv_add(pinned, table->name);

@@ -48,10 +48,10 @@ bool apt_policy_permits(const struct apt_policy *policy, const char *name, const
 bool apt_policy_is_restricted(const struct apt_policy *policy, const struct pkg_options *options,
                               const char *name);
 
-/* Adds NAME=VERSION of the updates that Exclude rejects by version, and the names of the packages
- * whose security fix the preferences keep away. */
+/* Adds NAME=VERSION of the updates that Exclude rejects by version or that lack approval, and the
+ * names of the packages whose security fix the preferences keep away. */
 void apt_policy_find_omissions(const struct apt_policy *policy, const struct pkg_options *options,
-                               struct strv *excluded, struct strv *pinned);
+                               struct strv *excluded, struct strv *pinned, struct strv *unapproved);
 
 void apt_policy_clear(struct apt_policy *policy);
 

@@ -20,6 +20,13 @@ static char *ask_needrestart(const struct apt_options *options, char *(*parse)(c
     return answered ? parse(tool.output) : pkg_find_stale_services();
 }
 
+bool apt_wants_restart(const char *name)
+{
+    CAU_OWNED char *text = node_read("/var/lib/dpkg/info/%s.postinst", name);
+    bool asks = text != NULL && strstr(text, "reboot-required") != NULL;
+    return asks || apt_name_wants_restart(name);
+}
+
 char *apt_needrestart(const struct apt_options *options)
 {
     return ask_needrestart(options, apt_parse_needrestart);

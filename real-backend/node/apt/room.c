@@ -148,9 +148,9 @@ static void boot_all(struct room *room, const struct apt_state *state,
 /* ---- all together ---- */
 
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct strv *repairs)
+                     const struct strv *repairs, const struct plugin_request *scan)
 {
-    struct room room = {0};
+    struct room room = {.scan = scan};
     uint64_t download = 0;
     room_begin(&room);
     for (uint32_t i = 0; i < changes->count; i++) {

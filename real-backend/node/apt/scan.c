@@ -10,6 +10,7 @@
 
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/policy.h"
+#include "real-backend/node/apt/undo.h"
 #include "real-backend/node/base/job.h"
 
 #include <stdlib.h>
@@ -242,7 +243,7 @@ static void report_missing_versions(const struct scan *scan)
 static void say_held(const struct scan *scan)
 {
     const struct pkg_options *options = &scan->options.common;
-    STRV held = {0}, kept = {0}, excluded = {0}, pinned = {0};
+    STRV held = {0}, kept = {0}, excluded = {0}, pinned = {0}, unapproved = {0};
     for (uint32_t i = 0; i < scan->upgrade.kept.count; i++) {
         const char *name = scan->upgrade.kept.list[i];
         const struct apt_package *package = apt_state_find(&scan->state, name);
@@ -256,7 +257,8 @@ static void say_held(const struct scan *scan)
             strv_add(&excluded, scan->frozen.list[i]);
         }
     }
-    apt_policy_find_omissions(&scan->policy, options, &excluded, &pinned);
+    apt_policy_find_omissions(&scan->policy, options, &excluded, &pinned, &unapproved);
+    pkg_say_names("unapproved", "not approved", &unapproved);
     pkg_say_names("held", "on hold, not updated", &held);
     pkg_say_names("held", "apt's preferences keep a security fix away (see `apt-cache policy`)",
                   &pinned);
@@ -272,19 +274,11 @@ static bool has_kernel_image(const struct apt_package *package)
     return strstr(wire_text(files), "\n/boot/vmlinu") != NULL;
 }
 
-/* By its name, or because the version that is here asked for one when it was installed. */
-static bool wants_restart(const char *name)
-{
-    CAU_OWNED char *text = node_read("/var/lib/dpkg/info/%s.postinst", name);
-    bool asks = text != NULL && strstr(text, "reboot-required") != NULL;
-    return asks || apt_name_wants_restart(name);
-}
-
 static void offer_change(const struct scan *scan, const struct apt_change *change)
 {
     const struct apt_package *package = apt_state_find(&scan->state, change->name);
-    bool restart =
-        scan->options.release != NULL || wants_restart(change->name) || has_kernel_image(package);
+    bool restart = scan->options.release != NULL || apt_wants_restart(change->name) ||
+                   has_kernel_image(package);
     CAU_OWNED char *id = xasprintf("%s=%s", change->name, change->version);
     CAU_OWNED char *title = xasprintf("%s %s", change->name, change->version);
     CAU_OWNED char *description =
@@ -292,6 +286,7 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
             ? xasprintf("new on this node, from %s", change->origins)
             : xasprintf("%s; now %s, from %s", package == NULL ? change->name : package->summary,
                         change->old, change->origins);
+    CAU_OWNED char *obstacle = apt_undo_predict(scan->request, &scan->options, change);
     plugin_say_update(&(struct wire_update){
         .id = id,
         .name = change->name,
@@ -299,6 +294,7 @@ static void offer_change(const struct scan *scan, const struct apt_change *chang
         .title = title,
         .description = description,
         .previous = change->old,
+        .undo_obstacle = obstacle,
         .security = apt_origin_is_security(change->origins),
         .size = change->size,
         .restart = restart,
@@ -334,7 +330,7 @@ static void offer_repair(const struct apt_package *package)
         .previous = package->version,
         .title = title,
         .description = description,
-        .restart = wants_restart(package->name),
+        .restart = apt_wants_restart(package->name),
         .cluster_stack = pkg_replaces_stack(package->name, package->version),
     });
 }
@@ -417,12 +413,36 @@ static char *check_excluded(const struct scan *scan)
     return NULL;
 }
 
+/* Each approved update of an installed package must be offered, unless the node holds the package
+ * or the arguments leave it out. */
+static char *check_approved(const struct scan *scan)
+{
+    const struct pkg_options *options = &scan->options.common;
+    STRV missing = {0};
+    for (uint32_t i = 0; i < options->approved.count; i++) {
+        CAU_OWNED char *name = NULL, *version = NULL;
+        if (!apt_id_scan(options->approved.list[i], &name, &version) ||
+            !pkg_is_queried(options, name) || !pkg_allows(options, name, version)) {
+            continue;
+        }
+        const struct apt_package *package = apt_state_find(&scan->state, name);
+        if (apt_is_present(package) && !streq(package->want, "hold") &&
+            !pkg_is_approved(options, name, package->version) &&
+            find_change(&scan->upgrade, name) == NULL &&
+            !strv_contains(&scan->upgrade.removed, name) && apt_older(package->version, version)) {
+            strv_add(&missing, options->approved.list[i]);
+        }
+    }
+    return pkg_check_missing_approved(&missing);
+}
+
 /* All but the offer. NULL, or a sentence. */
 static char *look(struct scan *scan)
 {
     char *why = refresh(&scan->options);
     why = why != NULL ? why : apt_state_read(&scan->state);
     why = why != NULL ? why : simulate_upgrade(scan);
+    why = why != NULL ? why : check_approved(scan);
     if (why == NULL && scan->options.release != NULL) {
         why = scan->options.release->arrives(scan->request, &scan->upgrade);
     }
@@ -453,9 +473,10 @@ static char *look(struct scan *scan)
 void apt_scan(const struct plugin_request *request, const struct apt_options *options)
 {
     struct scan scan = {.request = request, .options = *options};
+    apt_undo_report_removals(request, options);
     CAU_OWNED char *why = look(&scan), *unfit = NULL;
     if (why == NULL && !request->skip_checks) {
-        unfit = apt_room_lacks(&scan.state, &scan.changes, &scan.repairs);
+        unfit = apt_room_lacks(&scan.state, &scan.changes, &scan.repairs, request);
     }
     if (why != NULL) {
         plugin_say_failed(100, "%s", why);

@@ -1,5 +1,5 @@
 /* Staging and probing of the plug-in apt: the exact versions that were offered, downloaded. */
-#include "real-backend/node/apt/work.h"
+#include "real-backend/node/apt/undo.h"
 
 /* Downloads `ids`; `ret_missing`: those that are not there afterwards. */
 static void download(struct apt_work *work, const struct strv *ids, bool again,
@@ -23,6 +23,9 @@ static void download(struct apt_work *work, const struct strv *ids, bool again,
     if (pkg_keep_first(&work->why, apt_simulate(&changes, work->options, "install", ids, true))) {
         pkg_keep_first(&work->why,
                        apt_missing(ret_missing, &in_place, &changes, work->options, ids));
+        if (work->why == NULL || ret_missing->count < ids->count) {
+            apt_undo_prepare(work, &changes);
+        }
     }
 }
 

@@ -3,6 +3,7 @@
 #include "real-backend/node/packages/restart.h"
 
 #include <errno.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #define LOCKED   200
@@ -56,6 +57,14 @@ static void exclude_frozen(struct strv *argv, const struct rpm_task *task)
     }
 }
 
+static void add_nevras(struct strv *argv, const struct rpm_list *packages)
+{
+    for (uint32_t i = 0; i < packages->count; i++) {
+        const struct rpm_package *package = &packages->list[i];
+        strv_addf(argv, "%s-%s.%s", package->name, package->version, package->arch);
+    }
+}
+
 /* -d2 here and below: how much dnf prints must not depend on dnf.conf. */
 static void call_batch(struct rpm_task *task, const char *words, const struct rpm_batch *batch)
 {
@@ -64,10 +73,7 @@ static void call_batch(struct rpm_task *task, const char *words, const struct rp
                " ");
     exclude_frozen(&more, task);
     strv_split(&more, batch->again ? "reinstall" : "install", " ");
-    for (uint32_t i = 0; i < batch->packages.count; i++) {
-        const struct rpm_package *package = &batch->packages.list[i];
-        strv_addf(&more, "%s-%s.%s", package->name, package->version, package->arch);
-    }
+    add_nevras(&more, &batch->packages);
     call(task, words, &more);
 }
 
@@ -266,7 +272,7 @@ static bool install(struct rpm_task *task, const struct rpm_batch *batch)
 {
     STRV files = {0};
     call_batch(task, "-C -y", batch);
-    rpm_downloads(&files, &batch->packages);
+    rpm_downloads(&files, RPM_CACHE, &batch->packages);
     for (uint32_t i = 0; task->status == 0 && i < files.count; i++) {
         unlink(files.list[i]);
     }
@@ -275,7 +281,64 @@ static bool install(struct rpm_task *task, const struct rpm_batch *batch)
 
 static void mark_dependencies(struct rpm_task *task, const struct strv *keys)
 {
-    call(task, "-C -q mark remove", keys);
+    call(task, "-C -q --disablerepo=* mark remove", keys);
+}
+
+static bool list_dependencies(struct rpm_task *task, struct strv *ret)
+{
+    STRV rows = {0};
+    call(task, "-C -q --disableexcludes=all repoquery --installed --qf %{name}.%{arch}=%{reason}",
+         NULL);
+    strv_split(&rows, task->output.data, "\n");
+    for (uint32_t i = 0; i < rows.count; i++) {
+        if (ends_with(rows.list[i], "dependency")) {
+            strv_add_n(ret, rows.list[i], strcspn(rows.list[i], "="));
+        }
+    }
+    return succeeded(task, "dnf repoquery");
+}
+
+/* The command `download` is a plug-in that a node may lack. */
+static bool download(struct rpm_task *task, const struct rpm_list *packages, const char *directory)
+{
+    CAU_OWNED char *options =
+        xasprintf("-y --setopt=obsoletes=0 --downloadonly --downloaddir=%s", directory);
+    call_batch(task, options, &(struct rpm_batch){.packages = *packages, .again = true});
+    return succeeded(task, "dnf");
+}
+
+static void append_command(struct cau_text *script, const char *command,
+                           const struct strv *arguments)
+{
+    CAU_OWNED char *joined = strv_join(arguments, " ");
+    if (arguments->count > 0) {
+        cau_text_printf(script, "%s %s\n", command, joined);
+    }
+}
+
+/* Only dnf's shell installs and removes in one transaction. It accepts files only in its first
+ * command, and exits with 0 after an error. */
+static bool restore(struct rpm_task *task, const struct rpm_restore *transaction,
+                    struct rpm_plan *ret)
+{
+    STRV removals = {0}, more = {0};
+    CAU_TEXT(script);
+    add_nevras(&removals, &transaction->removals);
+    append_command(&script, "install", &transaction->files);
+    append_command(&script, "remove", &removals);
+    cau_text_say(&script, "run\n");
+    NODE_FD fd = node_memory_file("script", MFD_CLOEXEC, script.data);
+    strv_split(&more, ret != NULL ? "--assumeno shell" : "-y shell", " ");
+    strv_addf(&more, "/proc/%d/fd/%d", getpid(), fd);
+    call(task,
+         "-d2 --disablerepo=* --noautoremove --setopt=install_weak_deps=0 --setopt=obsoletes=0",
+         &more);
+    if (ret != NULL) {
+        read_table(ret, task->output.data);
+    }
+    bool ok = ret != NULL ? ret->changes.count + ret->removed.count > 0
+                          : strstr(task->output.data, "\nComplete!") != NULL;
+    return ok || rpm_fail(task, "dnf shell", task->errors);
 }
 
 /* Adds the lines that consist of a service's name; dnf's plug-ins print other lines too. */
@@ -325,6 +388,9 @@ const struct rpm_manager dnf_manager = {
     .stage = stage,
     .install = install,
     .mark_dependencies = mark_dependencies,
+    .list_dependencies = list_dependencies,
+    .download = download,
+    .restore = restore,
     .restart = restart,
 };
 

@@ -98,10 +98,22 @@ void pkg_report_missing_versions(const struct pkg_options *options, const struct
 
 char *pkg_check_allowed(const struct pkg_options *options, const char *name, const char *version)
 {
+    if (!pkg_is_approved(options, name, version)) {
+        return xasprintf("the selected updates need %s %s, which is not approved", name, version);
+    }
     return pkg_allows(options, name, version)
                ? NULL
                : xasprintf("the selected updates need %s %s, which Query or Exclude leaves out",
                            name, version);
+}
+
+char *pkg_check_missing_approved(const struct strv *missing)
+{
+    CAU_OWNED char *names = pkg_name_some(missing);
+    return missing->count == 0 ? NULL
+                               : xasprintf("these approved versions are not available, or need a "
+                                           "package that is not approved: %s",
+                                           names);
 }
 
 char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options)
@@ -142,12 +154,16 @@ static bool is_cluster_software(const char *name)
     return pkg_fits_one(patterns, ARRAY_SIZE(patterns), name);
 }
 
-bool pkg_changes_feature_set(const char *name, const char *old, const char *version)
+bool pkg_changes_upstream(const char *old, const char *version)
 {
     const char *before, *after;
     size_t before_size = upstream(old, &before), after_size = upstream(version, &after);
-    return *old != '\0' && is_cluster_software(name) &&
-           (before_size != after_size || memcmp(before, after, before_size) != 0);
+    return before_size != after_size || memcmp(before, after, before_size) != 0;
+}
+
+bool pkg_changes_feature_set(const char *name, const char *old, const char *version)
+{
+    return *old != '\0' && is_cluster_software(name) && pkg_changes_upstream(old, version);
 }
 
 bool pkg_replaces_stack(const char *name, const char *old)

@@ -23,8 +23,10 @@ bool pkg_pattern_matches(const char *pattern, const char *id);
 #define PKG_EXCLUDE "patterns NAME or NAME=VERSION, separated by commas: leave these out"
 
 struct pkg_options {
-    struct strv query;   /* patterns; none = everything */
-    struct strv exclude; /* patterns */
+    struct strv query;    /* patterns; none = everything */
+    struct strv exclude;  /* patterns */
+    struct strv approved; /* NAME=VERSION */
+    bool only_approved;
     cau_msec lock_wait_ms;
     bool security, allow_remove, need_restart;
 };
@@ -46,11 +48,14 @@ bool pkg_is_excluded(const struct pkg_options *options, const char *name);
 bool pkg_is_version_excluded(const struct pkg_options *options, const char *name,
                              const char *version);
 
-/* May this version be installed, if only as a dependency? Not if it is excluded, or if Query names
- * only other versions of the package. */
+/* May this version be installed, if only as a dependency? Not if it is excluded or unapproved, or
+ * if Query names only other versions of the package. */
 bool pkg_allows(const struct pkg_options *options, const char *name, const char *version);
 
-/* Does Query or Exclude name a version of the package? */
+/* True for any version, unless the run is limited to approved ones. */
+bool pkg_is_approved(const struct pkg_options *options, const char *name, const char *version);
+
+/* Do Query, Exclude or the approvals choose among the versions of the package? */
 bool pkg_has_version_pattern(const struct pkg_options *options, const char *name);
 
 /* The values of an argument that is a list, separated by commas or given several times. */
@@ -97,6 +102,11 @@ char *pkg_check_allowed(const struct pkg_options *options, const char *name, con
 
 /* A sentence if these may not be removed; else NULL, after a note that names them. */
 char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options);
+
+/* An error message if there are any such approved NAME=VERSION; else NULL. */
+char *pkg_check_missing_approved(const struct strv *missing);
+
+bool pkg_changes_upstream(const char *old, const char *version);
 
 /* Is it the cluster's own software, in another upstream version than before? */
 bool pkg_changes_feature_set(const char *name, const char *old, const char *version);

@@ -101,7 +101,10 @@ static bool read_patterns(struct strv *ret, const struct plugin_request *request
 
 bool pkg_options_read(struct pkg_options *ret, const struct plugin_request *request)
 {
-    *ret = (struct pkg_options){0};
+    *ret = (struct pkg_options){.only_approved = request->packages.only_approved};
+    for (uint32_t i = 0; i < request->packages.approved_count; i++) {
+        strv_add(&ret->approved, request->packages.approved[i]);
+    }
     ret->lock_wait_ms = plugin_duration(plugin_argument(request, "LockWait", PKG_LOCK_WAIT));
     if (ret->lock_wait_ms < 0) {
         plugin_say_failed(EINVAL, "argument LockWait: must be a duration like 90s or 5m");
@@ -118,6 +121,7 @@ void pkg_options_clear(struct pkg_options *options)
 {
     strv_clear(&options->query);
     strv_clear(&options->exclude);
+    strv_clear(&options->approved);
 }
 
 static bool has_version_for(const struct strv *patterns, const char *name)
@@ -163,16 +167,24 @@ bool pkg_is_version_excluded(const struct pkg_options *options, const char *name
     return !pkg_is_excluded(options, name) && names_version(&options->exclude, name, version);
 }
 
+bool pkg_is_approved(const struct pkg_options *options, const char *name, const char *version)
+{
+    CAU_OWNED char *id = xasprintf("%s=%s", name, version);
+    return !options->only_approved || strv_contains(&options->approved, id);
+}
+
 bool pkg_allows(const struct pkg_options *options, const char *name, const char *version)
 {
     return !pkg_is_excluded(options, name) && !names_version(&options->exclude, name, version) &&
+           pkg_is_approved(options, name, version) &&
            (!has_version_for(&options->query, name) ||
             names_version(&options->query, name, version));
 }
 
 bool pkg_has_version_pattern(const struct pkg_options *options, const char *name)
 {
-    return has_version_for(&options->query, name) || has_version_for(&options->exclude, name);
+    return options->only_approved || has_version_for(&options->query, name) ||
+           has_version_for(&options->exclude, name);
 }
 
 const char *pkg_pin(const struct plugin_request *request, const char *name)

@@ -2,7 +2,7 @@
 #include "real-backend/node/packages/room.h"
 
 #include "real-backend/node/base/job.h"
-#include "real-backend/node/packages/packages.h"
+#include "real-backend/node/packages/undo_record.h"
 
 #include <inttypes.h>
 #include <sys/stat.h>
@@ -101,6 +101,23 @@ void room_begin(struct room *room)
     }
 }
 
+/* Can the kept old packages provide the `lacking` bytes? Only a scan within a run deletes them. */
+static bool reclaim(const struct plugin_request *scan, const struct place *place, uint64_t lacking)
+{
+    CAU_OWNED char *store = node_path(UNDO_ROOT);
+    struct stat about;
+    if (scan == NULL || scan->packages.keep_earlier || stat(store, &about) < 0 ||
+        about.st_dev != place->device || undo_store_size() < lacking) {
+        return false;
+    }
+    if (*scan->run != '\0') {
+        undo_delete_files("");
+    }
+    plugin_say_note("no-undo", "the updates need the space of the old packages in " UNDO_ROOT
+                               ", so no run can be undone afterwards");
+    return true;
+}
+
 char *room_end(struct room *room)
 {
     CAU_TEXT(lacking);
@@ -111,7 +128,7 @@ char *room_end(struct room *room)
         uint64_t there = statvfs(place->path, &about) == 0
                              ? (uint64_t)about.f_bavail * about.f_frsize
                              : UINT64_MAX;
-        if (needed > 0 && there < needed) {
+        if (needed > 0 && there < needed && !reclaim(room->scan, place, needed - there)) {
             cau_text_item(&lacking, "; ", "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
                           place->path, there >> 20, (needed + MIB - 1) / MIB);
         }

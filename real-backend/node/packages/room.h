@@ -19,9 +19,10 @@ struct place {
 struct room {
     struct place *list;
     uint32_t count;
+    const struct plugin_request *scan; /* if set, the files kept for a rollback give way to it */
 };
 
-/* `room` is all zero before. */
+/* `room` is all zero before, except for `scan`. */
 void room_begin(struct room *room);
 struct place *room_place(struct room *room, const char *path, dev_t device);
 

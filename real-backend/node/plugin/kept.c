@@ -80,3 +80,15 @@ void plugin_kept_say(const char *run, const char *plugin,
     }
     free(kept.list);
 }
+
+static void note_change(void *changed, const struct wire_update *update)
+{
+    *(bool *)changed |= !streq(update->id, PKG_RESTART_ID);
+}
+
+bool plugin_kept_changes(const char *run, const char *plugin)
+{
+    bool changed = false;
+    plugin_kept_say(run, plugin, note_change, &changed);
+    return changed;
+}

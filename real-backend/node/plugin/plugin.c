@@ -257,6 +257,7 @@ void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step 
         .skip_checks = asked->skip_checks,
         .packages = asked->packages,
     };
+    request.packages.keep_earlier = asked->marked_runs != NULL;
     struct plugin_order order = {
         .name = wire_text(asked->plugin),
         .request = &request,

@@ -209,6 +209,8 @@ uint64_t plugin_digest(const char *text);
 /* Nothing happens where `run` is no run's id. */
 void plugin_kept_add(const char *run, const char *plugin, const struct wire_update *update);
 bool plugin_kept_any(const char *run, const char *plugin);
+/* Did the run install, or try to, anything but PKG_RESTART_ID? */
+bool plugin_kept_changes(const char *run, const char *plugin);
 void plugin_kept_say(const char *run, const char *plugin,
                      void (*update)(void *ctx, const struct wire_update *update), void *ctx);
 

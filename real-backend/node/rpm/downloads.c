@@ -3,10 +3,10 @@
 
 #include <fts.h>
 
-void rpm_downloads(struct strv *ret, const struct rpm_list *packages)
+void rpm_downloads(struct strv *ret, const char *directory, const struct rpm_list *packages)
 {
     STRV names = {0};
-    char cache[] = RPM_CACHE;
+    CAU_OWNED char *cache = xstrdup(directory);
     for (uint32_t i = 0; i < packages->count; i++) {
         const struct rpm_package *package = &packages->list[i];
         strv_addf(&names, "%s-%s.%s.rpm", package->name, rpm_without_epoch(package->version),

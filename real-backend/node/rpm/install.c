@@ -102,7 +102,7 @@ static bool is_exact(struct work *work, const struct rpm_batch *batch, struct rp
 /* The end of the line that says that a script of this package failed, or NULL. rpm says
  * "%post(a-2-1.noarch) scriptlet failed, exit status 3"; zypper, of the scripts that it runs
  * itself, "a-2-1.noarch.rpm %posttrans script failed (returned 3)". */
-static const char *script_failure(const char *said, const struct rpm_package *package)
+const char *rpm_script_failure(const char *said, const struct rpm_package *package)
 {
     CAU_OWNED char *by_rpm =
         xasprintf("(%s-%s.%s) scriptlet failed", package->name, package->version, package->arch);
@@ -132,7 +132,7 @@ static void report_failure(const struct work *work, uint32_t index)
 {
     const struct rpm_task *task = work->task;
     const struct rpm_package *package = &work->asked.list[index];
-    const char *script = script_failure(wire_text(work->said), package);
+    const char *script = rpm_script_failure(wire_text(work->said), package);
     bool there = rpm_has(&task->state.installed, package->id);
     struct wire_update update = {.id = task->request->updates[index].id,
                                  .outcome = CAU_UPDATE_FAILED};
@@ -186,7 +186,7 @@ static void report_state(const struct work *work, bool restart)
         } else {
             report_failure(work, i);
         }
-        any = any || whole || script_failure(wire_text(work->said), package) != NULL;
+        any = any || whole || rpm_script_failure(wire_text(work->said), package) != NULL;
     }
     conclude(work->task, any);
 }
@@ -194,8 +194,8 @@ static void report_state(const struct work *work, bool restart)
 /* ---- installing ---- */
 
 /* Writes down what is unfinished: of `batch` those in `open`, and what was so besides. */
-static bool note_begun(struct rpm_task *task, const struct rpm_list *batch,
-                       const struct rpm_list *open)
+bool rpm_note_begun(struct rpm_task *task, const struct rpm_list *batch,
+                    const struct rpm_list *open)
 {
     CAU_TEXT(text);
     for (uint32_t i = 0; i < task->state.unfinished.count; i++) {
@@ -283,7 +283,7 @@ static void mark_dependencies(struct rpm_task *task, const struct rpm_list *depe
             strv_add(&keys, dependencies->list[i].key);
         }
     }
-    if (keys.count > 0 && task->manager->mark_dependencies != NULL) {
+    if (keys.count > 0) {
         task->manager->mark_dependencies(task, &keys);
     }
 }
@@ -295,13 +295,14 @@ static void install_batch(struct work *work, const struct rpm_batch *batch)
     RPM_LIST open = {0}, dependencies = {0};
     RPM_PLAN plan = {0};
     if (!is_exact(work, batch, &plan) || (!batch->again && !find_advised(work, packages)) ||
-        pkg_asked_to_end() || !note_begun(task, packages, packages) ||
+        pkg_asked_to_end() || !rpm_note_begun(task, packages, packages) ||
         (batch->again && !remove_leftovers(task, packages))) {
         return;
     }
     find_dependencies(&dependencies, &task->state, &plan);
     CAU_OWNED char *unsatisfied = rpm_dependencies();
     size_t told = strlen(wire_text(work->said));
+    undo_begin_phase(task->request->run, UNDO_INSTALLING);
     bool good = task->manager->install(task, batch);
     rpm_note_broken(unsatisfied);
     cau_replace(&work->said,
@@ -313,11 +314,11 @@ static void install_batch(struct work *work, const struct rpm_batch *batch)
         !good && (killed || batch->again || strstr(work->said, "scripts skipped") != NULL);
     for (uint32_t i = 0; i < packages->count; i++) {
         if (doubtful || (trigger && rpm_is_kernel(&task->state, packages->list[i].name)) ||
-            script_failure(work->said, &packages->list[i]) != NULL) {
+            rpm_script_failure(work->said, &packages->list[i]) != NULL) {
             rpm_add_copy(&open, &packages->list[i]);
         }
     }
-    note_begun(task, packages, &open);
+    rpm_note_begun(task, packages, &open);
     rpm_check(task, rpm_state_read(&task->state));
     mark_dependencies(task, &dependencies);
 }
@@ -336,6 +337,8 @@ void rpm_install(struct rpm_task *task)
             install_batch(&work, &work.batches[i]);
         }
     }
+    struct undo undo = rpm_undo(task);
+    undo_report_removals(&undo);
     bool ask = work.said != NULL && task->options.need_restart;
     CAU_OWNED char *reason = ask ? task->manager->restart(task) : NULL;
     if (reason != NULL) {
@@ -357,6 +360,9 @@ void rpm_stage(struct rpm_task *task)
         if (batch->packages.count > 0 && is_exact(&work, batch, &plan) &&
             task->manager->stage(task, batch)) {
             rpm_list_done(&batch->packages);
+            if (i == UPDATES) {
+                rpm_undo_prepare(task, &plan);
+            }
         }
     }
     for (uint32_t i = 0; i < work.asked.count; i++) {

@@ -7,7 +7,7 @@
 #define NODE_RPM_H
 
 #include "real-backend/node/base/job.h"
-#include "real-backend/node/packages/packages.h"
+#include "real-backend/node/packages/undo.h"
 
 /* Downloads are kept apart from the tools' own caches, which anybody's installation empties. */
 #define RPM_CACHE "/var/cache/caucus"
@@ -58,10 +58,14 @@ bool rpm_brings_fix(const struct rpm_package *package, const struct rpm_list *in
 
 struct rpm_state {
     struct rpm_list installed;
-    struct rpm_list kernels;    /* those that say that they are a kernel or a part of one */
-    struct rpm_list unfinished; /* those in RPM_BEGUN, and those that have a leftover */
-    struct rpm_list leftovers;  /* old versions that an interrupted transaction did not remove */
+    struct rpm_list kernels;      /* those that say that they are a kernel or a part of one */
+    struct rpm_list multiversion; /* those of which several versions may be installed */
+    struct rpm_list unfinished;   /* those in RPM_BEGUN, and those that have a leftover */
+    struct rpm_list leftovers;    /* old versions that an interrupted transaction did not remove */
 };
+
+/* Adds the packages that `rpm -q` finds. `more` may be NULL. Returns NULL or a message. */
+char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *more);
 
 /* Replaces `state`, which is all zero at first. NULL, or a sentence. */
 char *rpm_state_read(struct rpm_state *state);
@@ -105,6 +109,8 @@ struct rpm_task {
     const char *variable;           /* NAME=VALUE for the next tools, or NULL */
     struct strv dead, alive;        /* repositories, if a refresh has found a dead one */
     struct rpm_list security_fixes; /* of a scan */
+    struct rpm_list old_versions;   /* see rpm_undo_find_versions */
+    cau_msec limit_ms;              /* for the next tools; 0 = none */
     struct rpm_state state;
     struct cau_text output; /* of the last tool */
     char *errors;           /* likewise */
@@ -136,8 +142,8 @@ void rpm_recall_sources(struct rpm_task *task);
 
 /* ---- staged files (downloads.c) ---- */
 
-/* Adds the paths of those that are in RPM_CACHE. */
-void rpm_downloads(struct strv *ret, const struct rpm_list *packages);
+/* Adds the paths of those that are below a directory. */
+void rpm_downloads(struct strv *ret, const char *directory, const struct rpm_list *packages);
 
 /* ---- what a package manager adds ---- */
 
@@ -162,6 +168,12 @@ struct rpm_batch {
     bool again; /* they are installed, and are to be installed once more */
 };
 
+/* The transaction of a rollback. */
+struct rpm_restore {
+    struct strv files;
+    struct rpm_list removals;
+};
+
 struct rpm_manager {
     const char *name;
     int locked;           /* its exit code when somebody else has its lock */
@@ -184,18 +196,42 @@ struct rpm_manager {
     bool (*stage)(struct rpm_task *task, const struct rpm_batch *batch);
     /* True also if a script failed after its package was unpacked. */
     bool (*install)(struct rpm_task *task, const struct rpm_batch *batch);
-    /* Records that these are installed only because others need them. NULL: the tool cannot. */
+    /* Records that these are installed only because others need them. */
     void (*mark_dependencies)(struct rpm_task *task, const struct strv *keys);
+    /* Adds the keys of the packages that are so marked. */
+    bool (*list_dependencies)(struct rpm_task *task, struct strv *ret);
+    /* Downloads those of these installed versions that a repository has. */
+    bool (*download)(struct rpm_task *task, const struct rpm_list *packages, const char *directory);
+    /* Runs the transaction; as a dry run if `ret` is not NULL. */
+    bool (*restore)(struct rpm_task *task, const struct rpm_restore *restore, struct rpm_plan *ret);
     /* Why the node needs a restart, malloc'd, or NULL. */
     char *(*restart)(struct rpm_task *task);
 };
 
 extern const struct rpm_manager dnf_manager, zypper_manager;
 
+/* ---- rollbacks (undo.c) ---- */
+
+struct undo rpm_undo(struct rpm_task *task);
+void rpm_undo_prepare(struct rpm_task *task, const struct rpm_plan *plan);
+
+/* The first looks up the old versions that the repositories have. The second then returns
+ * wire_update.undo_obstacle for a change, malloc'd. */
+bool rpm_undo_find_versions(struct rpm_task *task, const struct rpm_plan *plan);
+char *rpm_undo_predict(const struct rpm_task *task, const struct rpm_plan *plan,
+                       const struct rpm_package *change);
+
+/* What a rollback shares with scan.c and install.c, which describe them. */
+char *rpm_room_lacks(const struct rpm_state *state, const struct rpm_plan *plan,
+                     const struct plugin_request *scan);
+bool rpm_note_begun(struct rpm_task *task, const struct rpm_list *batch,
+                    const struct rpm_list *open);
+const char *rpm_script_failure(const char *said, const struct rpm_package *package);
+
 /* ---- the plug-in ---- */
 
 #define RPM_VERBS     5
-#define RPM_ARGUMENTS 11 /* the first is only for dnf, and the last only for zypper */
+#define RPM_ARGUMENTS 13 /* the first is only for dnf, and the last only for zypper */
 extern const char *const rpm_verbs[RPM_VERBS];
 extern const struct plugin_argument rpm_arguments[RPM_ARGUMENTS];
 

@@ -21,10 +21,38 @@ static bool is_installed(const struct rpm_task *task, const char *name)
     return false;
 }
 
-static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
+/* Each approved update of an installed package must be offered, unless the node holds the package
+ * or the arguments leave it out. */
+static bool check_approved(struct rpm_task *task, const struct rpm_plan *all,
+                           const struct strv *held)
+{
+    const struct pkg_options *options = &task->options;
+    RPM_LIST approved = {0};
+    STRV missing = {0};
+    for (uint32_t i = 0; i < task->request->packages.approved_count; i++) {
+        rpm_add_id(&approved, task->request->packages.approved[i]);
+    }
+    for (uint32_t i = 0; i < approved.count; i++) {
+        const struct rpm_package *package = &approved.list[i];
+        const struct rpm_package *here = rpm_newest(&task->state.installed, package);
+        if (here == NULL || !pkg_is_queried(options, package->name) ||
+            !pkg_allows(options, package->name, package->version) ||
+            strv_contains(held, package->name)) {
+            continue;
+        }
+        if (!rpm_has(&approved, here->id) && rpm_compare(here->version, package->version) < 0 &&
+            rpm_newest(&all->changes, package) == NULL &&
+            rpm_newest(&all->removed, package) == NULL) {
+            strv_add(&missing, package->id);
+        }
+    }
+    return rpm_check(task, pkg_check_missing_approved(&missing));
+}
+
+static bool say_held(struct rpm_task *task, const struct rpm_plan *all, struct strv *held)
 {
     RPM_LIST newer = {0};
-    STRV patterns = {0}, held = {0}, kept = {0}, excluded = {0}, unlicensed = {0};
+    STRV patterns = {0}, kept = {0}, excluded = {0}, unlicensed = {0}, unapproved = {0};
     if (!task->manager->newer(task, all, &newer, &patterns)) {
         return false;
     }
@@ -40,7 +68,7 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
             continue;
         }
         strv_add_once(pkg_is_excluded(&task->options, name) ? &excluded
-                      : pkg_words_fit(&patterns, name)      ? &held
+                      : pkg_words_fit(&patterns, name)      ? held
                                                             : &kept,
                       name);
     }
@@ -59,12 +87,19 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all)
         const struct rpm_package *package = &task->hidden.list[i];
         const struct rpm_package *change = rpm_newest(&all->changes, package);
         CAU_OWNED char *id = xasprintf("%s=%s", package->name, package->version);
-        if (pkg_is_version_excluded(&task->options, package->name, package->version) &&
-            (change == NULL || rpm_compare(change->version, package->version) < 0)) {
+        if (change != NULL && rpm_compare(change->version, package->version) >= 0) {
+            continue;
+        }
+        if (pkg_is_version_excluded(&task->options, package->name, package->version)) {
             strv_add_once(&excluded, id);
+        } else if (!pkg_is_approved(&task->options, package->name, package->version) &&
+                   rpm_newest(&task->hidden, package) == package &&
+                   pkg_is_queried(&task->options, package->name)) {
+            strv_add_once(&unapproved, id);
         }
     }
-    pkg_say_names("held", "locked or excluded, not updated", &held);
+    pkg_say_names("unapproved", "not approved", &unapproved);
+    pkg_say_names("held", "locked or excluded, not updated", held);
     pkg_say_names("kept", "kept back by dependencies, vendor or priority", &kept);
     pkg_say_names("excluded", "excluded from this run", &excluded);
     pkg_say_names("blocked", "a licence must be agreed to (AgreeToLicenses=true)", &unlicensed);
@@ -208,6 +243,7 @@ static bool plan_all(struct rpm_task *task, struct rpm_plan *ret)
     uint32_t hidden;
     strip_architectures(&task->options.query, &task->state.installed);
     strip_architectures(&task->options.exclude, &task->state.installed);
+    strip_architectures(&task->options.approved, &task->state.installed);
     freeze_excluded(task, &task->state.installed);
     do {
         hidden = task->hidden.count;
@@ -380,9 +416,10 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan, struct pkg_drif
 /* ---- the offer ---- */
 
 /* A first estimate: rpm counts exactly when the packages are staged, but for the initrd. */
-static char *room_lacks(const struct rpm_state *state, const struct rpm_plan *plan)
+char *rpm_room_lacks(const struct rpm_state *state, const struct rpm_plan *plan,
+                     const struct plugin_request *scan)
 {
-    struct room room = {0};
+    struct room room = {.scan = scan};
     bool kernel = false;
     for (uint32_t i = 0; i < plan->changes.count; i++) {
         kernel = kernel || rpm_is_kernel(state, plan->changes.list[i].name);
@@ -395,8 +432,8 @@ static char *room_lacks(const struct rpm_state *state, const struct rpm_plan *pl
     return room_end(&room);
 }
 
-static void offer_change(const struct rpm_task *task, const struct rpm_package *change,
-                         const struct rpm_list *restart_fixes)
+static void offer_change(const struct rpm_task *task, const struct rpm_plan *plan,
+                         const struct rpm_package *change, const struct rpm_list *restart_fixes)
 {
     const struct rpm_package *here = rpm_newest(&task->state.installed, change);
     const char *old = here == NULL ? "" : here->version;
@@ -404,6 +441,7 @@ static void offer_change(const struct rpm_task *task, const struct rpm_package *
                    rpm_brings_fix(change, &task->state.installed, restart_fixes);
     CAU_OWNED char *title = xasprintf("%s %s", change->name, change->version);
     CAU_OWNED char *now = xasprintf("now %s", old);
+    CAU_OWNED char *obstacle = rpm_undo_predict(task, plan, change);
     plugin_say_update(&(struct wire_update){
         .id = change->id,
         .name = change->key,
@@ -411,6 +449,7 @@ static void offer_change(const struct rpm_task *task, const struct rpm_package *
         .title = title,
         .description = here == NULL ? "new on this node" : now,
         .previous = old,
+        .undo_obstacle = obstacle,
         .security = rpm_brings_fix(change, &task->state.installed, &task->security_fixes),
         .size = change->size,
         .restart = restart,
@@ -437,11 +476,12 @@ static void offer_repair(const struct rpm_state *state, const struct rpm_package
 
 static bool look(struct rpm_task *task, struct rpm_plan *ret)
 {
-    STRV losses = {0};
+    STRV losses = {0}, held = {0};
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
-        !plan_all(task, ret) || !say_held(task, ret) || !narrow(task, ret, &drift) ||
-        !check_versions(task, &ret->changes) || !spares_excluded(task, &ret->removed)) {
+        !plan_all(task, ret) || !say_held(task, ret, &held) || !check_approved(task, ret, &held) ||
+        !narrow(task, ret, &drift) || !check_versions(task, &ret->changes) ||
+        !spares_excluded(task, &ret->removed)) {
         return false;
     }
     report_unmatched(task, ret);
@@ -469,7 +509,9 @@ void rpm_scan(struct rpm_task *task)
 {
     RPM_PLAN plan = {0};
     RPM_LIST restart_fixes = {0};
-    if (!look(task, &plan) ||
+    struct undo undo = rpm_undo(task);
+    undo_report_removals(&undo);
+    if (!look(task, &plan) || !rpm_undo_find_versions(task, &plan) ||
         (plan.changes.count > 0 &&
          (!task->manager->restart_fixes(task, &restart_fixes) || !find_security_fixes(task)))) {
         plugin_say_failed(task->error, "%s", task->why);
@@ -477,13 +519,13 @@ void rpm_scan(struct rpm_task *task)
     }
     CAU_OWNED char *unfit = task->request->skip_checks || plan.changes.count == 0
                                 ? NULL
-                                : room_lacks(&task->state, &plan);
+                                : rpm_room_lacks(&task->state, &plan, task->request);
     if (unfit != NULL) {
         plugin_say_unfit(unfit);
         return;
     }
     for (uint32_t i = 0; i < plan.changes.count; i++) {
-        offer_change(task, &plan.changes.list[i], &restart_fixes);
+        offer_change(task, &plan, &plan.changes.list[i], &restart_fixes);
     }
     for (uint32_t i = 0; i < task->state.unfinished.count; i++) {
         if (rpm_newest(&plan.changes, &task->state.unfinished.list[i]) == NULL) {

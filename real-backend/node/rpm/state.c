@@ -16,7 +16,7 @@
 #define MULTIVERSION "/etc/zypp/multiversion.d"
 
 /* The exit code counts the arguments that found nothing; a damaged database may give 0. */
-static char *query(struct rpm_list *ret, const char *arguments, const struct strv *more)
+char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *more)
 {
     STRV argv = {0};
     strv_split(&argv, QUERY, " ");
@@ -27,13 +27,13 @@ static char *query(struct rpm_list *ret, const char *arguments, const struct str
     if (rc < 0) {
         return xasprintf("rpm cannot be started: %s", strerror(-rc));
     }
+    rpm_add_lines(ret, tool.output);
     if (tool.status > 128 || strstr(tool.errors, "error: ") != NULL) {
         CAU_OWNED char *words =
             plugin_words(tool.errors, strlen(tool.errors), PLUGIN_CAUSE_MAX, true);
         return xasprintf("rpm cannot read its database: %s",
                          tool.status > 128 ? "no answer" : words);
     }
-    rpm_add_lines(ret, tool.output);
     return NULL;
 }
 
@@ -67,10 +67,10 @@ static char *query_multiversion(struct rpm_list *ret)
         CAU_OWNED char *path = xasprintf(MULTIVERSION "/%s", files.list[i]);
         rpm_read_setting(&configured, path, NULL);
     }
-    return query(ret,
-                 "--whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
-                 "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)",
-                 &configured);
+    return rpm_query(ret,
+                     "--whatprovides -- kernel kernel-PAE installonlypkg(kernel) "
+                     "installonlypkg(kernel-module) installonlypkg(vm) multiversion(kernel)",
+                     &configured);
 }
 
 bool rpm_is_kernel(const struct rpm_state *state, const char *name)
@@ -121,18 +121,18 @@ static bool overlap(const struct rpm_package *a, const struct rpm_package *b)
 
 char *rpm_state_read(struct rpm_state *state)
 {
-    RPM_LIST begun = {0}, multiversion = {0};
+    RPM_LIST begun = {0};
     CAU_OWNED char *text = node_read(RPM_BEGUN);
     rpm_state_done(state);
     rpm_add_lines(&begun, wire_text(text));
-    char *why = query(&state->installed, "-a", NULL);
-    why = why != NULL ? why : query_multiversion(&multiversion);
-    why = why != NULL ? why : query(&state->kernels, KERNELS, NULL);
+    char *why = rpm_query(&state->installed, "-a", NULL);
+    why = why != NULL ? why : query_multiversion(&state->multiversion);
+    why = why != NULL ? why : rpm_query(&state->kernels, KERNELS, NULL);
     for (uint32_t i = 0; why == NULL && i < state->installed.count; i++) {
         const struct rpm_package *package = &state->installed.list[i];
         const struct rpm_package *newest = rpm_newest(&state->installed, package);
         bool left = rpm_compare(package->version, newest->version) < 0 &&
-                    rpm_newest(&multiversion, package) == NULL &&
+                    rpm_newest(&state->multiversion, package) == NULL &&
                     (rpm_has(&begun, newest->id) || overlap(package, newest));
         if (left) {
             rpm_add_copy(&state->leftovers, package);
@@ -154,6 +154,7 @@ void rpm_state_done(struct rpm_state *state)
 {
     rpm_list_done(&state->installed);
     rpm_list_done(&state->kernels);
+    rpm_list_done(&state->multiversion);
     rpm_list_done(&state->unfinished);
     rpm_list_done(&state->leftovers);
 }

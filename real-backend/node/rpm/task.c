@@ -28,6 +28,8 @@ const struct plugin_argument rpm_arguments[] = {
     {"LockWait", PKG_LOCK_WAIT, "how long to wait while another program installs packages", false},
     {"AllowRemove", "false", "true: updates may remove packages", false},
     {"NeedRestart", "true", "true: ask the package manager whether the node must restart", false},
+    {PLUGIN_UNDO, "", UNDO_HELP, false},
+    {"UndoAnyway", "", UNDO_ANYWAY_HELP, false},
     {"AgreeToLicenses", "false", "true: agree to the licences that updates ask for", false},
 };
 
@@ -49,6 +51,7 @@ static void run_once(struct rpm_task *task, const struct strv *argv)
     const char *const env[] = {task->variable, NULL};
     NODE_TOOL tool = {.argv = (const char *const *)argv->list,
                       .env = env,
+                      .limit_ms = task->limit_ms,
                       .grace_ms = END_GRACE_MS,
                       .line = on_line,
                       .ctx = task};
@@ -176,6 +179,7 @@ void rpm_task_clear(struct rpm_task *task)
     strv_clear(&task->frozen);
     strv_clear(&task->unlicensed);
     rpm_list_done(&task->hidden);
+    rpm_list_done(&task->old_versions);
     rpm_list_done(&task->security_fixes);
     strv_clear(&task->advisories);
     strv_clear(&task->severities);
@@ -201,7 +205,12 @@ void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *
         read_dead_source(&task) &&
         pkg_one_of(request, "AgreeToLicenses", "false", "true", "false", &task.agree_to_licenses) &&
         (request->verb == PLUGIN_PROBE || pkg_is_root(manager->name))) {
-        (pkg_is_restart_request(request) ? answer_restart : answers[request->verb])(&task);
+        if (undo_is_requested(request) && request->verb != PLUGIN_PROBE) {
+            struct undo undo = rpm_undo(&task);
+            undo_answer(&undo);
+        } else {
+            (pkg_is_restart_request(request) ? answer_restart : answers[request->verb])(&task);
+        }
     }
     rpm_task_clear(&task);
 }

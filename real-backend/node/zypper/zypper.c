@@ -1,4 +1,5 @@
 /* The plug-in zypper: its commands, and what they print. The rest is in rpm/. */
+#include "core/util/file.h"
 #include "real-backend/node/base/xml.h"
 #include "real-backend/node/packages/restart.h"
 #include "real-backend/node/zypper/locks.h"
@@ -6,6 +7,8 @@
 #include <errno.h>
 
 #define CACHE RPM_CACHE "/zypper"
+#define AUTOMATIC                                                                                  \
+    "/var/lib/zypp/AutoInstalled" /* a name on each line; zypper has no command for it */
 #define AGREE "--auto-agree-with-licenses"
 
 /* Exit codes, see zypper(8). */
@@ -142,7 +145,8 @@ static void read_packages(struct rpm_list *ret, const char *at, const char *open
                        *arch = node_xml_attribute(at, "arch");
         CAU_OWNED char *version = node_xml_attribute(at, "edition");
         CAU_OWNED char *id = xasprintf("%s.%s=%s", name, arch, version);
-        if ((node_xml_attribute_is(at, "type", "package") ||
+        if (!node_xml_attribute_is(at, "repository", "(System Packages)") &&
+            (node_xml_attribute_is(at, "type", "package") ||
              node_xml_attribute_is(at, "kind", "package")) &&
             !rpm_has(ret, id)) {
             rpm_add(ret, name, arch, version);
@@ -288,6 +292,10 @@ static bool plan(struct rpm_task *task, const struct rpm_batch *batch, struct rp
         }
     } while (batch == NULL && freeze_unlicensed(task));
     read_summary(ret, task->output.data);
+    /* zypper does not report which new package replaces a removed one */
+    for (uint32_t i = 0; ret->removed.count > 0 && i < ret->changes.count; i++) {
+        strv_add(&ret->replacing, ret->changes.list[i].name);
+    }
     return succeeded(task, "zypper");
 }
 
@@ -360,7 +368,7 @@ static bool test_downloads(struct rpm_task *task, const struct rpm_list *package
     STRV test = {0};
     strv_split(&test, "rpm -U --test --nodeps --nosignature --replacepkgs --oldpackage", " ");
     uint32_t bare = test.count;
-    rpm_downloads(&test, packages);
+    rpm_downloads(&test, RPM_CACHE, packages);
     if (test.count == bare) {
         return true;
     }
@@ -374,9 +382,76 @@ static bool stage(struct rpm_task *task, const struct rpm_batch *batch)
     return succeeded(task, "zypper") && test_downloads(task, &batch->packages);
 }
 
+static bool list_dependencies(struct rpm_task *task, struct strv *ret)
+{
+    STRV names = {0};
+    rpm_read_setting(&names, AUTOMATIC, NULL);
+    for (uint32_t i = 0; i < task->state.installed.count; i++) {
+        if (strv_contains(&names, task->state.installed.list[i].name)) {
+            strv_add(ret, task->state.installed.list[i].key);
+        }
+    }
+    return true;
+}
+
+static void mark_dependencies(struct rpm_task *task, const struct strv *keys)
+{
+    STRV lines = {0};
+    CAU_OWNED char *old = cau_read_path(AUTOMATIC, NODE_OUTPUT_MAX, NULL);
+    (void)task;
+    strv_split(&lines, wire_text(old), "\n");
+    for (uint32_t i = 0; i < keys->count; i++) {
+        const char *key = keys->list[i];
+        CAU_OWNED char *name = xstrndup(key, (size_t)(strrchr(key, '.') - key));
+        strv_add_once(&lines, name);
+    }
+    strv_add(&lines, "");
+    CAU_OWNED char *text = strv_join(&lines, "\n");
+    int rc = keys->count > 0 ? cau_file_replace(AUTOMATIC, 0644, text, strlen(text)) : 0;
+    if (rc < 0) {
+        plugin_say_note("marks", "cannot write " AUTOMATIC ": %s", strerror(-rc));
+    }
+}
+
+/* zypper takes every package on its command line for the user's choice. */
 static bool install(struct rpm_task *task, const struct rpm_batch *batch)
 {
+    STRV automatic = {0};
+    list_dependencies(task, &automatic);
     call_batch(task, "install", batch);
+    mark_dependencies(task, &automatic);
+    return succeeded(task, "zypper");
+}
+
+static bool download(struct rpm_task *task, const struct rpm_list *packages, const char *directory)
+{
+    STRV argv = {0};
+    strv_split(&argv, "zypper --non-interactive --no-refresh --pkg-cache-dir", " ");
+    strv_add(&argv, directory);
+    strv_add(&argv, "download");
+    for (uint32_t i = 0; i < packages->count; i++) {
+        strv_add(&argv, packages->list[i].id);
+    }
+    rpm_call(task, &argv);
+    return task->status == NOT_FOUND || succeeded(task, "zypper download");
+}
+
+/* The files were checked by the rules of their repository when they were downloaded. */
+static bool restore(struct rpm_task *task, const struct rpm_restore *transaction,
+                    struct rpm_plan *ret)
+{
+    STRV more = {0};
+    strv_split(&more, ret != NULL ? "--xmlout install --dry-run" : "install", " ");
+    strv_split(&more, "--oldpackage --allow-unsigned-rpm --no-recommends --no-force-resolution --",
+               " ");
+    strv_add_all(&more, &transaction->files);
+    for (uint32_t i = 0; i < transaction->removals.count; i++) {
+        strv_addf(&more, "-%s", transaction->removals.list[i].id);
+    }
+    call(task, "--no-refresh", &more);
+    if (ret != NULL) {
+        read_summary(ret, task->output.data);
+    }
     return succeeded(task, "zypper");
 }
 
@@ -409,6 +484,10 @@ const struct rpm_manager zypper_manager = {
     .restart_fixes = restart_fixes,
     .stage = stage,
     .install = install,
+    .mark_dependencies = mark_dependencies,
+    .list_dependencies = list_dependencies,
+    .download = download,
+    .restore = restore,
     .restart = restart,
 };
 

@@ -1,0 +1,316 @@
+/* See undo.h. The context of the manager is a struct apt_work. */
+#include "real-backend/node/apt/undo.h"
+
+#include "core/util/file.h"
+
+#include <fnmatch.h>
+#include <sys/stat.h>
+#include <sys/utsname.h>
+#include <unistd.h>
+
+#define ARCHIVES  "/var/cache/apt/archives"
+#define DOWNLOADS ARCHIVES "/partial/caucus" /* apt's unprivileged user can reach it */
+
+/* Without sources apt can use nothing but the kept files. */
+#define RESTORE                                                                                    \
+    "-oDir::Etc::SourceList=/dev/null -oDir::Etc::SourceParts=/dev/null -oDir::Cache::pkgcache= "  \
+    "-oDir::Cache::srcpkgcache= -oAPT::Get::AutomaticRemove=false -oAPT::Get::Purge=false "        \
+    "-q --allow-downgrades --no-install-recommends --reinstall --fix-broken "                      \
+    "-oDpkg::Options::=--force-confdef -oDpkg::Options::=--force-confold"
+
+/* Runs a command, and adds the lines of its output to `ret` unless that is NULL. */
+static char *run_command(const struct apt_work *work, const char *command,
+                         const struct strv *arguments, struct strv *ret)
+{
+    STRV argv = {0};
+    NODE_TOOL tool = {0};
+    strv_split(&argv, command, " ");
+    strv_add_all(&argv, arguments);
+    apt_call(&tool, &argv, work->options, NULL, NULL);
+    if (ret != NULL) {
+        strv_split(ret, tool.output, "\n");
+    }
+    return tool.status == 0 ? NULL : apt_sentence(command, &tool);
+}
+
+static char *list_installed(void *context, struct undo_list *ret)
+{
+    struct apt_work *work = context;
+    apt_state_done(&work->state);
+    char *why = apt_state_read(&work->state);
+    for (uint32_t i = 0; i < work->state.count; i++) {
+        const struct apt_package *package = &work->state.list[i];
+        if (apt_is_present(package)) {
+            undo_list_add(
+                ret, (struct undo_package){.name = package->name,
+                                           .version = package->version,
+                                           .size = package->installed,
+                                           .unfinished = !streq(package->status, "installed")});
+        }
+    }
+    return why;
+}
+
+static char *list_automatic(void *context, struct strv *ret)
+{
+    return run_command(context, "apt-mark showauto", NULL, ret);
+}
+
+/* ---- keeping the old files ---- */
+
+/* apt-get downloads nothing if one version is in no repository, so those are left out. Returns
+ * false if some file may be incomplete. */
+static bool download(const struct apt_work *work, const struct undo_list *wanted)
+{
+    STRV names = {0}, rows = {0}, ids = {0}, argv = {0};
+    struct stat owner;
+    uint64_t size = 0;
+    for (uint32_t i = 0; i < wanted->count; i++) {
+        strv_add(&names, wanted->items[i].name);
+        size += wanted->items[i].size;
+    }
+    free(run_command(work, "apt-cache madison", &names, &rows));
+    for (uint32_t i = 0; i < rows.count; i++) { /* "NAME | VERSION | SOURCE Packages" */
+        STRV row = {0};
+        strv_split(&row, rows.list[i], " |");
+        if (row.count > 2 && ends_with(rows.list[i], "Packages") &&
+            undo_find(wanted, row.list[0], row.list[1]) != NULL) {
+            strv_addf(&ids, "%s=%s", row.list[0], row.list[1]);
+        }
+    }
+    if (ids.count == 0 || !undo_has_space(ARCHIVES, size) ||
+        stat(ARCHIVES "/partial", &owner) < 0 || cau_make_dirs(DOWNLOADS, 0700) < 0 ||
+        lchown(DOWNLOADS, owner.st_uid, owner.st_gid) < 0) {
+        return false;
+    }
+    strv_split(&argv, "env -C " DOWNLOADS " apt-get -q download", " ");
+    strv_add_all(&argv, &ids);
+    NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = UNDO_DOWNLOAD_MS};
+    return node_tool_run(&tool) == 0 && tool.status == 0;
+}
+
+static bool succeeds(const char *const *argv)
+{
+    CAU_OWNED char *output = node_tool_output((struct node_tool){.argv = argv});
+    return output != NULL;
+}
+
+/* The package's file in one of apt's directories, malloc'd; NULL if it is not there. */
+static char *find_file(const char *directory, const struct apt_package *package)
+{
+    const char *version = package->version, *colon = strchr(version, ':');
+    CAU_OWNED char *escaped =
+        colon == NULL ? xstrdup(version)
+                      : xasprintf("%.*s%%3a%s", (int)(colon - version), version, colon + 1);
+    CAU_OWNED char *path =
+        xasprintf("%s/%.*s_%s_%s.deb", directory, (int)strcspn(package->name, ":"), package->name,
+                  escaped, package->arch);
+    return access(path, R_OK) == 0 ? xstrdup(path) : NULL;
+}
+
+static bool copy_original(const struct apt_package *package, bool downloaded, const char *path)
+{
+    CAU_OWNED char *file = downloaded ? find_file(DOWNLOADS, package) : NULL;
+    if (file == NULL) {
+        file = find_file(ARCHIVES, package);
+        if (file == NULL ||
+            !succeeds((const char *const[]){"dpkg-deb", "--contents", file, NULL})) {
+            return false;
+        }
+    }
+    if (link(file, path) == 0 || succeeds((const char *const[]){"cp", file, path, NULL})) {
+        return true;
+    }
+    unlink(path);
+    return false;
+}
+
+static void fetch(void *context, const struct undo_record *record, const struct undo_list *wanted)
+{
+    const struct apt_work *work = context;
+    bool downloaded = download(work, wanted);
+    for (uint32_t i = 0; i < wanted->count && !node_canceled(); i++) {
+        const struct undo_package *old = &wanted->items[i];
+        const struct apt_package *package = apt_state_find(&work->state, old->name);
+        CAU_OWNED char *path = undo_file(record, old);
+        if (package != NULL && streq(package->version, old->version) &&
+            !copy_original(package, downloaded, path) && streq(package->status, "installed")) {
+            apt_rebuild(package, path);
+        }
+    }
+    cau_remove_tree(DOWNLOADS, false);
+}
+
+/* ---- restoring them ---- */
+
+static void run_transaction(struct node_tool *ret, const struct apt_work *work,
+                            const struct undo_plan *plan, const char *command)
+{
+    STRV argv = {0};
+    apt_get(&argv, work->options);
+    strv_split(&argv, RESTORE, " ");
+    strv_split(&argv, command, " ");
+    for (uint32_t i = 0; i < plan->restore.count; i++) {
+        CAU_OWNED char *path = undo_file(&plan->record, &plan->restore.items[i]);
+        strv_add(&argv, path);
+    }
+    for (uint32_t i = 0; i < plan->remove.count; i++) {
+        strv_addf(&argv, "%s-", plan->remove.items[i].name);
+    }
+    apt_call(ret, &argv, work->options, NULL, NULL);
+}
+
+static char *simulate(void *context, const struct undo_plan *plan, struct strv *installs,
+                      struct strv *removals)
+{
+    const struct apt_work *work = context;
+    CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
+    NODE_TOOL tool = {0};
+    run_transaction(&tool, work, plan, "-s install");
+    if (tool.status != 0) {
+        return apt_sentence("apt-get -s install", &tool);
+    }
+    apt_parse_simulation(&changes, tool.output);
+    for (uint32_t i = 0; i < changes.count; i++) {
+        struct apt_change *change = &changes.list[i];
+        const struct undo_package *old = undo_find(&plan->restore, change->name, NULL);
+        change->installed = old != NULL ? old->size : 0;
+        strv_addf(installs, "%s=%s", change->name, change->version);
+    }
+    for (uint32_t i = 0; i < changes.removed.count; i++) {
+        const struct apt_package *package = apt_state_find(&work->state, changes.removed.list[i]);
+        strv_addf(removals, "%s=%s", changes.removed.list[i],
+                  package != NULL ? package->version : "");
+    }
+    bool checks = work->request->verb == PLUGIN_SCAN && !work->request->skip_checks;
+    return checks ? apt_room_lacks(&work->state, &changes, &(struct strv){0}, NULL) : NULL;
+}
+
+static char *restore_marks(const struct apt_work *work, const struct undo_list *before)
+{
+    STRV names = {0};
+    for (uint32_t i = 0; i < before->count; i++) {
+        if (before->items[i].automatic) {
+            strv_add(&names, before->items[i].name);
+        }
+    }
+    return names.count > 0 ? run_command(work, "apt-mark auto", &names, NULL) : NULL;
+}
+
+static char *describe_failure(const struct node_tool *tool)
+{
+    CAU_AT_END(apt_failures_done) struct apt_failures failures;
+    apt_parse_failures(&failures, tool->errors);
+    return failures.count > 0 ? apt_failure_cause(&failures.list[0])
+                              : apt_sentence("apt-get install", tool);
+}
+
+static char *apply(void *context, const struct undo_plan *plan, bool *ret_restart)
+{
+    const struct apt_work *work = context;
+    NODE_TOOL tool = {0};
+    apt_tell_lock();
+    if (apt_interrupted(
+            &work->state)) { /* apt insists on this, even if the bad version fails again */
+        free(run_command(work, "dpkg --force-confdef --force-confold --configure -a", NULL, NULL));
+    }
+    apt_mark_begun(work->options);
+    run_transaction(&tool, work, plan, "install");
+    char *why = restore_marks(work, &plan->record.before);
+    if (tool.status != 0) {
+        free(why);
+        return describe_failure(&tool);
+    }
+    apt_mark_finished();
+    CAU_OWNED char *reason = apt_needrestart(work->options);
+    *ret_restart = reason != NULL || access("/run/reboot-required", F_OK) == 0;
+    return why;
+}
+
+static bool wants_restart(void *context, const char *name)
+{
+    (void)context;
+    return apt_wants_restart(name);
+}
+
+static bool is_running_kernel(void *context, const struct undo_package *new)
+{
+    const struct apt_work *work = context;
+    struct utsname running;
+    uname(&running);
+    CAU_OWNED char *path =
+        xasprintf("/var/lib/dpkg/info/%s.list", apt_state_find(&work->state, new->name)->full);
+    CAU_OWNED char *files = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
+    CAU_OWNED char *pattern = xasprintf("*\n/boot/vmlinu[xz]-%s\n*", running.release);
+    return fnmatch(pattern, wire_text(files), 0) == 0;
+}
+
+/* ---- the plug-in's calls ---- */
+
+static struct undo undo_of(struct apt_work *work)
+{
+    static const struct undo_manager manager = {
+        .extension = "deb",
+        .list = list_installed,
+        .automatic = list_automatic,
+        .fetch = fetch,
+        .simulate = simulate,
+        .apply = apply,
+        .wants_restart = wants_restart,
+        .is_running_kernel = is_running_kernel,
+    };
+    return (struct undo){"apt", work->request, &manager, work};
+}
+
+void apt_undo_prepare(struct apt_work *work, struct apt_changes *changes)
+{
+    CAU_AT_END(undo_staged_clear)
+    struct undo_staged staged = {.obstacle = work->options->release != NULL ? UNDO_RELEASE : NULL};
+    struct undo undo = undo_of(work);
+    if (work->request->packages.keep_old) {
+        apt_read_sizes(changes, work->options);
+    }
+    for (uint32_t i = 0; i < changes->count; i++) {
+        const struct apt_change *change = &changes->list[i];
+        undo_list_add(&staged.installs,
+                      (struct undo_package){.name = change->name, .version = change->version});
+        staged.size += change->installed;
+    }
+    for (uint32_t i = 0; i < changes->removed.count; i++) {
+        undo_list_add(&staged.removals, (struct undo_package){.name = changes->removed.list[i]});
+    }
+    undo_prepare(&undo, &staged);
+}
+
+void apt_undo_report_removals(const struct plugin_request *request,
+                              const struct apt_options *options)
+{
+    struct apt_work work = {.request = request, .options = options};
+    struct undo undo = undo_of(&work);
+    undo_report_removals(&undo);
+    apt_state_done(&work.state);
+}
+
+void apt_undo_answer(const struct plugin_request *request, const struct apt_options *options)
+{
+    struct apt_work work = {.request = request, .options = options};
+    struct undo undo = undo_of(&work);
+    undo_answer(&undo);
+    apt_state_done(&work.state);
+}
+
+char *apt_undo_predict(const struct plugin_request *request, const struct apt_options *options,
+                       const struct apt_change *change)
+{
+    if (!undo_is_predicted(request)) {
+        return NULL;
+    }
+    if (options->release != NULL) {
+        return xstrdup(UNDO_RELEASE);
+    }
+    char *why = undo_check_vendor("apt", request, change->name, change->old, change->version);
+    return why != NULL
+               ? why
+               : xstrdup(*change->old == '\0' && apt_is_kernel(change->name) ? UNDO_NEW_KERNEL
+                                                                             : "");
+}

@@ -1,0 +1,266 @@
+/* The verbs of a rollback: see undo.h. An update is NAME=VERSION for a package that is restored,
+ * and NAME=VERSION- for one that is removed. */
+#include "real-backend/node/packages/undo.h"
+
+#include <errno.h>
+
+struct rollback {
+    const struct undo *undo;
+    struct undo_plan plan;
+    struct undo_list installed;
+    struct strv ids; /* of plan.restore, then of plan.remove */
+};
+
+static void clear_difference(struct rollback *rollback)
+{
+    undo_list_clear(&rollback->plan.restore);
+    undo_list_clear(&rollback->plan.remove);
+    undo_list_clear(&rollback->installed);
+    strv_clear(&rollback->ids);
+}
+
+/* Compares the installed packages with the record. */
+static char *find_difference(struct rollback *rollback)
+{
+    struct undo_plan *plan = &rollback->plan;
+    const struct undo_list *before = &plan->record.before, *installed = &rollback->installed;
+    clear_difference(rollback);
+    char *why = rollback->undo->manager->list(rollback->undo->context, &rollback->installed);
+    if (why != NULL) {
+        return why;
+    }
+    for (uint32_t i = 0; i < before->count; i++) {
+        struct undo_package old = before->items[i];
+        const struct undo_package *now = undo_find(installed, old.name, old.version);
+        if (now == NULL || now->unfinished) {
+            old.unfinished = now != NULL;
+            undo_list_add(&plan->restore, old);
+            strv_addf(&rollback->ids, "%s=%s", old.name, old.version);
+        }
+    }
+    for (uint32_t i = 0; i < plan->record.after.count; i++) {
+        const struct undo_package *new = &plan->record.after.items[i];
+        const struct undo_package *now = undo_find(installed, new->name, new->version);
+        const struct undo_package *old = undo_find(&plan->restore, new->name, NULL);
+        if (now != NULL && (now->coexists || old == NULL || old->unfinished)) {
+            undo_list_add(&plan->remove, *new);
+            strv_addf(&rollback->ids, "%s=%s-", new->name, new->version);
+        }
+    }
+    return NULL;
+}
+
+static bool is_recorded(const struct undo_record *record, const char *name, const char *version)
+{
+    return undo_find(&record->before, name, version) != NULL ||
+           undo_find(&record->after, name, version) != NULL;
+}
+
+static char *check_unchanged(const struct rollback *rollback)
+{
+    const struct undo_record *record = &rollback->plan.record;
+    for (uint32_t i = 0; i < rollback->installed.count; i++) {
+        const struct undo_package *now = &rollback->installed.items[i];
+        if (!now->coexists && is_recorded(record, now->name, NULL) &&
+            !is_recorded(record, now->name, now->version)) {
+            return xasprintf("%s has changed since, to version %s", now->name, now->version);
+        }
+    }
+    /* an interrupted transaction may have removed a package in order to install it again */
+    bool interrupted = undo_phase_began(rollback->plan.run, UNDO_RESTORING) != 0;
+    for (uint32_t i = 0; !interrupted && i < record->before.count; i++) {
+        const char *name = record->before.items[i].name;
+        if (undo_find(&record->after, name, NULL) != NULL &&
+            undo_find(&rollback->installed, name, NULL) == NULL) {
+            return xasprintf("%s has been removed since", name);
+        }
+    }
+    return NULL;
+}
+
+static char *check_restorable(const struct rollback *rollback, const struct undo_package *old)
+{
+    const struct undo *undo = rollback->undo;
+    const struct undo_package *now = undo_find(&rollback->installed, old->name, NULL);
+    if (old->digest == NULL) {
+        return xasprintf("the package file of %s %s was not kept", old->name, old->version);
+    }
+    CAU_OWNED char *path = undo_file(&rollback->plan.record, old), *digest = undo_digest(path);
+    if (!streq(digest, old->digest)) {
+        return xasprintf("%s is %s", path, digest == NULL ? "missing" : "damaged");
+    }
+    return now == NULL ? NULL
+                       : undo_check_vendor(undo->plugin, undo->request, old->name, old->version,
+                                           now->version);
+}
+
+/* Returns the message with those of `ids` that `allowed` lacks, or NULL. */
+static char *check_subset(const struct strv *ids, const struct strv *allowed, const char *message)
+{
+    STRV others = {0};
+    for (uint32_t i = 0; i < ids->count; i++) {
+        const char *id = ids->list[i];
+        int removal = ends_with(id, "-");
+        if (!strv_contains(allowed, id)) {
+            strv_addf(&others, "%s %.*s", removal ? "remove" : "install", (int)strlen(id) - removal,
+                      id);
+        }
+    }
+    CAU_OWNED char *names = pkg_name_some(&others);
+    return others.count == 0 ? NULL : xasprintf("%s %s", message, names);
+}
+
+static char *check_transaction(const struct rollback *rollback)
+{
+    const struct undo *undo = rollback->undo;
+    STRV ids = {0}, removals = {0};
+    char *why = undo->manager->simulate(undo->context, &rollback->plan, &ids, &removals);
+    for (uint32_t i = 0; i < rollback->plan.restore.count; i++) {
+        if (rollback->plan.restore.items[i].unfinished) { /* simulations do not list repairs */
+            strv_add(&ids, rollback->ids.list[i]);
+        }
+    }
+    for (uint32_t i = 0; i < removals.count; i++) {
+        strv_addf(&ids, "%s-", removals.list[i]);
+    }
+    pkg_keep_first(&why, check_subset(&ids, &rollback->ids, "the package manager would also"));
+    pkg_keep_first(&why, check_subset(&rollback->ids, &ids, "the package manager would not"));
+    return why;
+}
+
+static char *check_plan(const struct rollback *rollback)
+{
+    const struct undo *undo = rollback->undo;
+    const struct undo_plan *plan = &rollback->plan;
+    char *why = check_unchanged(rollback);
+    for (uint32_t i = 0; why == NULL && i < plan->restore.count; i++) {
+        why = check_restorable(rollback, &plan->restore.items[i]);
+    }
+    for (uint32_t i = 0; why == NULL && i < plan->remove.count; i++) {
+        const struct undo_package *new = &plan->remove.items[i];
+        if (undo->manager->is_running_kernel(undo->context, new)) {
+            why = xasprintf("%s %s is the running kernel; boot the previous one first", new->name,
+                            new->version);
+        }
+    }
+    return why != NULL || rollback->ids.count == 0 ? why : check_transaction(rollback);
+}
+
+static char *make_plan(struct rollback *rollback)
+{
+    struct undo_plan *plan = &rollback->plan;
+    int rc = undo_record_load(&plan->record, plan->run);
+    if (rc == -EINVAL) {
+        return xstrdup("the argument Undo must be the complete id of a run");
+    }
+    if (undo_phase_began(plan->run, UNDO_INSTALLING) == 0 &&
+        !plugin_kept_changes(plan->run, rollback->undo->plugin)) {
+        plugin_say_note("undo", "this node has no record of an installation in run %.8s",
+                        plan->run);
+        return NULL;
+    }
+    if (rc == -ENOENT) {
+        return xstrdup("its old packages were not kept, or have been deleted");
+    }
+    if (rc < 0) {
+        return xasprintf("%s/record.json is damaged, or from a newer version of Caucus",
+                         plan->record.directory);
+    }
+    if (plan->record.obstacle != NULL) {
+        return xstrdup(plan->record.obstacle);
+    }
+    char *why = find_difference(rollback);
+    return why != NULL ? why : check_plan(rollback);
+}
+
+static void offer_change(const struct undo *undo, const char *id, const char *name,
+                         const char *previous, const char *version)
+{
+    CAU_OWNED char *title = *version != '\0' ? xasprintf("restore %s %s", name, version)
+                                             : xasprintf("remove %s %s", name, previous);
+    plugin_say_update(&(struct wire_update){
+        .id = id,
+        .name = name,
+        .previous = previous,
+        .version = version,
+        .title = title,
+        .restart = *version != '\0' && undo->manager->wants_restart(undo->context, name),
+        .cluster_stack = pkg_replaces_stack(name, previous),
+    });
+}
+
+static void offer_plan(const struct rollback *rollback)
+{
+    const struct undo_plan *plan = &rollback->plan;
+    for (uint32_t i = 0; i < rollback->ids.count; i++) {
+        const char *id = rollback->ids.list[i];
+        if (i < plan->restore.count) {
+            const struct undo_package *old = &plan->restore.items[i];
+            const struct undo_package *now = undo_find(&rollback->installed, old->name, NULL);
+            offer_change(rollback->undo, id, old->name,
+                         now == NULL || old->coexists ? "" : now->version, old->version);
+        } else {
+            const struct undo_package *new = &plan->remove.items[i - plan->restore.count];
+            offer_change(rollback->undo, id, new->name, new->version, "");
+        }
+    }
+}
+
+static char *apply_plan(struct rollback *rollback, bool *ret_restart)
+{
+    const struct undo *undo = rollback->undo;
+    STRV requested = {0};
+    for (uint32_t i = 0; i < undo->request->update_count; i++) {
+        strv_add(&requested, undo->request->updates[i].id);
+    }
+    char *why =
+        check_subset(&rollback->ids, &requested, "besides what was requested, it would have to");
+    if (why != NULL || rollback->ids.count == 0) {
+        return why;
+    }
+    pkg_be_patient();
+    undo_begin_phase(rollback->plan.run, UNDO_RESTORING);
+    why = undo->manager->apply(undo->context, &rollback->plan, ret_restart);
+    pkg_keep_first(&why, find_difference(rollback));
+    pkg_keep_first(&why,
+                   check_subset(&rollback->ids, &(struct strv){0}, "the package manager did not"));
+    return why;
+}
+
+bool undo_is_requested(const struct plugin_request *request)
+{
+    return *plugin_argument(request, PLUGIN_UNDO, "") != '\0';
+}
+
+void undo_answer(const struct undo *undo)
+{
+    const struct plugin_request *request = undo->request;
+    struct rollback rollback = {.undo = undo,
+                                .plan.run = plugin_argument(request, PLUGIN_UNDO, "")};
+    bool restart = false;
+    CAU_OWNED char *why = make_plan(&rollback);
+    bool attempted = why == NULL && request->verb == PLUGIN_INSTALL;
+    if (attempted) {
+        why = apply_plan(&rollback, &restart);
+    } else if (why == NULL && request->verb == PLUGIN_SCAN) {
+        offer_plan(&rollback);
+    }
+    for (uint32_t i = 0; i < request->update_count; i++) {
+        const char *id = request->updates[i].id;
+        bool done = why == NULL || (attempted && rollback.installed.count > 0 &&
+                                    !strv_contains(&rollback.ids, id));
+        plugin_say_update(
+            &(struct wire_update){.id = id,
+                                  .outcome = done ? CAU_UPDATE_SUCCEEDED : CAU_UPDATE_FAILED,
+                                  .description = done ? NULL : why,
+                                  .restart = done && restart});
+    }
+    if (why != NULL) {
+        plugin_say_failed(1, "run %.8s %s undone: %s", rollback.plan.run,
+                          attempted ? "was not completely" : "cannot be", why);
+    } else {
+        plugin_say_ok();
+    }
+    clear_difference(&rollback);
+    undo_record_clear(&rollback.plan.record);
+}

@@ -1,0 +1,81 @@
+/* Rolling back a run, for all package managers.
+ *
+ * With the argument Undo=RUN, a scan offers the difference between the node and that run's record,
+ * and an installation applies it in one transaction. Both start from what is installed, so they can
+ * be repeated. Functions that return a string return NULL or a malloc'd message. */
+#ifndef NODE_UNDO_H
+#define NODE_UNDO_H
+
+#include "real-backend/node/packages/undo_record.h"
+
+#define UNDO_HELP "the id of a run: restore the packages that it changed"
+#define UNDO_ANYWAY_HELP                                                                           \
+    "patterns, separated by commas: downgrade these against their vendor's advice"
+
+/* The transaction that undoes a run. */
+struct undo_plan {
+    const char *run;
+    struct undo_record record;
+    struct undo_list restore, remove;
+};
+
+/* `context` is the package manager's own. */
+struct undo_manager {
+    const char *extension;
+    /* Lists the installed packages. The strings are valid until the next call. */
+    char *(*list)(void *context, struct undo_list *ret);
+    /* Adds the names of the packages that are marked as automatically installed. */
+    char *(*automatic)(void *context, struct strv *ret);
+    /* Writes the undo_file of as many `wanted` packages as it can, and no incomplete ones. */
+    void (*fetch)(void *context, const struct undo_record *record, const struct undo_list *wanted);
+    /* Adds NAME=VERSION of what the transaction would install, and of what it would remove. */
+    char *(*simulate)(void *context, const struct undo_plan *plan, struct strv *installs,
+                      struct strv *removals);
+    /* Runs it, and restores the marks. Sets *ret_restart if the node must restart. */
+    char *(*apply)(void *context, const struct undo_plan *plan, bool *ret_restart);
+    bool (*wants_restart)(void *context, const char *name);
+    bool (*is_running_kernel)(void *context, const struct undo_package *package);
+};
+
+struct undo {
+    const char *plugin;
+    const struct plugin_request *request;
+    const struct undo_manager *manager;
+    void *context;
+};
+
+/* ---- in an ordinary run (undo_keep.c) ---- */
+
+/* A transaction that has been staged. */
+struct undo_staged {
+    struct undo_list installs, removals; /* a removal without a version means any */
+    uint64_t size;                       /* an estimate of what the installation writes */
+    const char *obstacle;                /* why it can never be undone, or NULL */
+};
+void undo_staged_clear(struct undo_staged *staged);
+
+/* Records it and keeps the old files, or sends the note "no-undo". */
+void undo_prepare(const struct undo *undo, const struct undo_staged *staged);
+
+/* Can `bytes` be written there, with a safe margin left? */
+bool undo_has_space(const char *directory, uint64_t bytes);
+
+/* Sends the note "uninstalled" with the packages that this run has removed. */
+void undo_report_removals(const struct undo *undo);
+
+/* Why the package must not go back from `version` to `old`. */
+char *undo_check_vendor(const char *plugin, const struct plugin_request *request, const char *name,
+                        const char *old, const char *version);
+
+/* Should this scan set wire_update.undo_obstacle? In a run, staging finds out for certain. */
+bool undo_is_predicted(const struct plugin_request *request);
+
+#define UNDO_RELEASE    "a release upgrade has no way back"
+#define UNDO_NEW_KERNEL "a new kernel can be removed only after the node has booted another one"
+
+/* ---- in a rollback (undo.c) ---- */
+
+bool undo_is_requested(const struct plugin_request *request);
+void undo_answer(const struct undo *undo);
+
+#endif

@@ -1,0 +1,74 @@
+/* What a run changes on this node, and the package files that can undo it.
+ *
+ * UNDO_ROOT/RUN holds record.json, the files, and an empty file for each phase that has begun.
+ * Staging writes the record and the files, so they cost no time out of service. Nothing here fails
+ * a run: a problem only means that the run cannot be undone. */
+#ifndef NODE_UNDO_RECORD_H
+#define NODE_UNDO_RECORD_H
+
+#include "real-backend/node/base/job.h"
+#include "real-backend/node/packages/packages.h"
+
+#define UNDO_ROOT        NODE_STATE "/undo"
+#define UNDO_INSTALLING  "installing"
+#define UNDO_RESTORING   "restoring"
+#define UNDO_DOWNLOAD_MS 300000 /* a slow mirror must not make staging time out */
+
+/* One version of a package. */
+struct undo_package {
+    const char *name, *version;
+    const char *digest; /* of its kept file; NULL: there is none */
+    uint64_t size;      /* when installed; 0 = unknown */
+    bool automatic;     /* installed only as a dependency */
+    bool coexists;      /* other versions can be installed beside it, as with rpm's kernels */
+    bool unfinished;    /* not stored */
+};
+
+/* It does not own the strings. */
+struct undo_list {
+    struct undo_package *items;
+    uint32_t count;
+};
+#define UNDO_LIST CAU_AT_END(undo_list_clear) struct undo_list
+
+void undo_list_add(struct undo_list *list, struct undo_package package);
+void undo_list_clear(struct undo_list *list);
+/* A `version` of NULL matches any. Returns NULL if there is none. */
+const struct undo_package *undo_find(const struct undo_list *list, const char *name,
+                                     const char *version);
+
+struct undo_record {
+    struct undo_list before; /* what the run replaces or removes */
+    struct undo_list after;  /* what it installs */
+    const char *directory;   /* NULL outside a run */
+    const char *extension;   /* of the files: "deb" or "rpm" */
+    const char *obstacle;    /* why the run can never be undone, or NULL */
+    uint32_t format;
+    struct cau_pool pool;
+};
+#define UNDO_RECORD CAU_AT_END(undo_record_clear) struct undo_record
+
+/* Returns 0, or with an empty record -EINVAL (not a run's id), -ENOENT or -EBADMSG (unreadable). */
+int undo_record_load(struct undo_record *ret, const char *run);
+int undo_record_save(struct undo_record *record); /* 0 or -errno */
+void undo_record_clear(struct undo_record *record);
+
+/* The path of a package's kept file, malloc'd. */
+char *undo_file(const struct undo_record *record, const struct undo_package *package);
+
+/* Flushes a file to disk and returns its checksum, malloc'd; NULL if it cannot be read. */
+char *undo_digest(const char *path);
+
+void undo_begin_phase(const char *run, const char *phase);
+time_t undo_phase_began(const char *run, const char *phase); /* 0 if it has not */
+
+/* The bytes that all kept files take. */
+uint64_t undo_store_size(void);
+
+/* Deletes the package files of a run, or with "" those of all runs. The records stay. */
+void undo_delete_files(const char *run);
+
+/* Deletes what other runs have kept, except for the last one that installed something. */
+void undo_store_prune(const char *run);
+
+#endif

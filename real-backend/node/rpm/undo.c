@@ -1,0 +1,282 @@
+/* The part of dnf and zypper in undoing a run: see packages/undo.h. The context of the manager is a
+ * struct rpm_task, and names are NAME.ARCH. */
+#include "real-backend/node/rpm/rpm.h"
+
+#include "core/util/file.h"
+
+#include <sys/stat.h>
+#include <sys/utsname.h>
+
+#define COMPRESSION 4 /* the assumed ratio of a package's installed size to its file */
+
+/* Moves the task's error to the caller, so that it does not fail the request. */
+static char *take_error(struct rpm_task *task)
+{
+    char *why = task->why;
+    task->why = NULL;
+    cau_replace(&task->log, NULL);
+    return why;
+}
+
+static void add_package(struct rpm_list *list, const struct undo_package *package)
+{
+    CAU_OWNED char *id = xasprintf("%s=%s", package->name, package->version);
+    rpm_add_id(list, id);
+}
+
+static char *list_installed(void *context, struct undo_list *ret)
+{
+    struct rpm_state *state = &((struct rpm_task *)context)->state;
+    char *why = rpm_state_read(state);
+    for (uint32_t i = 0; why == NULL && i < state->installed.count; i++) {
+        const struct rpm_package *package = &state->installed.list[i];
+        undo_list_add(ret, (struct undo_package){
+                               .name = package->key,
+                               .version = package->version,
+                               .coexists = rpm_has(&state->multiversion, package->id),
+                               .unfinished = rpm_has(&state->unfinished, package->id) ||
+                                             rpm_has(&state->leftovers, package->id),
+                           });
+    }
+    return why;
+}
+
+static char *list_automatic(void *context, struct strv *ret)
+{
+    struct rpm_task *task = context;
+    task->manager->list_dependencies(task, ret);
+    return take_error(task);
+}
+
+/* Sets task->old_versions to what the repositories have of these packages. */
+static bool find_available(struct rpm_task *task, const struct rpm_list *packages)
+{
+    STRV names = {0};
+    for (uint32_t i = 0; i < packages->count; i++) {
+        strv_add(&names, packages->list[i].name);
+    }
+    return names.count == 0 || task->manager->versions(task, &names, &task->old_versions);
+}
+
+static void fetch(void *context, const struct undo_record *record, const struct undo_list *wanted)
+{
+    struct rpm_task *task = context;
+    CAU_OWNED char *directory = xasprintf("%s/download", record->directory);
+    RPM_LIST packages = {0};
+    for (uint32_t i = 0; i < wanted->count; i++) {
+        add_package(&packages, &wanted->items[i]);
+    }
+    task->limit_ms = UNDO_DOWNLOAD_MS;
+    bool ok =
+        packages.count == wanted->count && task->manager->download(task, &packages, directory);
+    task->limit_ms = 0;
+    for (uint32_t i = 0; ok && i < packages.count; i++) {
+        STRV files = {0};
+        CAU_OWNED char *path = undo_file(record, &wanted->items[i]);
+        rpm_downloads(&files, directory, &(struct rpm_list){&packages.list[i], 1});
+        if (files.count > 0) {
+            rename(files.list[0], path);
+        }
+    }
+    cau_remove_tree(directory, false);
+    free(take_error(task));
+}
+
+/* Runs all scripts of an unfinished package again. dnf would need a repository for that. */
+static bool reinstall(struct rpm_task *task, const struct strv *files)
+{
+    STRV argv = {0};
+    strv_split(&argv, "rpm -i --replacepkgs --oldpackage", " ");
+    strv_add_all(&argv, files);
+    rpm_call(task, &argv);
+    return task->status == 0 || rpm_fail(task, "rpm -i", task->errors);
+}
+
+/* The tools succeed even if a script fails. */
+static bool check_scripts(struct rpm_task *task, const struct rpm_list *packages)
+{
+    CAU_OWNED char *output = xasprintf("%s%s", task->output.data, task->errors);
+    for (uint32_t i = 0; i < packages->count; i++) {
+        if (rpm_script_failure(output, &packages->list[i]) != NULL) {
+            return rpm_check(task, xasprintf("a script of %s failed", packages->list[i].id));
+        }
+    }
+    return true;
+}
+
+/* A dry run if `ret` is not NULL. */
+static bool run_transaction(struct rpm_task *task, const struct undo_plan *plan,
+                            struct rpm_plan *ret)
+{
+    STRV files = {0}, unfinished = {0};
+    RPM_LIST packages = {0}, removals = {0};
+    for (uint32_t i = 0; i < plan->restore.count; i++) {
+        const struct undo_package *old = &plan->restore.items[i];
+        CAU_OWNED char *path = undo_file(&plan->record, old);
+        strv_add(old->unfinished ? &unfinished : &files, path);
+        add_package(&packages, old);
+    }
+    for (uint32_t i = 0; i < plan->remove.count; i++) {
+        add_package(&removals, &plan->remove.items[i]);
+    }
+    struct rpm_restore transaction = {files, removals};
+    bool empty = files.count + removals.count == 0;
+    if (ret != NULL) {
+        return empty || task->manager->restore(task, &transaction, ret);
+    }
+    return rpm_note_begun(task, &packages, &packages) &&
+           (empty ||
+            (task->manager->restore(task, &transaction, NULL) && check_scripts(task, &packages))) &&
+           (unfinished.count == 0 ||
+            (reinstall(task, &unfinished) && check_scripts(task, &packages))) &&
+           rpm_note_begun(task, &packages, &(struct rpm_list){0});
+}
+
+static char *simulate(void *context, const struct undo_plan *plan, struct strv *installs,
+                      struct strv *removals)
+{
+    struct rpm_task *task = context;
+    RPM_PLAN result = {0};
+    if (!run_transaction(task, plan, &result)) {
+        return take_error(task);
+    }
+    for (uint32_t i = 0; i < result.changes.count; i++) {
+        strv_add(installs, result.changes.list[i].id);
+    }
+    for (uint32_t i = 0; i < result.removed.count; i++) {
+        strv_add(removals, result.removed.list[i].id);
+    }
+    bool checks = task->request->verb == PLUGIN_SCAN && !task->request->skip_checks;
+    return checks ? rpm_room_lacks(&task->state, &result, NULL) : NULL;
+}
+
+/* When the run removed the package, rpm renamed its modified configuration files. */
+static void restore_configuration(const char *name, time_t since)
+{
+    const char *const argv[] = {"rpm", "-q", "--configfiles", name, NULL};
+    CAU_OWNED char *files = node_tool_output((struct node_tool){.argv = argv, .steady = true});
+    for (char *rest = files, *path; (path = strsep(&rest, "\n")) != NULL;) {
+        CAU_OWNED char *saved = xasprintf("%s.rpmsave", path),
+                       *other = xasprintf("%s.rpmnew", path);
+        struct stat about;
+        if (*path == '/' && lstat(saved, &about) == 0 && about.st_ctime >= since &&
+            (rename(path, other) < 0 || rename(saved, path) < 0)) {
+            plugin_say_note("undo", "your version of %s is in %s", path, saved);
+        }
+    }
+}
+
+static bool wants_restart(void *context, const char *key)
+{
+    const char *dot = strrchr(key, '.');
+    CAU_OWNED char *name = xstrndup(key, dot != NULL ? (size_t)(dot - key) : strlen(key));
+    return rpm_wants_restart(&((struct rpm_task *)context)->state, name);
+}
+
+static char *apply(void *context, const struct undo_plan *plan, bool *ret_restart)
+{
+    struct rpm_task *task = context;
+    STRV automatic = {0};
+    if (!run_transaction(task, plan, NULL)) {
+        return take_error(task);
+    }
+    for (uint32_t i = 0; i < plan->restore.count; i++) {
+        const struct undo_package *old = &plan->restore.items[i];
+        *ret_restart |= wants_restart(task, old->name);
+        if (old->automatic) {
+            strv_add(&automatic, old->name);
+        }
+        if (undo_find(&plan->record.after, old->name, NULL) == NULL) {
+            restore_configuration(old->name, undo_phase_began(plan->run, UNDO_INSTALLING));
+        }
+    }
+    if (automatic.count > 0) {
+        task->manager->mark_dependencies(task, &automatic);
+    }
+    CAU_OWNED char *reason = task->options.need_restart ? task->manager->restart(task) : NULL;
+    *ret_restart |= reason != NULL;
+    return take_error(task);
+}
+
+static bool is_running_kernel(void *context, const struct undo_package *new)
+{
+    struct utsname running;
+    RPM_LIST owners = {0};
+    uname(&running);
+    CAU_OWNED char *id = xasprintf("%s=%s", new->name, new->version);
+    CAU_OWNED char *arguments =
+        xasprintf("-f /lib/modules/%s /usr/lib/modules/%s", running.release, running.release);
+    if (rpm_has(&((struct rpm_task *)context)->state.kernels, id)) {
+        free(rpm_query(&owners, arguments, NULL)); /* one of the paths may not exist */
+    }
+    return rpm_has(&owners, id);
+}
+
+struct undo rpm_undo(struct rpm_task *task)
+{
+    static const struct undo_manager manager = {
+        .extension = "rpm",
+        .list = list_installed,
+        .automatic = list_automatic,
+        .fetch = fetch,
+        .simulate = simulate,
+        .apply = apply,
+        .wants_restart = wants_restart,
+        .is_running_kernel = is_running_kernel,
+    };
+    return (struct undo){task->manager->name, task->request, &manager, task};
+}
+
+void rpm_undo_prepare(struct rpm_task *task, const struct rpm_plan *plan)
+{
+    CAU_AT_END(undo_staged_clear)
+    struct undo_staged staged = {.size = plan->growth + COMPRESSION * plan->download};
+    struct undo undo = rpm_undo(task);
+    for (uint32_t i = 0; i < plan->changes.count; i++) {
+        const struct rpm_package *new = &plan->changes.list[i];
+        const struct rpm_package *old = rpm_newest(&task->state.installed, new);
+        undo_list_add(&staged.installs,
+                      (struct undo_package){.name = new->key, .version = new->version});
+        if (old != NULL && !streq(old->key, new->key)) {
+            staged.obstacle = "a package changes its architecture";
+        }
+    }
+    for (uint32_t i = 0; i < plan->removed.count; i++) {
+        const struct rpm_package *old = &plan->removed.list[i];
+        undo_list_add(&staged.removals,
+                      (struct undo_package){.name = old->key, .version = old->version});
+    }
+    undo_prepare(&undo, &staged);
+}
+
+bool rpm_undo_find_versions(struct rpm_task *task, const struct rpm_plan *plan)
+{
+    return !undo_is_predicted(task->request) ||
+           (find_available(task, &plan->changes) && find_available(task, &plan->removed));
+}
+
+char *rpm_undo_predict(const struct rpm_task *task, const struct rpm_plan *plan,
+                       const struct rpm_package *change)
+{
+    const struct rpm_package *old = rpm_newest(&task->state.installed, change);
+    if (!undo_is_predicted(task->request)) {
+        return NULL;
+    }
+    if (rpm_is_kernel(&task->state, change->name)) {
+        return xstrdup(UNDO_NEW_KERNEL);
+    }
+    const struct rpm_package *lost = old != NULL && !rpm_has(&task->state.multiversion, old->id) &&
+                                             !rpm_has(&task->old_versions, old->id)
+                                         ? old
+                                         : NULL;
+    for (uint32_t i = 0; lost == NULL && i < plan->removed.count; i++) {
+        lost =
+            rpm_has(&task->old_versions, plan->removed.list[i].id) ? NULL : &plan->removed.list[i];
+    }
+    if (lost != NULL) {
+        return xasprintf("no repository has %s %s", lost->name, lost->version);
+    }
+    char *why = undo_check_vendor(task->manager->name, task->request, change->key,
+                                  old != NULL ? old->version : "", change->version);
+    return why != NULL ? why : xstrdup("");
+}

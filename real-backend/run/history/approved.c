@@ -1,0 +1,148 @@
+/* See approved.h. */
+#include "real-backend/run/history/approved.h"
+
+#include "core/driver/exit.h"
+#include "core/util/decode.h"
+#include "core/util/file.h"
+#include "core/util/sha256.h"
+#include "real-backend/node/plugin/plugin.h"
+#include "real-backend/run/drive.h"
+#include "real-backend/run/holder.h"
+
+#define EXPECTED "expected a report.json, or the output of `caucus scan --format json`"
+
+/* The functions that return a string return NULL or a malloc'd error message. */
+
+static char *approve_update(struct run *run, const cJSON *update)
+{
+    const char *id = json_get_string(update, "UpdateId", "");
+    const char *plugin = json_get_string(update, "Plugin", "");
+    if (*id == '\0' || strlen(id) > PLUGIN_WORD_MAX || *plugin == '\0') {
+        return xstrdup("an update has no valid UpdateId or Plugin");
+    }
+    for (uint8_t i = 0; i < run->names.plugin_count; i++) {
+        if (streq(run->names.plugins[i], plugin)) {
+            real_texts_approve(run->texts, i, id);
+            return real_texts_approved(run->texts, i)->count > PLUGIN_UPDATES_MAX
+                       ? xasprintf("it has more than %u updates", PLUGIN_UPDATES_MAX)
+                       : NULL;
+        }
+    }
+    return xasprintf(
+        "%s is an update of the plug-in %.64s, which this run does not use; see --cau-plugin-name",
+        id, plugin);
+}
+
+/* The updates of a failed run may be what made it fail. */
+static char *check_result(const cJSON *result)
+{
+    const char *status = json_get_string(result, "Status", "unfinished");
+    return streq(status, "Succeeded")
+               ? NULL
+               : xasprintf("only a run that succeeded approves its updates, and this one is %.40s",
+                           status);
+}
+
+static char *approve_report(struct run *run, const cJSON *result)
+{
+    char *why = check_result(result);
+    JSON_FOR_EACH (node, json_get_array(result, "NodeResults")) {
+        if (why == NULL && json_get_bool(node, "DetailsMissing")) {
+            run_say(run->request, "note: %s lacks some updates of node %s", run->request->approved,
+                    json_get_string(node, "Node", ""));
+        }
+        JSON_FOR_EACH (update, json_get_array(node, "InstallResults")) {
+            if (why == NULL &&
+                streq(json_get_string(update, "UpdateResultCode", ""), "Succeeded")) {
+                why = approve_update(run, update);
+            }
+        }
+    }
+    return why;
+}
+
+/* `value` is a report, a record, or a list of those. */
+static char *approve_value(struct run *run, const cJSON *value)
+{
+    const char *type = json_get_string(value, "Type", "");
+    if (cJSON_IsArray(value)) {
+        JSON_FOR_EACH (item, value) {
+            char *why = approve_value(run, item);
+            if (why != NULL) {
+                return why;
+            }
+        }
+        return NULL;
+    }
+    if (json_get_object(value, "ClusterResult") != NULL) {
+        return approve_report(run, json_get(value, "ClusterResult"));
+    }
+    switch (cau_word_value(&cau_words_record, type)) {
+    case -1:
+        return xstrdup(EXPECTED);
+    case CAU_REC_UPDATE_INFO:
+        return approve_update(run, value);
+    case CAU_REC_CLUSTER_RESULT:
+        return check_result(value);
+    default:
+        return NULL;
+    }
+}
+
+/* A sequence of JSON values, each on any number of lines. */
+static char *approve_text(struct run *run, const char *text, size_t size)
+{
+    const char *end = text + size, *next;
+    for (const char *at = text; (at += strspn(at, " \t\r\n")) < end; at = next) {
+        JSON_OWNED *value = cJSON_ParseWithLengthOpts(at, (size_t)(end - at), &next, false);
+        CAU_OWNED char *why =
+            value != NULL ? approve_value(run, value) : xstrdup("invalid JSON; " EXPECTED);
+        if (why != NULL) {
+            unsigned line = 1;
+            for (; text < (value != NULL ? at : next); text++) {
+                line += *text == '\n';
+            }
+            return xasprintf("%s: line %u: %s", run->request->approved, line, why);
+        }
+    }
+    return NULL;
+}
+
+static char *approve_file(struct run *run)
+{
+    char *why = NULL, digest[65];
+    size_t size;
+    CAU_OWNED char *bytes = cau_read_file(run->request->approved, &size, &why);
+    if (bytes == NULL) {
+        return why;
+    }
+    real_texts_restrict(run->texts, sha256_hex(bytes, size, digest));
+    CAU_OWNED char *text = cau_decode(bytes, size, &size);
+    return approve_text(run, text, size);
+}
+
+int run_approve(struct run *run, const struct snapshot *snapshot)
+{
+    const char *path = run->request->approved;
+    char *why = path != NULL ? approve_file(run) : NULL;
+    if (why != NULL) {
+        return run_say_why(run->request, why, CAU_EXIT_INPUT);
+    }
+    RUN_HOLDER holder = run_holder_read(snapshot);
+    if (!run->continues || *holder.approved == '\0') {
+        return 0;
+    }
+    if (path == NULL) {
+        run_say(run->request,
+                "note: the run remains limited to its approved updates (SHA-256 %.12s)",
+                holder.approved);
+    } else if (!streq(holder.approved, real_texts_restriction(run->texts))) {
+        run_say(run->request,
+                "%s: the unfinished run has other approved updates (SHA-256 %.12s); continue it "
+                "with that file or none",
+                path, holder.approved);
+        return CAU_EXIT_REFUSED;
+    }
+    real_texts_restrict(run->texts, holder.approved);
+    return 0;
+}

@@ -1,0 +1,15 @@
+/* --approved: limits a run or scan to the updates in a report, or in the records of a scan.
+ *
+ * The list is stored with the pins (seam/pins.h), and its digest beside the lock. A successor that
+ * finds only the digest installs nothing. */
+#ifndef RUN_APPROVED_H
+#define RUN_APPROVED_H
+
+struct run;
+struct snapshot;
+
+/* Loads request->approved into the run's texts, or adopts the restriction of the run that this one
+ * continues. Returns 0, or an exit code after a message. */
+int run_approve(struct run *run, const struct snapshot *snapshot);
+
+#endif

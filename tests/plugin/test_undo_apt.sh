@@ -1,0 +1,104 @@
+#!/bin/sh
+# test_undo_apt.sh - rollbacks and approved versions (undo_cases.sh) with apt, and the rules that are the same for all
+# package managers: limits of vendors, space, pruning, and the report.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+. "$here/apt_box.sh"
+. "$here/deb_box.sh"
+. "$here/cases.sh"
+. "$here/undo_cases.sh"
+repository_name=main
+make_deb_root "$here/test_undo_apt.sh"
+
+mark_automatic() { inside apt-mark auto "$@" >/dev/null; }
+automatic() { inside apt-mark showauto; }
+pending() { given "$1" && build "$1" 2 && publish; }
+
+cases_of_undo withdraw
+cases_of_approval
+
+# ---- a whole run, limited by a scan and then by its report ----
+
+prepare_runs
+echo '{"Type":"UpdateInfo","UpdateId":"other=2-1","Plugin":"apt"}' >"$root/srv/ticket"
+run first --approved /srv/ticket --cau-plugin-name apt --cau-plugin-arguments NeedRestart=false
+jq '.ClusterResult.NodeResults[]' "$out/report.json" >"$said"
+check "the report has the versions" '[.[0].InstallResults[] | .PackageName, .PreviousVersion, .Version] == ["other", "1-1", "2-1"]'
+check "and the approval" ".[0] | .ApprovedDigest == \"$(sha256sum <"$root/srv/ticket" | cut -c-64)\" and .LeftOut[0].Kind == \"unapproved\""
+run back --cau-plugin-name apt --cau-plugin-arguments "NeedRestart=false;Undo=$(jq -r .ClusterResult.RunId "$out/report.json")"
+holds "a run undoes it" is other 1
+run second --approved /srv/first/report.json --cau-plugin-name apt,exec --cau-plugin-arguments NeedRestart=false \
+    --cau-plugin-arguments 'Command=["/bin/touch","/srv/ran"]'
+holds "a report approves what it installed, for any plug-in" eval 'is other 2 && is web 1 && test ! -e "$root/srv/ran"'
+jq '.ClusterResult.Status = "Failed"' "$root/srv/first/report.json" >"$root/srv/ticket"
+run third --approved /srv/ticket
+holds "unless its run failed" grep 'this one is Failed' "$said"
+
+# ---- failed installations ----
+
+given server client
+needs='client (>= 2)' build server 2
+preinst=false build client 2
+publish
+upgrade 3
+holds "the original file is preferred" cmp "$(store 3)/server_1-1.deb" "$root/srv/main/server_1-1_all.deb"
+holds "only the last two runs keep files" test ! -e "$(store 1)" -a -e "$(store 2)"
+rollback 3
+succeeds "an installation that broke dependencies is undone"
+holds "completely" eval 'is server 1 && is client 1'
+
+# ---- refusals ----
+
+pending mariadb-server
+packages='"keep_old":true,"keep_earlier":true' stage 4
+notes "a database is announced" no-undo "unable to read the data"
+holds "a marked node keeps all files" test -e "$(store 2)"
+forward Install 4
+backward Scan 4
+fails "and refused" "UndoAnyway=mariadb-server"
+backward Scan 4 '"UndoAnyway":"maria*"'
+offers "unless the user insists" mariadb-server=1
+hold mariadb-server
+backward Scan 4 '"UndoAnyway":"maria*"'
+fails "a hold is respected" "[Hh]eld"
+
+pending pacemaker
+upgrade 5
+backward Scan 5 '"UndoAnyway":"*"'
+fails "Pacemaker never goes back a release" "cannot go back"
+
+given meta
+place=boot/vmlinuz-$(uname -r) build image 2
+needs=image build meta 2
+publish
+upgrade 6
+backward Scan 6
+fails "the running kernel stays" "image 2-1 is the running kernel"
+
+pending unkept
+packages='' upgrade 7
+backward Scan 7
+fails "keep_old_packages=false" "was not kept"
+
+# ---- a full disk ----
+
+mount -t tmpfs -o size=1m tmpfs "$root/var/lib/caucus/undo"
+pending small
+stage 8
+notes "too little space is announced" no-undo "too little space"
+cat /dev/zero >"$root/var/lib/caucus/undo/full" 2>/dev/null || true
+packages='"keep_old":true,"keep_earlier":true' stage 9
+notes "and so is none at all" no-undo "No space left"
+succeeds "staging succeeds"
+forward Install 9
+succeeds "and so does the installation"
+
+mount -t tmpfs -o size=40m tmpfs "$root/var/lib/caucus"
+mkdir -p "$(store 10)" "$root/var/lib/caucus/cache/partial"
+mount --bind "$root/var/lib/caucus/cache" "$root/var/cache/apt/archives"
+head -c 20M /dev/zero >"$(store 10)/old.deb"
+pending tight
+forward Scan 11
+offers "old packages give way to an update" tight=2
+holds "they are deleted" test ! -e "$(store 10)/old.deb"
+[ "$failed" = 0 ]

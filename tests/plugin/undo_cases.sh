@@ -1,0 +1,126 @@
+# shellcheck shell=sh disable=SC2154 # see cases.sh
+# undo_cases.sh - rollbacks and approved versions, for apt, dnf and zypper. Besides what cases.sh needs, its reader
+# defines `mark_automatic NAME...`, and `automatic`, which prints the names that are so marked.
+
+run_id() { printf '00000000-0000-4000-8000-%012d' "$1"; }
+store() { echo "$root/var/lib/caucus/undo/$(run_id "$1")"; }
+
+# Sends what a coordinator would. Stage and Install get the updates of the last Scan.
+send() { # VERB RUN ARGUMENTS; by variable: packages
+    [ "$1" != Scan ] || echo '[]' >"$BOX/offered"
+    printf '{"protocol":1,"verb":"%s","run":"%s","arguments":{"NeedRestart":"false",%s},"packages":{%s},"updates":%s}\n' \
+        "$1" "${2:+$(run_id "$2")}" "$3" "${packages-\"keep_old\":true}" "$(cat "$BOX/offered")" |
+        inside caucus-node plugin "$manager" >"$said"
+    [ "$1" != Scan ] || jq -sc '[.[].update // empty]' "$said" >"$BOX/offered"
+}
+forward() { send "$1" "$2" '"AllowRemove":"true"'; }
+backward() { send "$1" 99 "\"Undo\":\"$(run_id "$2")\"${3:+,$3}"; }
+stage() { forward Scan "$1" && forward Stage "$1"; }
+upgrade() { stage "$1" && forward Install "$1"; }
+rollback() { backward Scan "$@" && backward Install "$@"; }
+absent() { [ ! -e "$root/usr/share/$1/version" ]; }
+
+cases_of_undo() { # COMMAND: what happens to the old versions in the repository
+    withdraw
+    conffile=one needs='libold, common' build app 1
+    conffile=one build libold 1
+    conffile=one build common 1
+    by_hand app 1 libold 1 common 1
+    mark_automatic libold common
+    echo mine | tee "$root/etc/app.conf" >"$root/etc/libold.conf"
+    $1
+    conffile=two needs='libnew, extra, common' build app 2
+    conffile=two build common 2
+    replaces=libold build libnew 2
+    build extra 2
+    publish
+    forward Scan ''
+    says "a scan has the old version, and predicts the rollback" app=2 '.previous == "1-1" and .undo_obstacle == ""'
+    says "a new package has none" extra=2 '.previous == ""'
+    forward Stage 1
+    check "staging keeps the old packages" 'all(.[]; .note != "no-undo")'
+    forward Install 1
+    notes "a removal is reported" uninstalled "libold$suffix=1-1"
+
+    file=$(echo "$(store 1)"/common*)
+    mv "$file" "$BOX/file"
+    backward Scan 1
+    fails "a missing file is refused" "common.* is missing"
+    sed '1s/^./x/;$s/$/x/' "$BOX/file" >"$file"
+    backward Scan 1
+    fails "a damaged file is refused" "common.* is damaged"
+    mv "$BOX/file" "$file"
+
+    mv "$root/srv/$repository_name" "$root/srv/gone"
+    backward Scan 1
+    offers "the way back, without a repository" "app=1 common=1 extra=2-1- libnew=2-1- libold=1"
+    backward Install 1
+    succeeds "it is installed"
+    holds "the packages are as before" eval 'is app 1 && is common 1 && is libold 1 && absent extra && absent libnew'
+    holds "and so is the configuration" test "$(cd "$root/etc" && cat app.conf libold.conf common.conf | xargs)" = "mine mine one"
+    holds "and the marks" test "$(automatic | sort | xargs)" = "common libold"
+    backward Install 1
+    succeeds "it can be repeated"
+    backward Scan 1
+    offers "and nothing is left to do" ""
+    mv "$root/srv/gone" "$root/srv/$repository_name"
+
+    conffile=three needs='libnew, extra, common' build app 3
+    publish
+    upgrade 2
+    holds "the next update keeps an edit" eval 'is app 3 && grep -x mine "$root/etc/app.conf"'
+    holds "and a mark" eval 'automatic | grep -x common'
+    backward Scan 1
+    fails "a package that has changed since is refused" "app.* has changed since, to version 3-1"
+    needs=extra build later 1
+    by_hand later 1
+    backward Scan 2
+    fails "so is a rollback that would take another package with it" "later"
+}
+
+scan_approved() { # NAME=VERSION...
+    packages="\"only_approved\":true,\"approved\":$(for word; do id_of "$word"; done | jq -Rnc '[inputs]')" forward Scan ''
+}
+
+cases_of_approval() {
+    given web other
+    needs=helper fix=Important build web 2
+    needs=fifth build web 3
+    for each in 'helper 1' 'helper 2' 'fifth 1' 'other 2'; do build "${each% *}" "${each#* }"; done
+    publish
+    scan_approved web=2 helper=1 elsewhere=1
+    offers "only approved versions are offered" "helper=1 web=2"
+    says "a security fix is flagged" web=2 .security
+    notes "a newer version is reported" unapproved "web=3-1"
+    notes "and so is another package" unapproved "other=2-1"
+    scan_approved web=2 other=4
+    fails "an approved version that is gone, or needs more, fails the scan" "web$suffix=2-1, other$suffix=4-1"
+}
+
+cases_of_rpm_undo() {
+    kernel() { header='Provides: installonlypkg(kernel), multiversion(kernel)' place=usr/lib/modules/$1 build kernel "$1"; }
+    given flaky
+    kernel 1
+    by_hand kernel 1
+    postinst='test ! -e /srv/fail' build flaky 1
+    kernel 2
+    postinst=false build flaky 2
+    publish
+    upgrade 3
+    touch "$root/srv/fail"
+    rollback 3
+    fails "a script that fails in a rollback is reported" "not completely undone.*flaky"
+    rm "$root/srv/fail"
+    rollback 3
+    succeeds "the next attempt repairs it"
+    holds "a kernel that does not run is removed" eval 'is kernel 1 && is flaky 1'
+
+    withdraw
+    build flaky 3
+    publish
+    forward Scan ''
+    says "a scan predicts that an old version is lost" flaky=3 '.undo_obstacle == "no repository has flaky 1-1"'
+    forward Stage 4
+    notes "staging reports it" no-undo "not available: flaky"
+    succeeds "and succeeds"
+}

@@ -1,0 +1,18 @@
+#!/bin/sh
+# undo_zypper.sh - rollbacks and approved versions (undo_cases.sh) with zypper.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+. "$here/apt_box.sh"
+. "$here/rpm_box.sh"
+. "$here/cases.sh"
+. "$here/undo_cases.sh"
+manager=zypper repository_name=updates
+make_rpm_root "$here/undo_zypper.sh" suse
+
+mark_automatic() { printf '%s\n' "$@" >"$root/var/lib/zypp/AutoInstalled"; }
+automatic() { grep -v '^#' "$root/var/lib/zypp/AutoInstalled"; }
+
+cases_of_undo true
+cases_of_approval
+cases_of_rpm_undo
+[ "$failed" = 0 ]
