@@ -133,7 +133,7 @@ static void say_summary(FILE *to, const struct run *run)
     markup_say(to, "<dt>Quorum</dt><dd class=\"%s\">%s</dd>\n",
                quorum_was_lost(run) ? "Failed" : "", quorum);
     if (run->vote_count > 0) {
-        markup_say(to, "<dt>No vote to spare</dt><dd>%s</dd>\n",
+        markup_say(to, "<dt>No spare vote</dt><dd>%s</dd>\n",
                    cau_format_duration(run_exposed_ms(run), text));
         markup_say(to, "<dt>Only one node in service</dt><dd>%s</dd>\n",
                    cau_format_duration(run_last_place_ms(run), text));
@@ -169,7 +169,7 @@ static int say_pictures(FILE *to, const struct run *run, const char *missing, co
     return markup_picture(
         to, dir, "quorum",
         "The cluster runs services only while it has quorum, that is, at least the votes needed. "
-        "With no vote to spare, one more failure would stop them. Also saved as quorum.svg.");
+        "With no spare vote, one more failure would stop them. Also saved as quorum.svg.");
 }
 
 /* In which attempts: those from `first` to `last` of the node's errors, which are all alike. */
@@ -313,48 +313,48 @@ static bool is_held(const struct run_span *span)
            span->to_ms - span->from_ms >= 1000;
 }
 
-static void say_held(FILE *to, const struct run *run, const struct run_node *node)
-{
-    char text[32];
-    for (size_t i = 0; i < node->span_count; i++) {
-        const struct run_span *span = &node->spans[i];
-        if (!is_held(span)) {
-            continue;
-        }
-        fputs("<tr>", to);
-        say_time(to, run, span->from_ms);
-        markup_say(to, "<td><bdi>%s</bdi></td><td>%s</td><td class=\"n\">%s</td><td class=\"s\">%s",
-                   node->name, span->state, cau_format_duration(span->to_ms - span->from_ms, text),
-                   *span->reason ? span->why : "it waited for storage to be repaired");
-        if (*span->reason) {
-            markup_say(to, " (<code>%s</code>)", span->reason);
-        }
-        fputs("</td></tr>\n", to);
-    }
-}
+struct wait {
+    const struct run_node *node;
+    const struct run_span *span;
+};
 
-static bool was_held(const struct run_node *node)
+static int compare_waits(const void *a, const void *b)
 {
-    for (size_t i = 0; i < node->span_count; i++) {
-        if (is_held(&node->spans[i])) {
-            return true;
-        }
+    const struct wait *x = a, *y = b;
+    if (x->span->from_ms != y->span->from_ms) {
+        return x->span->from_ms < y->span->from_ms ? -1 : 1;
     }
-    return false;
+    return (int)(x->node != y->node ? x->node - y->node : x->span - y->span);
 }
 
 static void say_waits(FILE *to, const struct run *run)
 {
-    bool any = false;
+    CAU_OWNED struct wait *waits = NULL;
+    size_t count = 0;
+    char text[32];
     for (size_t i = 0; i < run->node_count; i++) {
-        any = any || was_held(&run->nodes[i]);
+        for (size_t k = 0; k < run->nodes[i].span_count; k++) {
+            if (is_held(&run->nodes[i].spans[k])) {
+                *ARRAY_APPEND(waits, count) =
+                    (struct wait){&run->nodes[i], &run->nodes[i].spans[k]};
+            }
+        }
     }
-    if (!any) {
+    if (count == 0) {
         return;
     }
+    qsort(waits, count, sizeof *waits, compare_waits);
     markup_begin_table(to, "Why nodes had to wait", "At|Node|State|#For|Why");
-    for (size_t i = 0; i < run->node_count; i++) {
-        say_held(to, run, &run->nodes[i]);
+    for (size_t i = 0; i < count; i++) {
+        const struct run_span *span = waits[i].span;
+        fputs("<tr>", to);
+        say_time(to, run, span->from_ms);
+        markup_say(to, "<td><bdi>%s</bdi></td><td>%s</td><td class=\"n\">%s</td><td class=\"s\">%s",
+                   waits[i].node->name, span->state,
+                   cau_format_duration(span->to_ms - span->from_ms, text),
+                   *span->reason ? span->why : "it waited for storage to be repaired");
+        markup_say(to, *span->reason ? " (<code>%s</code>)</td></tr>\n" : "</td></tr>\n",
+                   span->reason);
     }
     markup_end_table(to);
 }

@@ -31,9 +31,9 @@ char *quorum_sentence(const struct run *run)
         return xasprintf("No votes were recorded in this run.");
     }
     if (margin == 0) {
-        return xasprintf("Quorum held throughout, at one point with no vote to spare.");
+        return xasprintf("Quorum held throughout, at one point with no spare vote.");
     }
-    return xasprintf("Quorum held throughout, with at least %" PRId64 " vote%s to spare.", margin,
+    return xasprintf("Quorum held throughout, with at least %" PRId64 " spare vote%s.", margin,
                      margin == 1 ? "" : "s");
 }
 
@@ -46,7 +46,7 @@ static void legend(FILE *to, bool lost)
         {"#14532d", "linewidth 2.2", "votes present"},
         {"#b91c1c", "linewidth 2 dashtype (8,4)", "votes needed"},
         {"#6b7280", "linewidth 1 dashtype (2,3)", "votes expected"},
-        {"#cfe5d3", "", "votes to spare"},
+        {"#cfe5d3", "", "spare votes"},
         {"#f8c9c9", "", "no quorum"},
     };
     for (int i = 0; i < 4 + lost; i++) {

@@ -1,6 +1,7 @@
 /* See rests.h. */
 #include "analysis/rests.h"
 #include "analysis/reader.h"
+#include "core/driver/times.h"
 #include "core/driver/words.h"
 
 #include <inttypes.h>
@@ -75,10 +76,5 @@ size_t rests_tics(const struct run *run, int64_t step_ms, int64_t shift_ms,
 char *rests_word(const struct run_rest *rest, char buf[32])
 {
     int64_t hours = (rest->to_ms - rest->from_ms + 1800000) / 3600000;
-    if (hours < 48) {
-        snprintf(buf, 32, "%" PRId64 " h", hours);
-    } else {
-        snprintf(buf, 32, "%" PRId64 " d %" PRId64 " h", hours / 24, hours % 24);
-    }
-    return buf;
+    return cau_format_duration(hours * 3600000, buf);
 }

@@ -16,7 +16,7 @@ int64_t rests_fold(const struct run *run, int64_t at_ms);
 size_t rests_tics(const struct run *run, int64_t step_ms, int64_t shift_ms,
                   int64_t ret[RESTS_TICS_MAX]);
 
-/* Its length, "6 d 22 h" or "19 h": buf of 32 bytes. Returns buf. */
+/* Its length, "6d22h" or "19h": buf of 32 bytes. Returns buf. */
 char *rests_word(const struct run_rest *rest, char buf[32]);
 
 #endif

@@ -2,6 +2,7 @@
 #include "analysis/run.h"
 #include "analysis/reader.h"
 #include "core/driver/report/summary.h"
+#include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/owned.h"
 
@@ -411,9 +412,11 @@ int64_t run_least_margin(const struct run *run)
 
 char *run_word_clock(int64_t at_ms, char buf[32])
 {
-    int64_t seconds = (at_ms < 0 ? -at_ms : at_ms) / 1000;
-    snprintf(buf, 32, "%s%" PRId64 ":%02" PRId64 ":%02" PRId64, at_ms < 0 ? "-" : "",
-             seconds / 3600, seconds % 3600 / 60, seconds % 60);
+    char hours[32], rest[32];
+    int64_t size = imaxabs(at_ms) / 1000 * 1000, part = size % 3600000;
+    snprintf(buf, 32, "%s%.20s%.10s", at_ms < 0 ? "-" : "",
+             size > part ? cau_format_duration(size - part, hours) : "",
+             part > 0 || size == 0 ? cau_format_duration(part, rest) : "");
     return buf;
 }
 

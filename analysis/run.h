@@ -241,7 +241,7 @@ int64_t run_exposed_ms(const struct run *run);
 int64_t run_last_place_ms(const struct run *run);
 int64_t run_least_margin(const struct run *run);
 
-/* "0:12:30", "-0:00:01": a time since the zero point, as the pictures have it: buf of 32 bytes.
+/* "1h12m30s", "-1s": a time since the zero point, as the pictures have it: buf of 32 bytes.
  * Returns buf. */
 char *run_word_clock(int64_t at_ms, char buf[32]);
 

@@ -84,7 +84,7 @@ void services_html_summary(FILE *to, const struct run *run)
         any_spare = any_spare || run->services[i].no_spare_ms != RUN_NO_TIME;
     }
     if (run->service_count > 0) {
-        fputs("<dt>Services down</dt><dd>", to);
+        fputs("<dt>Downtime</dt><dd>", to);
         print_list(to, run, down_of);
     }
     if (any_spare) {
@@ -199,7 +199,7 @@ void services_text(FILE *to, const struct run *run)
         for (size_t k = 0; k < service->outage_count; k++) {
             const struct run_outage *outage = &service->outages[k];
             CAU_OWNED char *what = services_describe_outage(outage);
-            fprintf(to, "    %s  %12s  %s -> %s  %s\n", run_word_clock(outage->from_ms, clock),
+            fprintf(to, "    %8s  %8s  %s -> %s  %s\n", run_word_clock(outage->from_ms, clock),
                     cau_format_duration(outage->to_ms - outage->from_ms, length),
                     *outage->node ? outage->node : "?",
                     *outage->to_node ? outage->to_node : "nowhere", what);

@@ -32,7 +32,7 @@ static void say_outcome(FILE *to, const struct run *run)
     }
     if (run->vote_count > 0) {
         char lost[32], exposed[32], last[32];
-        fprintf(to, "Without quorum %s; no vote to spare %s; only one node in service %s\n",
+        fprintf(to, "Without quorum %s; no spare vote %s; only one node in service %s\n",
                 cau_format_duration(run_unquorate_ms(run), lost),
                 cau_format_duration(run_exposed_ms(run), exposed),
                 cau_format_duration(run_last_place_ms(run), last));
@@ -45,7 +45,7 @@ static void say_outcome(FILE *to, const struct run *run)
 static void say_clock(FILE *to, int64_t at_ms)
 {
     char clock[32];
-    fputs(run_word_clock(at_ms, clock), to);
+    fprintf(to, "%8s", run_word_clock(at_ms, clock));
 }
 
 static void say_spans(FILE *to, const struct run_node *node)

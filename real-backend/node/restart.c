@@ -152,7 +152,7 @@ static void go(const struct node_job *job, enum cau_boot boot, enum cau_soft_boo
     }
     CAU_OWNED char *why = why_up();
     CAU_OWNED char *note =
-        xasprintf("the restart was requested %u s ago, and the machine is still up%s%s", slow,
+        xasprintf("the restart was requested %us ago, and the machine is still up%s%s", slow,
                   *why == '\0' ? "" : ": ", why);
     node_note(note);
     if (sleep(limit - slow) == 0 && !node_canceled()) {

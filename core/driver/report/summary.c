@@ -2,6 +2,7 @@
 
 #include "core/driver/report/json_tree.h"
 #include "core/driver/report/model.h"
+#include "core/driver/times.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -30,7 +31,8 @@ static void print_node(FILE *file, const struct cau_node_result *node, int width
     }
     fprintf(file, "%-*s  %-15s  %8" PRIu32 "  %8" PRIu32 "  %9" PRIu32 "  %6" PRIu32 "  %14s",
             width, node->name, or_dash(node->status), node->attempts, node->restarts,
-            node->succeeded, node->failed, or_dash(node->suspended));
+            node->succeeded, node->failed,
+            cau_format_stored_duration(node->suspended, (char[32]){0}));
     fprintf(file, "%s%s%s%s%s%s\n", *error != '\0' ? "  " : "", error,
             node->restart_pending ? "  (still has to restart)" : "",
             node->left_suspended ? "  (left out of service)" : "",
@@ -116,7 +118,8 @@ int cau_summary_print(FILE *file, const char *text)
         fprintf(file, "At risk   %s\n", json_get_string(risk, "Message", ""));
     }
     print_notes(file, &report, true);
-    fprintf(file, "Started   %s\nDuration  %s\n", or_dash(report.start), or_dash(report.duration));
+    fprintf(file, "Started   %s\nDuration  %s\n", or_dash(report.start),
+            cau_format_stored_duration(report.duration, (char[32]){0}));
     print_notes(file, &report, false);
     if (report.node_count > 0) {
         print_nodes(file, &report);
@@ -143,9 +146,8 @@ void cau_summary_short(FILE *file, const char *text)
             cau_text_item(&counts, ",", " %d %s", count, word);
         }
     }
-    const char *duration = or_dash(report.duration);
-    fprintf(file, "%s after %.*s. Nodes:%s", or_dash(report.status), (int)strcspn(duration, "."),
-            duration, counts.data);
+    const char *duration = cau_format_stored_duration(report.duration, (char[32]){0});
+    fprintf(file, "%s after %s. Nodes:%s", or_dash(report.status), duration, counts.data);
     if (report.downtime.unexpected > 0) {
         fprintf(file, ". WARNING: unexpected downtime of %zu service%s", report.downtime.unexpected,
                 report.downtime.unexpected == 1 ? "" : "s");

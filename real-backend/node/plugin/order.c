@@ -4,6 +4,7 @@
  * is wrong becomes the sentence of the end; nothing after it is believed. A plug-in that talks
  * nonsense is ended, but not in an installation: half of one is worse than a wrong report of a
  * whole one. A flood is ended in any case. */
+#include "core/driver/times.h"
 #include "core/util/clock.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/owner.h"
@@ -281,7 +282,7 @@ static char *lacking(const struct ear *ear)
     const struct node_tool *tool = ear->tool;
     char limit[32];
     if (tool->timed_out && ear->fault == NULL) {
-        return xasprintf("it did not end within %s", cau_word_duration(tool->limit_ms, limit));
+        return xasprintf("it did not end within %s", cau_format_duration(tool->limit_ms, limit));
     }
     if (ear->fault != NULL) {
         return xstrdup(ear->fault);

@@ -37,7 +37,7 @@ static enum cau_fact run_probe(const char *path, char **ret_message)
     int rc = node_tool_run(&tool);
     if (rc != 0 || tool.timed_out) {
         *ret_message = rc != 0 ? xasprintf("%s cannot be run: %s", path, strerror(-rc))
-                               : xasprintf("%s did not end within %d s", path, LIMIT_MS / 1000);
+                               : xasprintf("%s did not end within %ds", path, LIMIT_MS / 1000);
         return CAU_FACT_UNKNOWN;
     }
     tool.output[strcspn(tool.output, "\r\n")] = '\0';
