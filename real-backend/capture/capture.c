@@ -156,8 +156,9 @@ static int read_conf(struct capture *capture)
     CAU_OWNED char *keys = capture_corosync(conf, &malformed);
     if (path != NULL && strstr(keys, "totem.") == NULL && strstr(keys, "quorum.") == NULL &&
         strstr(keys, "nodelist.") == NULL) {
-        cau_say(COMMAND, "%s: is not a corosync.conf: it has no section totem, nodelist or quorum",
-                path);
+        cau_say(COMMAND,
+                "%s: is not a corosync.conf: it has no section totem, nodelist or quorum%s%s", path,
+                malformed != NULL ? " before " : "", malformed != NULL ? malformed : "");
         return CAU_EXIT_INPUT;
     }
     if (malformed != NULL) {

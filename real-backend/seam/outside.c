@@ -111,7 +111,7 @@ struct real_said real_outside_run(const char *const *argv, const char *input, ca
         return (struct real_said){
             .status = REAL_NO_ANSWER,
             .why = rc != 0 ? xasprintf("%s: %s", argv[0], strerror(-rc))
-                           : xasprintf("no answer within %d s", (int)(limit_ms / 1000))};
+                           : xasprintf("no answer within %ds", (int)(limit_ms / 1000))};
     }
     struct real_said said = {tool.status, tool.output, last_line(tool.errors)};
     tool.output = NULL;

@@ -163,7 +163,7 @@ static void assume_device_time(struct capture_fencing *fencing, struct cau_text 
     bool sbd = has_sbd_disk(fencing);
     fencing->delay = sbd ? longest_timeout(fencing) : DEVICE_MS;
     fencing->unknown = longest_timeout(fencing) * count_attempts(fencing->config);
-    cau_text_printf(notes, "fencing: %s %" PRId64 " s; use --fencing-time for the actual time\n",
+    cau_text_printf(notes, "fencing: %s %" PRId64 "s; use --fencing-time for the actual time\n",
                     sbd ? "SBD's msgwait is as long as the timeout," : "a device takes",
                     fencing->delay / 1000);
 }

@@ -114,9 +114,8 @@ static char *try_hook(struct trial *trial)
     bool answered = poll(&(struct pollfd){child.socket, POLLIN, 0}, 1, LIMIT_S * 1000) == 1 &&
                     recv(child.socket, message, sizeof message - 1, 0) > 0;
     real_child_end(&child);
-    return !answered
-               ? xasprintf("%s: %s: no answer within %d s", trial->is_gate ? "gate" : "notify",
-                           cau_hook_of(trial->text).name, LIMIT_S)
+    return !answered ? xasprintf("%s: %s: no answer within %ds", trial->is_gate ? "gate" : "notify",
+                                 cau_hook_of(trial->text).name, LIMIT_S)
            : *message != '\0' ? xstrdup(message)
                               : NULL;
 }

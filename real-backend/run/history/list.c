@@ -101,9 +101,9 @@ static void as_text(struct cau_text *ret, const struct history *history, const c
          run++) {
         const struct cau_service_result *longest = longest_down(&run->result.downtime);
         char down[32];
-        cau_text_printf(ret, "%.8s  %-10.10s %-5.5s %9.*s  %-15s  %8u  %6u  %7u  %6u  %12s",
-                        run->id, run->start, strlen(run->start) > 11 ? run->start + 11 : "",
-                        (int)strcspn(run->duration, "."), run->duration, run->status,
+        cau_text_printf(ret, "%.8s  %-10.10s %-5.5s %9s  %-15s  %8u  %6u  %7u  %6u  %12s", run->id,
+                        run->start, strlen(run->start) > 11 ? run->start + 11 : "",
+                        cau_format_stored_duration(run->duration, (char[32]){0}), run->status,
                         run->succeeded, run->failed, run->updates, run->copies.count,
                         longest != NULL ? cau_format_duration(longest->down_ms, down) : "-");
         cau_text_say(ret, run->result.downtime.unexpected > 0 ? "  UNEXPECTED: " : "");

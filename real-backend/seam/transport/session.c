@@ -147,7 +147,7 @@ static void on_timer(uv_timer_t *timer)
     } else if (session->exited) {
         close_child(session);
     } else {
-        end_child(session, xasprintf("no answer within %d s",
+        end_child(session, xasprintf("no answer within %ds",
                                      (session->state == COPYING ? COPY_MS : START_MS) / 1000));
     }
 }
