@@ -144,7 +144,7 @@ else()
 endif()
 caucus_library(tune sim/study/tune LINK caucus_sim)
 caucus_library(campaign sim/study/campaign LINK caucus_sim PkgConfig::SQLITE)
-caucus_library(commands sim/cmd sim/cmd/verify LINK caucus_tune caucus_campaign caucus_tune_report
+caucus_library(commands sim/cmd sim/cmd/plan sim/cmd/verify LINK caucus_tune caucus_campaign caucus_tune_report
                caucus_verify_report)
 
 caucus_library(node real-backend/protocol real-backend/node real-backend/node/* LINK caucus_driver)

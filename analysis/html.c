@@ -541,6 +541,11 @@ static int say_page(FILE *to, const struct run *run, const char *missing, const 
     CAU_OWNED char *headline = timeline_headline(run);
     markup_begin_page(to, headline);
     say_outcome(to, run);
+    if (run->plan != NULL) {
+        char duration[32];
+        markup_say(to, "<p>The run followed the plan %s; it took %s.</p>\n", run->plan,
+                   cau_format_duration(run->end_ms - run->start_ms, duration));
+    }
     say_summary(to, run);
     left_out_html(to, run);
     int error = say_pictures(to, run, missing, dir);

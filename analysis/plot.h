@@ -16,6 +16,7 @@
 
 /* The templates, NUL-terminated; made from the .gp files of the same names by the build. */
 extern const unsigned char analysis_timeline_gp[];
+extern const unsigned char analysis_plan_gp[];
 extern const unsigned char analysis_quorum_gp[];
 extern const unsigned char analysis_campaign_length_gp[];
 extern const unsigned char analysis_campaign_outcomes_gp[];

@@ -67,6 +67,9 @@ void reader_services(struct reader *reader, const cJSON *result)
     JSON_FOR_EACH (risk, json_get_array(result, "Risks")) {
         *RUN_APPEND(run->memory, run->risks, run->risk_count) = json_text(reader, risk, "Message");
     }
+    if (json_get_object(result, "Plan") != NULL) {
+        run->plan = json_text(reader, json_get(result, "Plan"), "Message");
+    }
     run->affected_count = downtime.affected;
     run->unexpected_count = downtime.unexpected;
     if (downtime.unexpected > 0) {

@@ -199,7 +199,7 @@ caucus_test_long(vm.sbd vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/sbd.sh")
 # preset minutes), the longest first so that none keeps a lone processor busy at the end.
 set(cost 100)
 foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many golden.engines schema.schema plugin.cases_dnf
-                      cli.role_ends released.resting_role cli.pins golden.seeds cli.large_run cli.role_schedule
+                      cli.plan_run cli.role_ends released.resting_role cli.pins golden.seeds cli.large_run cli.role_schedule
                       plugin.effect_dnf cli.guard_stops plugin.cases_zypper cli.slurm cli.guard_refusals cli.left_out
                       cli.guard_faults cli.guard_waits cli.shared_cib verify.policies cli.capture_cluster
                       cli.downtime_real cli.rare plugin.apt cli.new_kernel cli.resume_startup cli.large_cib

@@ -65,7 +65,12 @@ static const char *meant_by(const char *name)
 static void help(FILE *file)
 {
     fputs("usage: caucus COMMAND [ARGUMENT]...\n\n"
-          "Cluster-Aware Updating for Linux failover clusters.\n",
+          "Cluster-Aware Updating for Linux failover clusters.\n\n"
+          "Try it     caucus plan shop --out demo        an example; open demo/index.html\n"
+          "Plan       caucus plan root@node1 --out DIR   changes nothing\n"
+          "Run        caucus run --plan DIR              does exactly what was planned\n"
+          "Watch      caucus status root@node1\n"
+          "Go back    caucus rollback root@node1         after a bad update\n",
           file);
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (commands[i].name == NULL) {

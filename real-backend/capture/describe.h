@@ -16,8 +16,10 @@ struct capture_subject {
     const struct cau_options *options; /* of the run, or NULL */
     const struct wire_request *scans;  /* for updates, one for each plug-in of the run */
     uint32_t scan_count;               /* at least one */
-    struct capture_scheduler asking;   /* its budget and progress; who is asked is chosen later */
-    cau_msec fencing_time;             /* of a fence device; 0: not known */
+    const struct real_texts *approved; /* limits the updates; or NULL */
+    char **scan_failures;            /* by node of the snapshot: gets a malloc'd message; or NULL */
+    struct capture_scheduler asking; /* its budget and progress; who is asked is chosen later */
+    cau_msec fencing_time;           /* of a fence device; 0: not known */
 };
 
 /* malloc'd; NULL with a sentence: the cluster cannot be described. What had to be assumed is added

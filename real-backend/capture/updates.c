@@ -29,6 +29,8 @@ struct asking_all {
     const struct snapshot *snapshot;
     struct capture_members *members;
     const char *plugin, *first; /* that is asked, and that was asked first */
+    const struct real_texts *approved;
+    uint8_t plugin_index;
     struct update *updates;
     uint32_t count;
 };
@@ -94,7 +96,10 @@ static struct update *update_of(struct asking_all *all, const struct wire_update
 static void take(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
-    if (said->kind == WIRE_UPDATE) {
+    const struct real_texts *approved = asking->all->approved;
+    if (said->kind == WIRE_UPDATE &&
+        (approved == NULL ||
+         real_texts_is_approved(approved, asking->all->plugin_index, &said->update))) {
         update_of(asking->all, &said->update)->nodes[asking->node] = true;
     } else if (said->kind == WIRE_LOOKED) {
         store_report(asking->all->members, asking->node, &said->look.node);
@@ -158,6 +163,7 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     const struct wire_request requests[] = {*scan, {.verb = WIRE_LOOK}};
     uint32_t count = 0;
     all->plugin = scan->plugin;
+    all->plugin_index = (uint8_t)(scan - subject->scans);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         if (node->facts.member && node->facts.kind == CAU_KIND_MEMBER) {
@@ -177,6 +183,10 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     }
     for (uint32_t i = 0; i < count; i++) {
         if (!asked[i].answered || asking[i].why != NULL) {
+            if (subject->scan_failures != NULL) {
+                cau_replace(&subject->scan_failures[asking[i].node],
+                            xstrdup(asking[i].why != NULL ? asking[i].why : "it did not answer"));
+            }
             cau_text_printf(
                 notes,
                 "assumed: updates: none for node %s, because it could not be scanned%s%s%s\n",
@@ -193,6 +203,7 @@ char *capture_updates(const struct capture_subject *subject, struct capture_memb
 {
     struct asking_all all = {.snapshot = &subject->answer->snapshot,
                              .members = members,
+                             .approved = subject->approved,
                              .first = subject->scans[0].plugin};
     for (uint32_t i = 0; i < subject->scan_count; i++) {
         ask(&all, subject, &subject->scans[i], notes);

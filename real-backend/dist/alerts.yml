@@ -22,6 +22,10 @@ groups:
         expr: caucus_run_nodes_left_out{kind=~"held|excluded"} > 0 and ignoring (kind) caucus_run:latest
         labels: {severity: info}
         annotations: {summary: "The last update of {{ $labels.cluster }} skipped {{ $labels.kind }} packages; see caucus status."}
+      - alert: CaucusNodeMarked
+        expr: caucus_run_nodes_marked > 0 and caucus_run:latest
+        labels: {severity: warning}
+        annotations: {summary: "An update broke a node of {{ $labels.cluster }} and is held back; see caucus status."}
       - alert: CaucusRunNeedsAttention
         expr: caucus_run_needs_attention == 1 and caucus_run:latest
         labels: {severity: warning}

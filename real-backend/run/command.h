@@ -49,12 +49,22 @@ struct run_setting {
  */
 #define RUN_ASK_MS 60000
 
+/* The plan that a run follows: see saved_plan/saved_plan.h. */
+struct saved_plan {
+    const char *dir, *digest; /* --plan and --digest, or NULL */
+    char *profile, *updates;  /* paths in that directory */
+    struct cJSON *json;       /* NULL: the run has no plan */
+    bool has_run_options;     /* the options are known to be those of the unfinished run */
+    bool uploaded;
+};
+
 struct run_request {
     const struct run_command *command;
     const char *cluster; /* CLUSTER, or NULL */
     const char *word;    /* of `lock` and `plugin`: what to do */
     const char *operand; /* of `plugin` and `rollback`: what follows CLUSTER, or NULL */
     const char *profile, *out, *resume_dir;
+    struct saved_plan plan;
     bool send_notice; /* `check`: a real one to each receiver */
     char *skip;       /* `check`, `run`: rules, apart by commas; or NULL */
     cau_msec wait_ms; /* `lock take`, `status`: for somebody else's lock */

@@ -7,6 +7,7 @@
 #include "real-backend/run/drive.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
 
 #include "core/cli/progress_log.h"
 #include "core/driver/exit.h"
@@ -130,6 +131,7 @@ static void do_due(struct run *run)
         run_say_why(run->request, run_rest_sentence(run, &status), 0);
     }
     resting = status.rests_until != 0;
+    saved_plan_upload(run);
     fetch_due(run);
     run_warn_of_pins(run);
     if (run->records_due) {
@@ -205,6 +207,9 @@ static int seam_wait(struct cau_backend *backend, cau_msec deadline, struct cau_
     }
     if (rc > 0) {
         run_waiting_on_event(&run->waiting, run, ret);
+    }
+    if (resting && run->waiting.exit_code == 0 && run_now() >= run_status(run).rests_until) {
+        run->waiting.exit_code = saved_plan_verify_again(run);
     }
     return run->waiting.exit_code == 0 ? rc : -ECANCELED;
 }
@@ -453,7 +458,9 @@ int run_drive(struct run *run, enum cau_event_kind first)
     }
     end_view(run);
     if (run->waiting.exit_code != 0 || (signals > 0 && !begun)) {
-        run_live_remove(&run->live);
+        if (!run_status(run).touched) {
+            run_live_remove(&run->live);
+        }
         return run->waiting.exit_code != 0 ? run->waiting.exit_code : CAU_EXIT_CANCELED;
     }
     struct cau_status_run status = run_status(run);

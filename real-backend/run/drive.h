@@ -30,7 +30,7 @@ struct run_votes {
 };
 
 struct run {
-    const struct run_request *request;
+    struct run_request *request;
     struct cau_options *options; /* the request's, if run_apply_marks() may complete them */
     struct real_cluster cluster;
     struct scenario *scenario;

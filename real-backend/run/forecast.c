@@ -5,10 +5,13 @@
 #include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
+#include "core/util/plain.h"
 #include "real-backend/capture/capture.h"
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/node/base/tool.h"
+#include "real-backend/run/history/approved.h"
+#include "real-backend/run/nodes.h"
 #include "scenarios/format/write.h"
 
 #include <unistd.h>
@@ -19,11 +22,11 @@
 
 /* Runs a program that lies beside this one. Returns its exit code, or -1 if it did not run.
  * Replaces *ret_output with its output, and *reterr_why with the first line of its errors. */
-static int call(const char *name, const char *const *argv, const char *input, char **ret_output,
-                char **reterr_why)
+static int call(const char *name, const char *const *argv, const char *input, cau_msec limit_ms,
+                char **ret_output, char **reterr_why)
 {
     CAU_OWNED char *program = cau_beside(name);
-    NODE_TOOL tool = {.program = program, .argv = argv, .input = input, .limit_ms = LIMIT_MS};
+    NODE_TOOL tool = {.program = program, .argv = argv, .input = input, .limit_ms = limit_ms};
     if (program == NULL || access(program, X_OK) != 0) {
         cau_replace(reterr_why, xasprintf("the program %s is not installed", name));
         return -1;
@@ -43,11 +46,18 @@ static char *simulate(const char *scenario, char **reterr_why)
 {
     static const char *const argv[] = {"forecast", "-", "--format", "json", NULL};
     char *output = NULL;
-    if (call("caucus-sim", argv, scenario, &output, reterr_why) != 0) {
+    if (call("caucus-sim", argv, scenario, LIMIT_MS, &output, reterr_why) != 0) {
         free(output);
         return NULL;
     }
     return output;
+}
+
+cJSON *run_ask_simulator(const char *const *argv, const char *scenario, char **reterr_why)
+{
+    CAU_OWNED char *output = NULL;
+    call("caucus-sim", argv, scenario, 0, &output, reterr_why);
+    return cJSON_Parse(output);
 }
 
 /* The dozen lines, and what the expected end is counted from. */
@@ -58,6 +68,12 @@ static void take(struct run *run, const char *answer)
     const char *text = json_get_string(json, "Text", NULL);
     run->forecast_text = text != NULL ? xstrdup(text) : NULL;
     run_courses_read(&run->courses, json);
+}
+
+void run_forecast_adopt(struct run *run, char *forecast)
+{
+    run->forecast = forecast;
+    take(run, forecast);
 }
 
 /* The replicas of such a service have no score now, which does not mean that they never will. */
@@ -115,6 +131,8 @@ static char *describe(const struct cau_options *options, const char *plugin,
         if (i < options->plugin_argument_count) {
             scans[i].arguments = run_arguments(options, i, &scans[i].argument_count);
         }
+        scans[i].skip_checks = options->skip_update_checks;
+        real_texts_prepare_scan(subject.approved, (uint8_t)i, &scans[i]);
     }
     CAU_OWNED char *text = capture_describe(&subject, notes, reterr_why);
     char *whole = text != NULL ? with_options(options, &subject, text, reterr_why) : NULL;
@@ -124,29 +142,94 @@ static char *describe(const struct cau_options *options, const char *plugin,
     return whole;
 }
 
+void run_captured_clear(struct run_captured *captured)
+{
+    free(captured->scenario);
+    free(captured->notes);
+    free(captured->why);
+    strv_clear(&captured->failures);
+}
+
+static void capture(struct run_captured *ret, const struct cau_options *options, const char *plugin,
+                    struct capture_subject subject, struct cau_text *notes)
+{
+    const struct snapshot *snapshot = &subject.answer->snapshot;
+    CAU_OWNED char **failures = xcalloc(snapshot->node_count, sizeof *failures);
+    subject.scan_failures = failures;
+    ret->scenario = describe(options, plugin, subject, notes, &ret->why);
+    ret->notes = xstrdup(notes->data);
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (failures[i] != NULL && run_takes_part(&snapshot->nodes[i], options)) {
+            strv_addf(&ret->failures, "%s: %s", snapshot->nodes[i].name,
+                      cau_plain_line(failures[i]));
+        }
+        free(failures[i]);
+    }
+}
+
+void run_capture(struct run_captured *ret, const struct run *run, const struct cau_options *options,
+                 const struct real_answer *answer)
+{
+    CAU_TEXT(notes);
+    CAU_OWNED char *cib = capture_cib_of(answer, &notes);
+    const struct capture_subject subject = {
+        .answer = answer, .cluster = &run->cluster, .cib = cib, .approved = run->texts};
+    capture(ret, options, run->scenario->plugins[0].name, subject, &notes);
+}
+
+/* Reads --approved, which needs the names that the plug-ins would have in a run. */
+static int load_approved(struct real_texts *texts, struct run_request *request,
+                         const struct real_answer *answer)
+{
+    char *why = NULL;
+    const char *plugins[CAU_PLUGINS_MAX];
+    struct run run = {.request = request, .texts = texts, .names.plugins = plugins};
+    struct scenario *scenario = run_scenario(answer, NULL, &request->options, &why);
+    if (scenario == NULL) {
+        return run_say_why(request, why, CAU_EXIT_INPUT);
+    }
+    for (uint32_t i = 0; i < scenario->plugin_count; i++) {
+        plugins[run.names.plugin_count++] = scenario->plugins[i].name;
+    }
+    int code = run_approve(&run, &answer->snapshot);
+    scenario_free(scenario);
+    return code;
+}
+
+int run_capture_request(struct run_captured *ret, struct run_request *request,
+                        const struct real_cluster *cluster, struct real_answer *answer)
+{
+    CAU_TEXT(notes);
+    CAU_OWNED char *cib = capture_cib_of(answer, &notes);
+    struct real_texts *approved = real_texts_new();
+    int code = request->approved != NULL ? load_approved(approved, request, answer) : 0;
+    if (code == 0) {
+        const struct capture_subject subject = {.answer = answer,
+                                                .cluster = cluster,
+                                                .cib = cib,
+                                                .approved = approved,
+                                                .asking = {.shows_progress = capture_is_slow(cib)}};
+        capture_find_sites(&answer->snapshot, cib, &notes);
+        capture(ret, &request->options, wire_usual_plugin(&answer->look.node), subject, &notes);
+        code = ret->scenario != NULL
+                   ? 0
+                   : run_say_why(request, xstrdup(wire_text(ret->why)), CAU_EXIT_INPUT);
+    }
+    real_texts_free(approved);
+    return code;
+}
+
 int run_cmd_capture(struct run_request *request)
 {
     RUN_CLUSTER cluster = {0};
     RUN_ANSWER answer = {0};
-    char *why = NULL;
+    RUN_CAPTURED captured = {0};
     int code = run_reach(request, &cluster, &answer);
-    if (code != 0) {
+    if (code != 0 || (code = run_capture_request(&captured, request, &cluster, &answer)) != 0) {
         return code;
     }
-    CAU_TEXT(notes);
-    CAU_OWNED char *cib = capture_cib_of(&answer, &notes);
-    capture_find_sites(&answer.snapshot, cib, &notes);
-    const struct capture_subject subject = {.answer = &answer,
-                                            .cluster = &cluster,
-                                            .cib = cib,
-                                            .asking = {.shows_progress = capture_is_slow(cib)}};
-    CAU_OWNED char *text =
-        describe(&request->options, wire_usual_plugin(&answer.look.node), subject, &notes, &why);
-    if (text == NULL) {
-        return run_say_why(request, why, CAU_EXIT_INPUT);
-    }
-    fputs(text, stdout);
-    capture_print_notes(notes.data);
+    fputs(captured.scenario, stdout);
+    capture_print_notes(captured.notes);
     if (cau_options_raise_max_lost(&request->options)) {
         run_say(request, CAU_MAX_LOST_NOTE, request->options.policy.max_failed_nodes);
     }
@@ -155,25 +238,24 @@ int run_cmd_capture(struct run_request *request)
 
 void run_forecast(struct run *run, const struct real_answer *answer)
 {
-    CAU_TEXT(notes);
-    CAU_OWNED char *why = NULL, *cib = capture_cib_of(answer, &notes);
-    const struct capture_subject subject = {.answer = answer, .cluster = &run->cluster, .cib = cib};
-    run->foreseen =
-        describe(&run->request->options, run->scenario->plugins[0].name, subject, &notes, &why);
+    RUN_CAPTURED captured = {0};
+    run_capture(&captured, run, &run->request->options, answer);
+    run->foreseen = captured.scenario;
+    captured.scenario = NULL;
     if (run->foreseen != NULL) {
-        run->forecast = simulate(run->foreseen, &why);
+        run->forecast = simulate(run->foreseen, &captured.why);
     }
     if (run->forecast != NULL) {
         take(run, run->forecast);
     } else {
-        run_say(run->request, "note: no forecast: %s", wire_text(why));
+        run_say(run->request, "note: no forecast: %s", wire_text(captured.why));
     }
 }
 
 void run_forecast_keep(const struct run *run)
 {
     CAU_OWNED char *why = NULL;
-    if (run->forecast != NULL &&
+    if (run->forecast != NULL && run->foreseen != NULL &&
         (run_live_put(&run->live, RUN_LIVE_FORECAST, run->foreseen, &why) != 0 ||
          run_live_put(&run->live, RUN_LIVE_EXPECTED, run->forecast, &why) != 0)) {
         run_say(run->request, "note: %s", why);
@@ -199,8 +281,8 @@ char *run_forecast_check(struct run *run)
     if (access(scenario, R_OK) != 0) {
         return NULL;
     }
-    call("caucus-sim", again, NULL, &simulated, &why); /* any outcome is one */
-    int code = call("caucus-report", compare, NULL, &compared, &why);
+    call("caucus-sim", again, NULL, LIMIT_MS, &simulated, &why); /* any outcome is one */
+    int code = call("caucus-report", compare, NULL, LIMIT_MS, &compared, &why);
     if (code != 0 && code != CAU_EXIT_FAILED) {
         return NULL;
     }

@@ -4,6 +4,27 @@
 
 #include "real-backend/run/drive.h"
 
+/* The scenario of a run that begins now, with only its approved updates. */
+struct run_captured {
+    char *scenario, *why; /* one of them is NULL */
+    char *notes;          /* what was assumed, a line each */
+    struct strv failures; /* "NODE: MESSAGE" for each node of the run that could not be scanned */
+};
+#define RUN_CAPTURED CAU_AT_END(run_captured_clear) struct run_captured
+void run_captured_clear(struct run_captured *captured);
+
+void run_capture(struct run_captured *ret, const struct run *run, const struct cau_options *options,
+                 const struct real_answer *answer);
+/* The same without a run. Returns 0, or an exit code after a message. */
+int run_capture_request(struct run_captured *ret, struct run_request *request,
+                        const struct real_cluster *cluster, struct real_answer *answer);
+
+/* Runs a command of the simulator on a scenario. Returns its JSON, or NULL with a message. */
+cJSON *run_ask_simulator(const char *const *argv, const char *scenario, char **reterr_why);
+
+/* Takes ownership of the JSON of an earlier forecast, and makes it the run's. */
+void run_forecast_adopt(struct run *run, char *forecast);
+
 /* Asks the nodes, Pacemaker's scheduler and the simulator: fills run->forecast, or says in a note
  * why there is none. */
 void run_forecast(struct run *run, const struct real_answer *answer);

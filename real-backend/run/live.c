@@ -3,6 +3,7 @@
 #include "real-backend/run/live.h"
 
 #include "core/driver/exit.h"
+#include "core/driver/plan_file.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/downtime.h"
 #include "core/driver/report/report.h"
@@ -408,7 +409,7 @@ void run_live_remove(struct run_live *live)
         "journal.ndjson",  "trace.txt",       "records.ndjson", "updates.ndjson", "report.json",
         "cmd.sh",          "scenario.json",   RUN_LIVE_PRE,     RUN_LIVE_POST,    RUN_LIVE_EARLIER,
         RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED, RUN_LIVE_WENT,    "votes.csv",      CAU_SERVICES_FILE,
-        RUN_LEFT_OUT_FILE, RUN_LIVE_PRIVATE,  CAU_RUNDIR_MARK};
+        RUN_LEFT_OUT_FILE, RUN_LIVE_PRIVATE,  PLAN_FILE,        CAU_RUNDIR_MARK};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         CAU_OWNED char *path = file_of(live, names[i]);
         unlink(path);

@@ -7,13 +7,14 @@
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/live.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
 
 #define ERRORS   "64 usage error; 65 invalid file or value; 69 cluster unreachable."
 #define PER_NODE "0 success on all nodes; 1 on none; 2 on some; " ERRORS
 #define REQUEST  "0 success; 1 the run did not answer within 10 s; 4 there is no run; " ERRORS
 
 static const struct run_command commands[] = {
-    {"run", RUN_RUN, 0, run_cmd_run, "run CLUSTER [OPTION]...",
+    {"run", RUN_RUN, 0, run_cmd_run, "run CLUSTER [OPTION]...\nrun [CLUSTER] --plan DIR",
      "Updates the nodes of a cluster one after another while the cluster keeps quorum.", NULL},
     {"rollback", RUN_RUN, 0, run_cmd_run, "rollback CLUSTER [RUN] [OPTION]...",
      "Restores the packages that the nodes had before a run, but not their data. RUN is the start "
@@ -81,9 +82,12 @@ static const struct run_command capture_for_run = {
 int main(int argc, char **argv)
 {
     cau_talk_begin();
-    if (argc > 1 && strcmp(argv[0], "capture") == 0 && strcmp(argv[1], "--for-run") == 0) {
+    if (argc > 1 && strcmp(argv[0], "capture") == 0 &&
+        (streq(argv[1], "--for-run") || streq(argv[1], "--for-plan"))) {
+        struct run_command command = capture_for_run;
+        command.run = streq(argv[1], "--for-plan") ? saved_plan_capture : command.run;
         argv[1] = argv[0];
-        return cau_talk_end(run_command_main(&capture_for_run, argc - 1, argv + 1));
+        return cau_talk_end(run_command_main(&command, argc - 1, argv + 1));
     }
     if (argc > 0 && strcmp(argv[0], "capture") == 0) {
         CAU_OWNED char *home = run_live_home();

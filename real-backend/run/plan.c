@@ -12,6 +12,7 @@
 #include "real-backend/run/nodes.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
 
 #include <time.h>
 #include <unistd.h>
@@ -376,7 +377,10 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
     warn_options(run);
     warn_of_other_options(run, &answer->snapshot);
     run_warn(run, answer, told);
-    if (wants_forecast(run)) {
+    if ((code = saved_plan_verify(run, answer)) != 0) {
+        return code;
+    }
+    if (run->forecast == NULL && wants_forecast(run)) {
         run_forecast(run, answer);
     }
     return will_update(run->request) ? run_rest_plan(run) : 0;
@@ -389,6 +393,9 @@ int run_plan(struct run *run)
     struct run_told *told = NULL;
     int code = run_reach(request, &run->cluster, &answer);
     code = code != 0 ? code : check_lock(run, &answer.snapshot);
+    if (code == 0 && will_update(request) && (code = saved_plan_follow(run, &answer)) == 0) {
+        code = saved_plan_verify_configuration(run, &answer);
+    }
     if (code == 0 && run->options != NULL && will_update(request)) {
         code = run_apply_marks(run, &answer);
     }
@@ -486,8 +493,9 @@ static int begin(struct run *run)
         run_say(run->request, RUN_LIVE_IS_THERE, out, out);
         return CAU_EXIT_INPUT;
     }
-    int code = run_phases(run, (run_phase *[]){open_notices, run_plan, run_prepare, ask,
-                                               make_directory, run_connect, init_driver, NULL});
+    int code =
+        run_phases(run, (run_phase *[]){open_notices, run_plan, run_prepare, ask, make_directory,
+                                        saved_plan_keep, run_connect, init_driver, NULL});
     if (code != 0 && run->live.path != NULL) { /* nothing happened yet */
         run_live_remove(&run->live);
     }

@@ -9,6 +9,7 @@
 #include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/history/wait.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/trusted.h"
 
 #include <errno.h>
@@ -29,6 +30,12 @@ static int take_skip(void *into, const struct cau_flag *flag, const char *text);
 
 static const struct cau_flag flags[] = {
     {.what = "Options from a file"},
+    {"--plan", "DIR",
+     "use exactly the options and versions that `caucus plan --out DIR` saved, unless the cluster "
+     "has changed",
+     CAU_FLAG_TEXT, RUN_RUN, AT(plan.dir)},
+    {"--digest", "HEX", "with --plan: refuse a plan whose digest does not start with HEX",
+     CAU_FLAG_TEXT, RUN_RUN, AT(plan.digest)},
     {"--profile", "FILE", "read options from a JSON file or from CAU's XML; flags override them",
      CAU_FLAG_TEXT, RUN_RUN | RUN_SCAN | RUN_CHECK | RUN_ROLE, AT(profile)},
     {"--set", "NAME=VALUE...", "the same as --NAME VALUE; policy.NAME=VALUE works too",
@@ -339,7 +346,7 @@ static int check_flags(const struct run_request *request)
         return wrong(request, "--resume", "cannot be combined with --take-over or --when-expired");
     }
     const struct cau_options *given = &request->options;
-    if ((request->take_over || request->when_expired) &&
+    if ((request->take_over || request->when_expired) && request->plan.dir == NULL &&
         (given->only_node_count > 0 || given->exclude_count > 0)) {
         return wrong(request, request->take_over ? "--take-over" : "--when-expired",
                      "continues with the nodes of that run; remove --nodes and --exclude");
@@ -398,6 +405,10 @@ static void warn_profile(const struct run_request *request)
 static int start(void *into)
 {
     struct run_request *request = into;
+    int code = saved_plan_load(request);
+    if (code != 0) {
+        return code;
+    }
     if (request->cluster == NULL && !request->resume) {
         bool verb = request->command->words > 0 && !has_verb(request);
         run_say(request, "%s; see `caucus %s --help`",
@@ -405,7 +416,7 @@ static int start(void *into)
                 request->command->name);
         return CAU_EXIT_USAGE;
     }
-    int code = take_options(request);
+    code = take_options(request);
     code = code != 0 ? code : check_flags(request);
     if (code != 0) {
         return code;
@@ -430,6 +441,7 @@ int run_command_main(const struct run_command *command, int argc, char **argv)
     }
     int code = cau_command_run(&all, &request, argv + 1);
     cau_options_done(&request.options);
+    saved_plan_clear(&request.plan);
     free(request.skip);
     return code;
 }

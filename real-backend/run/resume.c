@@ -11,6 +11,7 @@
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/notice/notice.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -300,7 +301,7 @@ int run_resume(struct run *run)
     code = run_phases(run,
                       (run_phase *[]){read_journal, read_scripts, run_prepare, run_connect, NULL});
     code = code != 0 ? code : replay(run, &events);
-    if (code != 0) {
+    if (code != 0 || (code = saved_plan_resume(run)) != 0) {
         return code;
     }
     tell_lost(run, epoch);

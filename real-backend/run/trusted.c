@@ -20,16 +20,16 @@ static bool are_package_managers(const char *names)
 }
 
 /* The command line may name the plug-in that gets the profile's arguments. */
-static bool arguments_may_name_programs(const struct run_request *request)
+static bool arguments_may_name_programs(const struct cau_options *options,
+                                        const struct run_setting *settings, size_t count)
 {
-    const struct cau_options *options = &request->options;
     const struct cau_option *plugin_name = cau_option_find("cau_plugin_name");
     bool harmless = true;
     for (uint32_t i = 0; i < options->plugin_name_count; i++) {
         harmless = harmless && are_package_managers(options->plugin_names[i]);
     }
-    for (size_t i = 0; i < request->setting_count; i++) {
-        const struct run_setting *setting = &request->settings[i];
+    for (size_t i = 0; i < count; i++) {
+        const struct run_setting *setting = &settings[i];
         harmless &= setting->option != plugin_name || are_package_managers(setting->text);
     }
     return options->plugin_argument_count > 0 && !harmless;
@@ -45,11 +45,17 @@ bool run_has_command(char *const *hooks, uint32_t count)
     return false;
 }
 
+bool run_options_are_inert(const struct cau_options *options)
+{
+    return !arguments_may_name_programs(options, NULL, 0) && options->pre_script == NULL &&
+           options->post_script == NULL && !run_has_command(options->gates, options->gate_count);
+}
+
 /* The first option of the profile that chooses something to run, or NULL. */
 static const char *option_that_runs(const struct run_request *request)
 {
     const struct cau_options *options = &request->options;
-    if (arguments_may_name_programs(request)) {
+    if (arguments_may_name_programs(options, request->settings, request->setting_count)) {
         return "cau_plugin_arguments";
     }
     if (request->command->which == RUN_SCAN) {

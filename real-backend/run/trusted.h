@@ -11,4 +11,7 @@ int run_trusted_profile(struct run_request *request, char **reterr_why);
 /* Is one of these gates or receivers a shell command? */
 bool run_has_command(char *const *hooks, uint32_t count);
 
+/* Do the options, apart from `notify`, name nothing to run? */
+bool run_options_are_inert(const struct cau_options *options);
+
 #endif

@@ -132,28 +132,35 @@ struct scenario *scenario_read_file(const char *path, const struct scenario_over
     return scenario;
 }
 
-int scenario_profile_read(const char *path, struct cau_options *options, char **reterr_why)
+int scenario_profile_parse(const char *text, size_t size, struct cau_options *options,
+                           char **reterr_why)
 {
     struct scn_reader reader = {0};
+    JSON_OWNED *json = json_parse(text, size, &reader.why);
+
+    if (json) {
+        cau_options_begin_layer(options);
+        scn_read_options(&reader, &(struct scn_at){.json = json}, options);
+    }
+    *reterr_why = reader.why;
+    return json && !reader.failed ? 0 : -EINVAL;
+}
+
+int scenario_profile_read(const char *path, struct cau_options *options, char **reterr_why)
+{
     size_t size = 0;
-    CAU_OWNED char *text = scn_read_text(path, &size, reterr_why);
+    CAU_OWNED char *why = NULL, *text = scn_read_text(path, &size, reterr_why);
 
     if (!text) {
         return -EINVAL;
     }
     if (scn_is_xml(text, size)) {
-        cau_replace(&text, scn_clixml_to_json(text, size, &reader.why));
+        cau_replace(&text, scn_clixml_to_json(text, size, &why));
         size = text ? strlen(text) : 0;
     }
-    JSON_OWNED *json = text ? json_parse(text, size, &reader.why) : NULL;
-    if (json) {
-        cau_options_begin_layer(options);
-        scn_read_options(&reader, &(struct scn_at){.json = json}, options);
-    }
-    if (json && !reader.failed) {
+    if (text && scenario_profile_parse(text, size, options, &why) == 0) {
         return 0;
     }
-    *reterr_why = xasprintf("%s: %s", scn_file_name(path), reader.why);
-    free(reader.why);
+    *reterr_why = xasprintf("%s: %s", scn_file_name(path), why);
     return -EINVAL;
 }

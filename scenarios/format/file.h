@@ -12,4 +12,6 @@ char *scn_read_text(const char *path, size_t *ret_size, char **reterr_why);
 /* What a sentence calls the file. */
 const char *scn_file_name(const char *path);
 
+#define SCENARIO_DEFAULT_START_MS INT64_C(1893456000000) /* 2030-01-01 */
+
 #endif

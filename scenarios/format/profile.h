@@ -9,6 +9,10 @@
  * Returns 0, or -EINVAL with one sentence (malloc'd) that begins with the path. */
 int scenario_profile_read(const char *path, struct cau_options *options, char **reterr_why);
 
+/* The same for the text of a JSON file; the message has no path. */
+int scenario_profile_parse(const char *text, size_t size, struct cau_options *options,
+                           char **reterr_why);
+
 /* Writes the options that are `given` as a file of them; malloc'd. */
 char *scenario_profile_write(const struct cau_options *options);
 

@@ -55,6 +55,7 @@ bool cau_report_read(struct cau_report *ret, cJSON *tree)
                                .status = json_get_string(result, "Status", ""),
                                .start = json_get_string(result, "StartTimestamp", ""),
                                .duration = json_get_string(result, "RunDuration", ""),
+                               .plan = json_get_string(json_get(result, "Plan"), "Message", ""),
                                .risks = json_get_array(result, "Risks"),
                                .error = cau_report_error(result)};
     JSON_FOR_EACH (note, json_get(result, "Notes")) {

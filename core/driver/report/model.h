@@ -28,6 +28,7 @@ struct cau_node_result {
 struct cau_report {
     cJSON *tree; /* holds the strings */
     const char *run_id, *cluster, *status, *start, *duration;
+    const char *plan; /* its digest, date and predicted duration */
     struct cau_report_message error, *notes;
     const cJSON *risks; /* see risks.h; or NULL */
     struct cau_node_result *nodes;

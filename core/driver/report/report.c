@@ -306,6 +306,10 @@ static char *finish(struct fold *fold)
     COPY(cluster, fold->cluster != NULL ? fold->cluster : fold->activity, "RunId");
     COPY(cluster, fold->cluster, "ClusterName", "Status", "StartTimestamp", "RunDuration",
          "ErrorRecordData", "Notes");
+    JSON_OWNED *forecast = cJSON_Parse(fold->forecast);
+    if (json_get_object(forecast, "Plan") != NULL) {
+        COPY(cluster, forecast, "Plan");
+    }
     size_t with_omissions = 0;
     for (size_t i = 0; i < fold->node_count; i++) {
         with_omissions += json_count(json_get(fold->nodes[i]->noted, "LeftOut")) > 0;

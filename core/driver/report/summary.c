@@ -120,6 +120,9 @@ int cau_summary_print(FILE *file, const char *text)
     print_notes(file, &report, true);
     fprintf(file, "Started   %s\nDuration  %s\n", or_dash(report.start),
             cau_format_stored_duration(report.duration, (char[32]){0}));
+    if (*report.plan != '\0') {
+        fprintf(file, "Plan      %s\n", report.plan);
+    }
     print_notes(file, &report, false);
     if (report.node_count > 0) {
         print_nodes(file, &report);

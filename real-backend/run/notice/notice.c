@@ -482,7 +482,8 @@ void notice_close(struct run *run, int exit_code)
 void notice_attention(const struct run_request *request, const struct cau_options *options,
                       const char *cluster, const char *text)
 {
-    struct run run = {.request = request, .names.cluster = cluster};
+    struct run_request copy = *request;
+    struct run run = {.request = &copy, .names.cluster = cluster};
     notice_open(&run, options);
     if (run.notices != NULL) {
         post(&run, NOTICE_ATTENTION, CAU_NO_NODE, CAU_WHY_NONE, xstrdup(text));

@@ -1,0 +1,100 @@
+/* See plan_file.h. Digests ignore the encoding and carriage returns, which may change when a plan
+ * passes through a ticket system or a checkout. */
+#include "core/driver/plan_file.h"
+
+#include "core/driver/report/json_tree.h"
+#include "core/util/decode.h"
+#include "core/util/file.h"
+#include "core/util/sha256.h"
+#include "core/util/strv.h"
+
+#include <errno.h>
+
+#define FILE_MAX ((size_t)256 << 20)
+#define CHANGED  "is damaged or was edited, since its digest does not match; make a new plan"
+
+static char *digest_text(const char *text, size_t size, char buf[SHA256_HEX_SIZE])
+{
+    CAU_TEXT(kept);
+    for (size_t i = 0; i < size; i++) {
+        cau_text_add(&kept, &text[i], text[i] != '\r');
+    }
+    return sha256_hex(kept.data, kept.size, buf);
+}
+
+void plan_file_add(cJSON *plan, const char *name, const char *text)
+{
+    char digest[SHA256_HEX_SIZE];
+    json_set_string(plan, name, digest_text(text, strlen(text), digest));
+}
+
+void plan_file_seal(cJSON *plan)
+{
+    CAU_OWNED char *text = json_print(plan);
+    plan_file_add(plan, "Digest", text);
+}
+
+cJSON *plan_file_parse(const char *text, size_t size, char **reterr_why)
+{
+    CAU_OWNED char *why = NULL;
+    cJSON *plan = json_parse(text, size, &why);
+    int64_t format = json_get_int(plan, "PlanFormat", 0);
+    if (plan == NULL) {
+        *reterr_why = xasprintf("is damaged (%s); make a new plan", why);
+    } else if (format < 1) {
+        *reterr_why = xstrdup("was not written by `caucus plan`");
+    } else if (format > PLAN_FORMAT) {
+        *reterr_why = xasprintf("is from a newer version of Caucus (format %lld, but this one "
+                                "reads %d); use that version, or make a new plan",
+                                (long long)format, PLAN_FORMAT);
+    } else {
+        JSON_OWNED *stored = cJSON_DetachItemFromObjectCaseSensitive(plan, "Digest");
+        bool unique = json_get(plan, "Digest") == NULL;
+        plan_file_seal(plan);
+        if (unique && streq(cJSON_GetStringValue(stored), plan_file_digest(plan))) {
+            return plan;
+        }
+        *reterr_why = xstrdup(CHANGED);
+    }
+    cJSON_Delete(plan);
+    return NULL;
+}
+
+static char *read_text(const char *dir, const char *name, size_t *ret_size, char **reterr_why)
+{
+    CAU_OWNED char *path = xasprintf("%s/%s", dir, name);
+    CAU_OWNED char *bytes = cau_read_path(path, FILE_MAX, ret_size);
+    if (bytes == NULL) {
+        *reterr_why = xasprintf("%s; expected the directory that `caucus plan --out` wrote",
+                                errno == EFBIG ? "exceeds the limit of 256 MiB" : strerror(errno));
+        return NULL;
+    }
+    return cau_decode(bytes, *ret_size, ret_size);
+}
+
+cJSON *plan_file_read(const char *dir, char **reterr_why)
+{
+    static const char *const others[] = {PLAN_PROFILE_FILE, PLAN_UPDATES_FILE};
+    const char *name = PLAN_FILE;
+    size_t size = 0;
+    CAU_OWNED char *why = NULL, *text = read_text(dir, name, &size, &why);
+    cJSON *plan = text != NULL ? plan_file_parse(text, size, &why) : NULL;
+    if (plan != NULL && json_get_string(plan, "ReachedBy", NULL) == NULL) {
+        why = xstrdup("was made from a scenario, and cannot be run; use `caucus plan CLUSTER`");
+    }
+    for (size_t i = 0; why == NULL && i < ARRAY_SIZE(others); i++) {
+        char digest[SHA256_HEX_SIZE];
+        name = others[i];
+        cau_replace(&text, read_text(dir, name, &size, &why));
+        if (text != NULL &&
+            !streq(digest_text(text, size, digest), json_get_string(plan, name, ""))) {
+            why = xstrdup(CHANGED);
+        }
+    }
+    if (why == NULL) {
+        return plan;
+    }
+    *reterr_why = xasprintf("%s/%s: %s", dir, name, why);
+    cJSON_Delete(plan);
+    return NULL;
+}

@@ -1,0 +1,103 @@
+/* The options of a plan and the state of its cluster. See saved_plan.h. */
+#include "core/driver/exit.h"
+#include "core/driver/redact.h"
+#include "core/driver/report/json_tree.h"
+#include "real-backend/run/forecast.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
+#include "real-backend/run/saved_plan/state.h"
+#include "real-backend/run/trusted.h"
+#include "scenarios/format/profile.h"
+
+#include <unistd.h>
+
+/* The plan may be run from another directory. */
+static void make_absolute(char **path)
+{
+    CAU_OWNED char *here = getcwd(NULL, 0);
+    if (*path != NULL && **path != '/' && here != NULL) {
+        cau_replace(path, xasprintf("%s/%s", here, *path));
+    }
+}
+
+static void set_given(struct cau_options *options, const char *name, bool given)
+{
+    options->given.has[cau_option_find(name) - cau_option_table] = given;
+}
+
+static bool has_secret_arguments(const struct cau_options *options)
+{
+    for (uint32_t i = 0; i < options->plugin_argument_count; i++) {
+        const struct cau_table *table = &options->plugin_arguments[i];
+        for (uint32_t k = 0; k < table->count; k++) {
+            CAU_OWNED char *shown =
+                cau_redact_argument(table->pairs[k].name, table->pairs[k].value);
+            if (!streq(shown, table->pairs[k].value)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* "Profile" has all options; the salt keeps its digest from revealing a weak secret.
+ * "SharedProfile" has those that a successor may adopt from the nodes. */
+static void put_profiles(cJSON *facts, const struct cau_options *all, struct cau_guid salt)
+{
+    CAU_AT_END(cau_options_done) struct cau_options options, defaults;
+    char guid[37];
+    cau_options_init(&defaults);
+    cau_options_copy(&options, all);
+    for (size_t i = 0; i < cau_option_count; i++) {
+        options.given.has[i] = !cau_option_equal(all, &defaults, &cau_option_table[i]);
+    }
+    set_given(&options, "max_failed_nodes", all->max_failed_nodes_given);
+    set_given(&options, "max_lost_nodes", all->max_lost_nodes_given);
+    set_given(&options, "force", false);
+    set_given(&options, "confirm", false);
+    set_given(&options, "what_if", false);
+    CAU_OWNED char *text = scenario_profile_write(&options);
+    cau_replace(&text, xasprintf("// The options of a plan. Salt: %s\n%s",
+                                 cau_word_guid(salt, guid), text));
+    json_set_string(facts, "Profile", text);
+
+    set_given(&options, "notify", false);
+    set_given(&options, "credential", false);
+    cau_replace(&text, scenario_profile_write(&options));
+    json_set_string(facts, "SharedProfile",
+                    run_options_are_inert(all) && !has_secret_arguments(all) ? text : NULL);
+}
+
+int saved_plan_capture(struct run_request *request)
+{
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
+    struct cau_options *options = &request->options;
+    struct cau_guid salt;
+    int code;
+    if ((code = run_draw_guid(request, &salt)) != 0 ||
+        (code = run_reach(request, &cluster, &answer)) != 0) {
+        return code;
+    }
+    CAU_OWNED char *address = xstrdup(request->cluster);
+    if (real_cluster_is_file(address)) {
+        make_absolute(&address);
+    }
+    make_absolute(&options->pre_script);
+    make_absolute(&options->post_script);
+    JSON_OWNED *facts = xcheck(cJSON_CreateObject());
+    json_set_string(facts, "ReachedBy", address);
+    put_profiles(facts, options, salt);
+    json_set(facts, "Configuration", plan_list_configuration(&answer, options));
+    json_set(facts, "Placement", plan_list_placement(&answer.snapshot));
+
+    RUN_CAPTURED captured = {0};
+    if ((code = run_capture_request(&captured, request, &cluster, &answer)) != 0) {
+        return code;
+    }
+    json_set_string(facts, "Scenario", captured.scenario);
+    json_set_string(facts, "ScanFailure",
+                    captured.failures.count > 0 ? captured.failures.list[0] : NULL);
+    CAU_OWNED char *text = json_print(facts);
+    puts(text);
+    return 0;
+}

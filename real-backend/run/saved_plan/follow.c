@@ -1,0 +1,167 @@
+/* A run keeps its plan when it is resumed, taken over, or continued in a later window. See
+ * saved_plan.h. */
+#include "core/driver/exit.h"
+#include "core/driver/plan_file.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
+#include "real-backend/run/trusted.h"
+#include "real-backend/seam/download.h"
+#include "scenarios/format/profile.h"
+
+#define FETCH_MS    10000
+#define FETCH_NODES 3 /* if so many have no plan, the run has none */
+
+int saved_plan_keep(struct run *run)
+{
+    if (run->request->plan.json == NULL) {
+        return 0;
+    }
+    char *why = NULL;
+    CAU_OWNED char *text = json_print(run->request->plan.json);
+    if (run_live_put(&run->live, PLAN_FILE, text, &why) != 0 ||
+        run_live_put(&run->live, RUN_LIVE_EXPECTED, run->forecast, &why) != 0) {
+        return run_say_why(run->request, why, CAU_EXIT_INTERNAL);
+    }
+    return 0;
+}
+
+void saved_plan_upload(struct run *run)
+{
+    struct saved_plan *plan = &run->request->plan;
+    if (plan->json != NULL && !plan->uploaded && run_status(run).touched) {
+        CAU_OWNED char *text = json_print(plan->json);
+        real_backend_save(run->backend, PLAN_FILE, text);
+        plan->uploaded = true;
+    }
+}
+
+int saved_plan_resume(struct run *run)
+{
+    CAU_OWNED char *why = NULL, *text = run_live_text(&run->live, PLAN_FILE);
+    if (text == NULL) {
+        return 0;
+    }
+    run->request->plan.json = plan_file_parse(text, strlen(text), &why);
+    if (why != NULL) {
+        run_say(run->request, "%s/" PLAN_FILE ": %s, or use --take-over", run->live.path, why);
+        return CAU_EXIT_INPUT;
+    }
+    return run_status(run).rests_until != 0 ? saved_plan_verify_again(run) : 0;
+}
+
+struct fetch {
+    struct download_cache cache; /* stays empty */
+    struct download file;
+    cJSON *plan;
+    char *why; /* a copy cannot be read */
+};
+
+static void on_reply(void *ctx, const struct wire_said *reply)
+{
+    struct fetch *fetch = ctx;
+    if (download_add(&fetch->file, &fetch->cache, reply) && fetch->plan == NULL &&
+        streq(fetch->file.name, PLAN_FILE)) {
+        cau_replace(&fetch->why, NULL);
+        fetch->plan = plan_file_parse(fetch->file.text, fetch->file.size, &fetch->why);
+    }
+}
+
+static cJSON *fetch_plan(const struct run *run, const struct snapshot *snapshot, struct cau_guid id)
+{
+    struct fetch fetch = {0};
+    char guid[37];
+    uint32_t answers = 0;
+    for (uint32_t i = 0; fetch.plan == NULL && answers < FETCH_NODES && i < snapshot->node_count;
+         i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        struct wire_request request = {
+            .verb = WIRE_FETCH, .run = cau_word_guid(id, guid), .name = PLAN_FILE};
+        CAU_OWNED char *why = NULL;
+        download_prepare(&request, &fetch.cache);
+        answers += node->facts.member && node->facts.kind == CAU_KIND_MEMBER &&
+                   real_ask(&run->cluster, real_cluster_destination(&run->cluster, node->name),
+                            &request, FETCH_MS, on_reply, &fetch, &why) == 0;
+        download_done(&fetch.file);
+    }
+    if (fetch.why != NULL) {
+        run_say(run->request, "warning: the run's " PLAN_FILE " on the nodes %s", fetch.why);
+    }
+    free(fetch.why);
+    return fetch.plan;
+}
+
+/* Replaces the options, except those that belong to this coordinator. A node must not choose what
+ * the coordinator executes, so they are checked again. */
+static bool adopt_options(struct cau_options *options, const char *profile)
+{
+    static const char *const own[] = {"force", "confirm", "credential", "notify"};
+    CAU_AT_END(cau_options_done) struct cau_options planned;
+    CAU_OWNED char *why = NULL;
+    cau_options_init(&planned);
+    if (profile == NULL || scenario_profile_parse(profile, strlen(profile), &planned, &why) != 0 ||
+        !run_options_are_inert(&planned) || planned.receiver_count > 0 ||
+        planned.credential != NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
+        const struct cau_option *option = cau_option_find(own[i]);
+        char buf[CAU_UNIT_MAX];
+        const struct cau_value value = cau_option_get(options, option, buf);
+        bool set =
+            cau_option_is_given(options, option) || !cau_option_equal(options, &planned, option);
+        if (set && cau_option_set(&planned, option, &value, &why) != 0) {
+            return false;
+        }
+    }
+    cau_options_done(options);
+    cau_options_copy(options, &planned);
+    return true;
+}
+
+int saved_plan_follow(struct run *run, const struct real_answer *answer)
+{
+    const struct snapshot *snapshot = &answer->snapshot;
+    struct run_request *request = run->request;
+    struct saved_plan *plan = &request->plan;
+    struct cau_rest rest = {.run = snapshot->lock.run};
+    bool rests = run_rests(snapshot, &rest);
+    if (request->options.what_if || request->options.policy.rollback ||
+        (!rests && !saved_plan_is_takeover(run, answer))) {
+        return 0;
+    }
+    RUN_HOLDER holder = run_holder_read(snapshot);
+    bool approved = *holder.approved != '\0'; /* as is every run with a plan */
+    JSON_OWNED *stored = approved ? fetch_plan(run, snapshot, rest.run) : NULL;
+    if (plan->json != NULL) {
+        plan->has_run_options = streq(plan_file_digest(stored), plan_file_digest(plan->json));
+        /* A coordinator may die before it has uploaded its plan. */
+        if (!plan->has_run_options && (stored != NULL || !approved)) {
+            run_say(request,
+                    "refused: the cluster has an unfinished run that does not follow this plan; "
+                    "finish it, or end it with `caucus recover %s`",
+                    request->cluster);
+            return CAU_EXIT_REFUSED;
+        }
+    } else if (stored != NULL) {
+        plan->has_run_options =
+            adopt_options(&request->options, json_get_string(stored, "SharedProfile", NULL));
+        run_say(request, "note: the unfinished run follows the plan %.*s%s", PLAN_SHORT_DIGEST,
+                plan_file_digest(stored),
+                plan->has_run_options ? ", whose options and versions apply" : "");
+        plan->json = stored;
+        stored = NULL;
+    }
+    return 0;
+}
+
+void saved_plan_approve(struct run *run)
+{
+    const cJSON *plan = run->request->plan.json;
+    JSON_FOR_EACH (update, json_get(plan, "Updates")) {
+        for (uint8_t i = 0; i < run->plan.plugin_count; i++) {
+            if (streq(cau_name_plugin(&run->names, i), json_get_string(update, "Plugin", NULL))) {
+                real_texts_approve(run->texts, i, json_get_string(update, "UpdateId", ""));
+            }
+        }
+    }
+}

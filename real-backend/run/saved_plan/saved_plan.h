@@ -1,0 +1,34 @@
+/* `caucus run --plan`: a run with the profile and the approved updates of a saved plan, which
+ * refuses a cluster that no longer matches it. Functions that return int return 0, or an exit code
+ * after a message. Those that take a run do nothing if it has no plan. */
+#ifndef RUN_SAVED_PLAN_H
+#define RUN_SAVED_PLAN_H
+
+#include "real-backend/run/drive.h"
+
+/* capture.c: `caucus capture --for-plan` prints what `caucus plan` needs, as JSON. */
+int saved_plan_capture(struct run_request *request);
+
+/* load.c: reads the directory of --plan, and sets the request's cluster, profile and updates. */
+int saved_plan_load(struct run_request *request);
+void saved_plan_clear(struct saved_plan *plan);
+
+/* verify.c: compares the cluster with the plan, and adopts the plan's forecast. */
+int saved_plan_verify(struct run *run, const struct real_answer *answer);
+/* The same comparison after a wait for a window. */
+int saved_plan_verify_again(struct run *run);
+/* Only the configuration, before anything depends on the names of nodes and services. */
+int saved_plan_verify_configuration(const struct run *run, const struct real_answer *answer);
+/* Does this coordinator replace one that still has the lock? */
+bool saved_plan_is_takeover(const struct run *run, const struct real_answer *answer);
+
+/* follow.c: keeps the plan in the run directory and on the nodes, for later coordinators. */
+int saved_plan_keep(struct run *run);
+void saved_plan_upload(struct run *run);
+int saved_plan_resume(struct run *run);
+/* If the cluster has an unfinished run, adopts its plan and options, or refuses another plan. */
+int saved_plan_follow(struct run *run, const struct real_answer *answer);
+/* Limits the run to the updates of a plan that was adopted in that way. */
+void saved_plan_approve(struct run *run);
+
+#endif

@@ -1,0 +1,18 @@
+/* What a plan assumes about its cluster, as sorted JSON arrays of lines that people can compare. */
+#ifndef RUN_SAVED_PLAN_STATE_H
+#define RUN_SAVED_PLAN_STATE_H
+
+#include "core/util/json.h"
+#include "real-backend/seam/real.h"
+
+/* Members, quorum settings, resources, constraints, and the digests of the scripts in `options`.
+ * It omits secrets, and what Caucus and the resource agents write in normal operation. */
+cJSON *plan_list_configuration(const struct real_answer *answer, const struct cau_options *options);
+
+/* Where the resources run, and which nodes are in service. */
+cJSON *plan_list_placement(const struct snapshot *snapshot);
+
+/* The lines that only one of them has, each after a newline and - or +; malloc'd, or NULL. */
+char *plan_diff(const cJSON *planned, const cJSON *current);
+
+#endif

@@ -1,0 +1,173 @@
+/* Does the plan still fit the cluster? See saved_plan.h.
+ *
+ * A takeover only warns of a changed configuration, because nodes may be out of service. */
+#include "core/driver/exit.h"
+#include "core/driver/plan_file.h"
+#include "core/driver/report/json_tree.h"
+#include "core/driver/times.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/run/forecast.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
+#include "real-backend/run/saved_plan/state.h"
+
+/* Each line of `details` starts with a newline. */
+static int refuse(const struct run *run, const char *reason, const char *details)
+{
+    run_say(run->request, "refused: %s:", reason);
+    fprintf(stderr, "%s\nRestore the planned state, or make a new plan.\n",
+            details + (*details == '\n'));
+    return CAU_EXIT_REFUSED;
+}
+
+static const struct cau_options *options_of(const struct run *run)
+{
+    return run->request->resume ? &run->scenario->options : &run->request->options;
+}
+
+bool saved_plan_is_takeover(const struct run *run, const struct real_answer *answer)
+{
+    const struct run_request *request = run->request;
+    return answer->snapshot.lock.phase != CAU_LOCK_FREE &&
+           (request->take_over || request->when_expired || request->as_role != NULL);
+}
+
+int saved_plan_verify_configuration(const struct run *run, const struct real_answer *answer)
+{
+    const cJSON *plan = run->request->plan.json;
+    const char *planned = json_get_string(plan, "Cluster", "");
+    if (plan == NULL) {
+        return 0;
+    }
+    if (!streq(planned, capture_name(answer))) {
+        run_say(run->request, "refused: the plan is for cluster %s, but this is cluster %s",
+                planned, capture_name(answer));
+        return CAU_EXIT_REFUSED;
+    }
+    JSON_OWNED *current = plan_list_configuration(answer, options_of(run));
+    CAU_OWNED char *diff = plan_diff(json_get(plan, "Configuration"), current);
+    if (diff != NULL && !saved_plan_is_takeover(run, answer)) {
+        return refuse(run, "the cluster differs from the plan (- planned, + now)", diff);
+    }
+    if (diff != NULL) {
+        run_say(run->request, "warning: the cluster differs from the plan (- planned, + now):");
+        fprintf(stderr, "%s\n", diff + 1);
+    }
+    return 0;
+}
+
+static int check_requirements(const struct run *run, const char *scenario)
+{
+    const cJSON *plan = run->request->plan.json;
+    STRV argv = {0};
+    strv_split(&argv, "plan - --format=json --full-search", " ");
+    JSON_FOR_EACH (argument, json_get(plan, "RequirementArguments")) {
+        const char *text = wire_text(cJSON_GetStringValue(argument));
+        if (starts_with(text, "--require=") || starts_with(text, "--assume=") ||
+            starts_with(text, "--runs=") || starts_with(text, "--seed=")) {
+            strv_add(&argv, text);
+        }
+    }
+    CAU_OWNED char *why = NULL;
+    JSON_OWNED *again = run_ask_simulator((const char *const *)argv.list, scenario, &why);
+    const cJSON *forecast = json_get(again, "Forecast");
+    if (forecast != NULL && json_count(json_get(again, "Updates")) == 0 &&
+        json_count(json_get(forecast, "Order")) == 0) {
+        return 0; /* the plan has been carried out, and a run without drains has no verdicts */
+    }
+    if (json_get_bool(again, "Ready")) {
+        run_say(run->request, "note: the plan's requirements still pass");
+        return 0;
+    }
+    CAU_TEXT(reasons);
+    JSON_FOR_EACH (reason, json_get(again, "Obstacles")) {
+        cau_text_printf(&reasons, "\n  %s", wire_text(cJSON_GetStringValue(reason)));
+    }
+    return again != NULL ? refuse(run, "the plan's requirements no longer pass", reasons.data)
+                         : refuse(run, "the plan's requirements cannot be checked", why);
+}
+
+/* Scans all nodes first, since a run would go on past one that lacks a planned version. */
+static int verify_updates_and_placement(struct run *run, const struct real_answer *answer)
+{
+    const cJSON *plan = run->request->plan.json;
+    RUN_CAPTURED captured = {0};
+    run_capture(&captured, run, options_of(run), answer);
+    if (captured.scenario == NULL) {
+        run_say(run->request, "refused: the plan cannot be checked: %s", captured.why);
+        return CAU_EXIT_REFUSED;
+    }
+    if (captured.failures.count > 0) {
+        CAU_OWNED char *list = strv_join(&captured.failures, "\n  ");
+        cau_replace(&list, xasprintf("\n  %s", list));
+        return refuse(run, "the planned updates are not all available", list);
+    }
+    cau_replace(&run->foreseen, xstrdup(captured.scenario));
+    JSON_OWNED *placement = plan_list_placement(&answer->snapshot);
+    CAU_OWNED char *diff = plan_diff(json_get(plan, "Placement"), placement);
+    if (diff == NULL) {
+        return 0;
+    }
+    bool required = json_count(json_get(plan, "RequirementArguments")) > 0;
+    run_say(run->request, "note: services have moved since the plan was made%s:",
+            required ? "; checking its requirements again" : ", so its forecast may be off");
+    fprintf(stderr, "%s\n", diff + 1);
+    return required ? check_requirements(run, captured.scenario) : 0;
+}
+
+/* The report takes the member "Plan" from the forecast. */
+static void adopt_forecast(struct run *run, const cJSON *plan)
+{
+    const cJSON *stored = json_get_object(plan, "Forecast");
+    JSON_OWNED *forecast =
+        xcheck(stored != NULL ? cJSON_Duplicate(stored, true) : cJSON_CreateObject());
+    const char *created = json_get_string(plan, "Created", "");
+    cau_msec duration = json_get_int(forecast, "EndsAfterSeconds", 0) * 1000;
+    char buf[32];
+    CAU_OWNED char *message =
+        xasprintf("%.*s of %.10s, which predicted %s", PLAN_SHORT_DIGEST, plan_file_digest(plan),
+                  created, cau_format_duration(duration, buf));
+    CAU_OWNED char *text =
+        xasprintf("Plan       %s\n%s", message, json_get_string(forecast, "Text", ""));
+    cJSON *about = json_set(forecast, "Plan", cJSON_CreateObject());
+    json_set_string(about, "Digest", plan_file_digest(plan));
+    json_set_string(about, "Created", created);
+    json_set_string(about, "ForecastDuration", cau_word_duration(duration, buf));
+    json_set_string(about, "Message", message);
+    json_set_string(forecast, "Text", text);
+    run_forecast_adopt(run, json_print(forecast));
+}
+
+int saved_plan_verify(struct run *run, const struct real_answer *answer)
+{
+    const struct saved_plan *plan = &run->request->plan;
+    if (plan->json == NULL) {
+        return 0;
+    }
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(answer->snapshot.progress, &size);
+    if (run->continues && !plan->has_run_options &&
+        cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
+        run_say(run->request,
+                "refused: the unfinished run has other options. Continue it with its own --plan "
+                "DIR or options, or end it with `caucus recover %s`",
+                run->request->cluster);
+        return CAU_EXIT_REFUSED;
+    }
+    adopt_forecast(run, plan->json);
+    if (run->continues && plan->dir == NULL) {
+        saved_plan_approve(run);
+    }
+    return saved_plan_is_takeover(run, answer) ? 0 : verify_updates_and_placement(run, answer);
+}
+
+int saved_plan_verify_again(struct run *run)
+{
+    RUN_ANSWER answer = {0};
+    int code = 0;
+    if (run->request->plan.json == NULL ||
+        (code = run_refresh(run->request, &run->cluster, &answer)) != 0 ||
+        (code = saved_plan_verify_configuration(run, &answer)) != 0) {
+        return code;
+    }
+    return verify_updates_and_placement(run, &answer);
+}

@@ -1,0 +1,385 @@
+/* `caucus plan`: the check, the dry run, the forecast and the worst cases of one run, on one page,
+ * and saved so that `caucus run --plan` does exactly that. */
+#include "core/cli/options_notes.h"
+#include "core/util/clock.h"
+#include "core/util/file.h"
+#include "scenarios/format/file.h"
+#include "sim/cmd/answer.h"
+#include "sim/cmd/commands.h"
+#include "sim/cmd/plan/plan.h"
+#include "sim/run/room.h"
+#include "sim/study/verify/describe.h"
+
+#include <inttypes.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+/* ---- the subject ---- */
+
+/* Is it a bare name such as `shop`, for which an example is installed? */
+static bool is_example(const char *name)
+{
+    CAU_OWNED char *relative = xasprintf("../share/caucus/scenarios/%s.json", name);
+    CAU_OWNED char *path = cau_beside(relative);
+    return path != NULL && access(path, R_OK) == 0;
+}
+
+static bool is_cluster_file(const char *path)
+{
+    struct stat status;
+    size_t size = 0;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) ||
+        (strchr(path, '/') == NULL && !ends_with(path, ".json"))) {
+        return false;
+    }
+    CAU_OWNED char *why = NULL, *text = scn_read_text(path, &size, &why);
+    JSON_OWNED *json = text != NULL ? json_parse(text, size, &why) : NULL;
+    return json_get(json, "caucus_cluster") != NULL;
+}
+
+static int load_cluster(struct plan *plan)
+{
+    struct question *question = &plan->question;
+    int code = plan_capture(plan);
+    if (code != 0) {
+        return code;
+    }
+    question->seed = question->seed_given ? question->seed : question->scenario->seed;
+    char *why = sim_too_large(question->scenario);
+    return why == NULL ? 0 : cau_say_why(PLAN_COMMAND, why, CAU_EXIT_INPUT);
+}
+
+/* Nobody plans a crash. Hides the faults that a scenario scripts for some moment of the run, by
+ * moving them past the end of the list. Failure rates and faults at the start remain. */
+static void hide_scripted_faults(struct plan *plan)
+{
+    struct scenario *scenario = plan->question.scenario;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        struct scenario_fault fault = scenario->faults[i];
+        if (fault.when.repeats || fault.when.at == 0) {
+            scenario->faults[i] = scenario->faults[kept];
+            scenario->faults[kept++] = fault;
+        }
+    }
+    plan->hidden_faults = scenario->fault_count - kept;
+    scenario->fault_count = kept;
+}
+
+static int load_scenario(struct plan *plan)
+{
+    struct question *question = &plan->question;
+    if (plan->approved != NULL || plan->skip.count > 0) {
+        return cau_usage_error(PLAN_COMMAND, "%s: needs a real cluster, but %s is a scenario",
+                               plan->approved != NULL ? "--approved" : "--skip", question->subject);
+    }
+    question->file_only = true;
+    int code = question_load(question);
+    if (code != 0) {
+        return code;
+    }
+    struct scenario *scenario = question->scenario;
+    if (scenario->options.window_count > 0 && scenario->start_ms == SCENARIO_DEFAULT_START_MS) {
+        scenario->start_ms = clock_wall_ms(); /* so that the page shows the next window */
+    }
+    cau_options_note_warnings(PLAN_COMMAND, &scenario->options, scenario->plugin_count);
+    return 0;
+}
+
+static int load(struct plan *plan)
+{
+    const struct question *question = &plan->question;
+    const char *subject = question->subject;
+    bool live = question_is_live(question)
+                    ? !is_example(subject)
+                    : starts_with(subject, "ssh://") || is_cluster_file(subject);
+    int code = live ? load_cluster(plan) : load_scenario(plan);
+    if (code != 0) {
+        return code;
+    }
+    const struct cau_options *options = &question->scenario->options;
+    if (options->what_if || options->force_recovery || options->policy.rollback ||
+        options->suspend_node != NULL || options->resume_node != NULL) {
+        return cau_usage_error(PLAN_COMMAND,
+                               "only an update can be planned; remove what_if, rollback, "
+                               "force_recovery, suspend_node and resume_node");
+    }
+    return required_parse(&plan->required, question, REQUIRED_WORST_CASES);
+}
+
+/* ---- the decision ---- */
+
+static void add_simulated_obstacles(struct plan *plan)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    const struct forecast *forecast = &plan->answer.forecast;
+    uint32_t missed = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        missed += forecast->errors[i] != CAU_WHY_NONE && forecast->errors[i] != CAU_WHY_EXCLUDED;
+    }
+    if (forecast->why != CAU_WHY_NONE) {
+        strv_addf(&plan->obstacles, "the simulated run stops: %s",
+                  cau_sentence_reason(forecast->why));
+    } else if (missed > 0) {
+        strv_addf(&plan->obstacles, "the simulated run does not update %u node%s", missed,
+                  plan_plural(missed));
+    } else if (sim_estimate_length(&forecast->estimate, 0.5) == SIM_NEVER) {
+        strv_add(&plan->obstacles, "the simulated run does not finish");
+    }
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (forecast->services[i].down == SIM_NEVER) {
+            strv_addf(&plan->obstacles, "the simulated run leaves %s down",
+                      scenario->services[i].name);
+        }
+    }
+    if (plan->worst.defect) {
+        strv_add(&plan->obstacles,
+                 "a simulated fault reveals a bug in Caucus; `caucus verify` has the details");
+    }
+}
+
+static void put_strings(cJSON *object, const char *key, const struct strv *strings)
+{
+    cJSON *array = json_set(object, key, cJSON_CreateArray());
+    for (uint32_t i = 0; i < strings->count; i++) {
+        json_append(array, cJSON_CreateString(strings->list[i]));
+    }
+}
+
+/* "RequirementArguments" lets a run repeat the judgement. */
+static void put_decision(const struct plan *plan)
+{
+    const struct question *question = &plan->question;
+    STRV obstacles = {0}, arguments = {0};
+    strv_add_all(&obstacles, &plan->obstacles);
+    for (uint32_t i = 0; i < plan->required.count; i++) {
+        const struct sim_judgement *one = &plan->answer.assessment.judgements[i];
+        strv_addf(&arguments, "--require=%s", plan->required.texts[i]);
+        if (one->verdict != SIM_PASS) {
+            strv_addf(&obstacles, "%s: %s: %s%s%s", plan->required.texts[i],
+                      sim_verdict_words[one->verdict], one->detail,
+                      one->missing != NULL ? "; missing: " : "",
+                      one->missing != NULL ? one->missing : "");
+        }
+    }
+    if (arguments.count > 0) {
+        strv_addf(&arguments, "--seed=%" PRIu64, question->seed);
+        if (question->over.assume != NULL) {
+            strv_addf(&arguments, "--assume=%s", question->over.assume);
+        }
+        if (plan->runs > 0) {
+            strv_addf(&arguments, "--runs=%" PRIu32, plan->runs);
+        }
+    }
+    json_set(plan->json, "Ready", cJSON_CreateBool(obstacles.count == 0));
+    put_strings(plan->json, "Obstacles", &obstacles);
+    put_strings(plan->json, "RequirementArguments", &arguments);
+}
+
+/* ---- the files ---- */
+
+/* Its "Text" is what a run shows before it asks for confirmation. */
+static void put_forecast(const struct plan *plan)
+{
+    OUTPUT *out = answer_begin(&plan->question);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    plan_output_changes(out, plan);
+    forecast_output_run(out, &plan->answer);
+    answer_begin_json(&json, &plan->question, &plan->answer.options);
+    forecast_json(&json, &plan->answer);
+    json_put_string(&json, "Text", output_text(out));
+    json_end(&json);
+    json_set(plan->json, "Forecast", cJSON_Parse(text.data));
+}
+
+static void put_worst_cases(const struct plan *plan)
+{
+    STRV cases = {0};
+    for (uint32_t i = 0; i < plan->worst.cases.count; i++) {
+        CAU_TEXT(text);
+        verify_describe_case(&text, plan->question.scenario, &plan->worst.cases.list[i]);
+        strv_add_once(&cases, text.data);
+    }
+    put_strings(plan->json, "WorstCases", &cases);
+    json_set(plan->json, "FaultsTried", cJSON_CreateNumber((double)plan->faults_tried));
+    json_set(plan->json, "Faults",
+             plan->fault_count > 0 ? cJSON_CreateNumber((double)plan->fault_count)
+                                   : cJSON_CreateNull());
+}
+
+static void make_json(struct plan *plan)
+{
+    static const char *const captured[] = {"ReachedBy", "SharedProfile", "Configuration",
+                                           "Placement"};
+    CAU_OWNED char *options = question_options(&plan->question),
+                   *skip = strv_join(&plan->skip, ",");
+    char now[32];
+    cJSON *json = plan->json = xcheck(cJSON_CreateObject());
+    json_set(json, "PlanFormat", cJSON_CreateNumber(PLAN_FORMAT));
+    json_set_string(json, "Version", CAUCUS_VERSION);
+    json_set_string(json, "Created", cau_word_time(clock_wall_ms(), now));
+    json_set_string(json, "Cluster", plan->question.scenario->cluster);
+    json_set_string(json, "Options", options);
+    json_set(json, "IgnoredFaults", cJSON_CreateNumber(plan->hidden_faults));
+    put_decision(plan);
+    json_set(json, "Updates", cJSON_Duplicate(plan->updates, true));
+    put_forecast(plan);
+    put_worst_cases(plan);
+    if (plan->captured != NULL) {
+        json_set(json, "Findings", cJSON_Duplicate(plan->findings, true));
+        put_strings(json, "Notes", &plan->notes);
+        json_set_string(json, "Skip", *skip != '\0' ? skip : NULL);
+        for (size_t i = 0; i < ARRAY_SIZE(captured); i++) {
+            json_set(json, captured[i],
+                     cJSON_Duplicate(json_get(plan->captured, captured[i]), true));
+        }
+        plan_file_add(json, PLAN_PROFILE_FILE, json_get_string(plan->captured, "Profile", ""));
+        plan_file_add(json, PLAN_UPDATES_FILE, plan->update_records);
+    }
+    plan_file_seal(json);
+}
+
+/* If this is interrupted, the digests keep a mixture of two plans from being run. */
+static int save(const struct plan *plan, const char *json, const char *page)
+{
+    const struct {
+        const char *name, *text;
+        unsigned mode;
+    } files[] = {
+        {PLAN_FILE, json, 0644},
+        {"index.html", page, 0644},
+        {PLAN_PROFILE_FILE, json_get_string(plan->captured, "Profile", NULL), 0600},
+        {PLAN_UPDATES_FILE, plan->captured != NULL ? plan->update_records : NULL, 0644},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+        CAU_OWNED char *path = xasprintf("%s/%s", plan->question.out, files[i].name);
+        if (files[i].text == NULL) {
+            unlink(path); /* of an earlier plan */
+            continue;
+        }
+        int rc = cau_file_replace(path, files[i].mode, files[i].text, strlen(files[i].text));
+        if (rc != 0) {
+            return cau_fail(PLAN_COMMAND, CAU_EXIT_INPUT, "%s: cannot be written: %s", path,
+                            strerror(-rc));
+        }
+    }
+    return 0;
+}
+
+static int deliver(struct plan *plan)
+{
+    const struct question *question = &plan->question;
+    add_simulated_obstacles(plan);
+    make_json(plan);
+    OUTPUT *out = output_new("Update plan for cluster %s", question->scenario->cluster);
+    plan_output(out, plan);
+    CAU_OWNED char *json = json_print(plan->json), *text = xstrdup(output_text(out));
+    CAU_OWNED char *page = output_page(out);
+    cau_replace(&json, xasprintf("%s\n", json));
+    int code = question->out != NULL ? save(plan, json, page) : 0;
+    if (code != 0) {
+        return code;
+    }
+    fputs(question->json ? json : text, stdout);
+    return json_get_bool(plan->json, "Ready") ? 0 : CAU_EXIT_FAILED;
+}
+
+/* ---- the command ---- */
+
+static int check_out(const struct plan *plan)
+{
+    const struct question *question = &plan->question;
+    const char *const inputs[] = {plan->approved, question->over.profile};
+    for (size_t i = 0; question->out != NULL && i < ARRAY_SIZE(inputs); i++) {
+        CAU_OWNED char *why = cau_output_check_files(question->out, CAU_OUTPUT_PLAN, inputs[i]);
+        if (why != NULL) {
+            return cau_fail(PLAN_COMMAND, CAU_EXIT_INPUT, "--out %s", why);
+        }
+    }
+    return question_check_out(question, CAU_OUTPUT_PLAN);
+}
+
+static int execute(void *arguments)
+{
+    struct plan *plan = arguments;
+    int code;
+    umask(umask(0) | 022); /* a run does not trust a directory that others can write to */
+    sim_progress_begin(&plan->progress, STDERR_FILENO);
+    if ((code = check_out(plan)) != 0 || (code = load(plan)) != 0 ||
+        (code = question_create_out(&plan->question, NULL)) != 0 ||
+        (plan->captured != NULL && (code = plan_check(plan)) != 0)) {
+        return code;
+    }
+    hide_scripted_faults(plan);
+    sim_progress_say(&plan->progress, "simulating the run");
+    code = forecast_answer_sample(&plan->answer, &plan->question, &plan->required, plan->runs);
+    sim_progress_say(&plan->progress, NULL);
+    if (code == 0 && (code = plan_search(plan)) == 0 && (code = plan_replay(plan)) == 0) {
+        code = deliver(plan);
+    }
+    verify_worst_done(&plan->worst); /* both borrow the scenario */
+    forecast_answer_clear(&plan->answer);
+    plan->question.scenario->fault_count += plan->hidden_faults;
+    return code;
+}
+
+static int add_skip(void *into, const struct cau_flag *flag, const char *text)
+{
+    (void)flag;
+    strv_add(&((struct plan *)into)->skip, text);
+    return 0;
+}
+
+static const struct cau_flag flag_list[] = {
+    QUESTION_SUBJECT,
+    {"--out", "DIR", "save the plan in DIR, with the page index.html", CAU_FLAG_TEXT,
+     CAU_FLAG_AT(question, out)},
+    REQUIRED_FLAG(offsetof(struct plan, required)),
+    {"--approved", "FILE",
+     "plan only the versions in another cluster's report.json, or in the JSON of a scan",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(plan, approved)},
+    {"--skip", "RULE,...", "skip these rules of `caucus check`", CAU_FLAG_CALL, .take = add_skip},
+    {"--full-search", NULL,
+     "try every single fault, however long it takes [a fixed number, which depends on the size of "
+     "the cluster]",
+     CAU_FLAG_TRUTH, CAU_FLAG_AT(plan, full_search)},
+    {"--runs", "N", "number of runs to simulate [as in `caucus forecast`, which lists the events]",
+     CAU_FLAG_NUMBER(plan, runs, 10, SIM_RUNS_MAX)},
+    QUESTION_FLAGS,
+    QUESTION_FORMAT_FLAG,
+};
+
+static const struct cau_command command = {
+    .name = PLAN_COMMAND,
+    .usage = "plan CLUSTER|SCENARIO [OPTION]... [--out DIR]",
+    .about =
+        "Shows whether a run is ready, what it installs, how long it takes, what it interrupts and "
+        "what can go wrong. Changes nothing. With --out, it writes one page to approve, and "
+        "`caucus run --plan DIR` then uses exactly these options and versions.\n\nCLUSTER is given "
+        "as for `caucus run`. SCENARIO is a file that describes a cluster, or an installed example "
+        "such as shop; for a host of that name, write USER@shop.",
+    CAU_FLAGS(flag_list),
+    .notes = QUESTION_OPTIONS_HELP
+    "\n\nExample: caucus plan shop --window 'Sat 22:00-02:00' --out saturday",
+    .exit_codes = "0 the run can go ahead, and all requirements pass; 1 otherwise; 64 usage error; "
+                  "65 invalid file or directory; 69 cluster unreachable; 70 internal error.",
+    .option = sim_over_option,
+    .run = execute,
+};
+
+int sim_cmd_plan(char **argv)
+{
+    struct plan plan = {0};
+    int code = question_run(&command, &plan.question, argv + 1);
+    strv_clear(&plan.skip);
+    strv_clear(&plan.obstacles);
+    strv_clear(&plan.notes);
+    cJSON_Delete(plan.captured);
+    cJSON_Delete(plan.findings);
+    cJSON_Delete(plan.updates);
+    cJSON_Delete(plan.json);
+    free(plan.update_records);
+    free(plan.bars);
+    return code;
+}

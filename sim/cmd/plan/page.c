@@ -1,0 +1,266 @@
+/* A plan for people. The screen and the page start with what the decision needs; the page goes on
+ * with the details, for a reader who does not know Caucus. */
+#include "core/cli/calendar.h"
+#include "sim/cmd/plan/plan.h"
+#include "sim/cmd/verify/answer.h"
+
+#include <sys/param.h>
+
+#define OBSTACLES_MAX 3u /* before the details */
+
+static void append_interruptions(struct cau_text *text, const struct plan *plan)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    const struct forecast_service *services = plan->answer.forecast.services;
+    uint32_t count = 0, longest = 0;
+    bool guessed = false;
+    char span[CAU_UNIT_MAX];
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        count += services[i].down > 0;
+        guessed |= services[i].at_most > services[i].down;
+        longest = services[i].down > services[longest].down ? i : longest;
+    }
+    if (count == 0) {
+        cau_text_say(text, guessed ? "downtime unknown" : "interrupts no service");
+        return;
+    }
+    cau_text_printf(text, "interrupts %s (%s)", scenario->services[longest].name,
+                    services[longest].down == SIM_NEVER ? "permanently"
+                    : guessed                           ? "not yet timed"
+                              : forecast_span(services[longest].down, span));
+    if (count > 1) {
+        cau_text_printf(text, " and %u more service%s", count - 1, plan_plural(count - 1));
+    }
+}
+
+static void output_decision(struct output *out, const struct plan *plan)
+{
+    const struct forecast *forecast = &plan->answer.forecast;
+    sim_nsec median = sim_estimate_length(&forecast->estimate, 0.5);
+    bool ready = json_get_bool(plan->json, "Ready");
+    char span[CAU_UNIT_MAX];
+    CAU_TEXT(text);
+    if (median == SIM_NEVER) {
+        cau_text_say(&text, "the run would not finish; ");
+    } else if (ready && forecast->order_count == 0 && json_count(plan->updates) == 0) {
+        cau_text_say(&text, "nothing to install; ");
+    } else if (forecast->begun > 0 && forecast->overruns >= forecast->estimate.runs / 2 &&
+               forecast->windows_most > 1) {
+        cau_text_printf(&text, "takes %s%u windows; ",
+                        forecast->windows_least < forecast->windows_most ? "up to " : "",
+                        forecast->windows_most);
+    } else {
+        cau_text_printf(&text, "takes about %s; ", forecast_span(median, span));
+    }
+    append_interruptions(&text, plan);
+    output_lead(out, ready ? OUTPUT_GOOD : OUTPUT_BAD, "%s: %s", ready ? "Ready" : "Not ready",
+                text.data);
+    for (uint32_t i = 0; i < MIN(plan->obstacles.count, OBSTACLES_MAX); i++) {
+        output_field(out, "Obstacle", "%s", plan->obstacles.list[i]);
+    }
+    if (plan->obstacles.count > OBSTACLES_MAX) {
+        output_field(out, "Obstacle", "and %u more, which the page lists",
+                     plan->obstacles.count - OBSTACLES_MAX);
+    }
+    required_output(out, &plan->required, &plan->answer.assessment);
+}
+
+static void output_finding_counts(struct output *out, const struct plan *plan)
+{
+    static const char *const severities[] = {"error", "warning", "note"};
+    CAU_TEXT(text);
+    for (size_t i = 0; i < ARRAY_SIZE(severities); i++) {
+        size_t count = streq(severities[i], "note") ? plan->notes.count : 0;
+        STRV rules = {0};
+        JSON_FOR_EACH (finding, plan->findings) {
+            if (strcasecmp(json_get_string(finding, "Severity", ""), severities[i]) == 0) {
+                strv_add_once(&rules, json_get_string(finding, "Rule", ""));
+                count++;
+            }
+        }
+        CAU_OWNED char *names = strv_join(&rules, ", ");
+        if (count > 0) {
+            cau_text_item(&text, ", ", rules.count > 0 ? "%zu %s%s (%s)" : "%zu %s%s%s", count,
+                          severities[i], plan_plural(count), names);
+        }
+    }
+    const char *skip = json_get_string(plan->json, "Skip", "");
+    output_field(out, "Checks", "%s%s%s", text.size > 0 ? text.data : "all passed",
+                 *skip != '\0' ? "; skipped: " : "", skip);
+}
+
+static void output_summary(struct output *out, const struct plan *plan)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    char moment[CAU_MOMENT_MAX];
+    plan_output_changes(out, plan);
+    if (scenario->options.window_count > 0 && plan->begins != CAU_NEVER) {
+        output_field(out, "Starts", "%s",
+                     cau_calendar_say(scenario->options.windows, scenario->options.window_count,
+                                      plan->begins, moment));
+    } else if (scenario->options.window_count == 0) {
+        output_select(out, OUTPUT_PAGE);
+        output_field(out, "Starts", "when the command is given; no maintenance window is set");
+        output_select(out, OUTPUT_BOTH);
+    }
+    forecast_output_run(out, &plan->answer);
+    if (plan->hidden_faults > 0) {
+        output_field(out, "Ignored", "%u scripted fault%s; `caucus forecast` includes %s",
+                     plan->hidden_faults, plan_plural(plan->hidden_faults),
+                     plan->hidden_faults == 1 ? "it" : "them");
+    }
+    forecast_output_singles(out, scenario, &plan->worst.cases);
+    plan_output_coverage(out, plan);
+    output_select(out, plan->captured != NULL ? OUTPUT_BOTH : OUTPUT_PAGE);
+    plan_output_undo(out, plan);
+    output_select(out, OUTPUT_BOTH);
+    if (plan->captured != NULL) {
+        output_finding_counts(out, plan);
+    }
+}
+
+static void output_execution(struct output *out, const struct plan *plan)
+{
+    if (plan->captured == NULL) {
+        output_field(out, "To run it",
+                     "this is a scenario; only the plan of a real cluster can be run");
+    } else if (plan->question.out != NULL && json_get_bool(plan->json, "Ready")) {
+        CAU_OWNED char *dir = realpath(plan->question.out, NULL);
+        CAU_TEXT(command);
+        cau_text_say(&command, "caucus run --plan ");
+        cau_text_word(&command, dir != NULL ? dir : plan->question.out);
+        cau_text_printf(&command, " --digest %.*s", PLAN_SHORT_DIGEST,
+                        plan_file_digest(plan->json));
+        output_command(out, "To run it", command.data);
+    }
+}
+
+static void output_findings(struct output *out, const struct plan *plan)
+{
+    if (plan->obstacles.count > OBSTACLES_MAX) {
+        output_heading(out, "Further obstacles");
+    }
+    for (uint32_t i = OBSTACLES_MAX; i < plan->obstacles.count; i++) {
+        output_item(out, "%s", plan->obstacles.list[i]);
+    }
+    if (json_count(plan->findings) > 0) {
+        output_heading(out, "Findings of the checks");
+        output_table(out, "Findings", "Severity|Where|Finding|Remedy");
+    }
+    JSON_FOR_EACH (finding, plan->findings) {
+        output_cell(out, "%s", json_get_string(finding, "Severity", ""));
+        output_cell(out, "%s", json_get_string(finding, "Node", "cluster"));
+        output_cell(out, "%s [%s]", json_get_string(finding, "Message", ""),
+                    json_get_string(finding, "Rule", ""));
+        output_cell(out, "%s", json_get_string(finding, "Remedy", ""));
+    }
+    if (plan->notes.count > 0) {
+        output_heading(out, "Notes of the dry run");
+    }
+    for (uint32_t i = 0; i < plan->notes.count; i++) {
+        output_item(out, "%s", plan->notes.list[i]);
+    }
+}
+
+static void output_failure_handling(struct output *out, const struct plan *plan)
+{
+    const struct cau_policy *policy = &plan->answer.plan.plan.policy;
+    uint32_t failed = policy->max_failed_nodes + 1, lost = MIN(policy->max_lost_nodes + 1, failed);
+    char span[CAU_UNIT_MAX];
+    CAU_TEXT(cluster);
+    cau_text_word(&cluster, json_get_string(plan->json, "ReachedBy", "CLUSTER"));
+    output_heading(out, "If a node fails, and how to go back");
+    output_item(out,
+                "A node whose update fails gets at most %u attempt%s. The run stops once %u node%s "
+                "failed; until then it goes on with the others.",
+                policy->max_retries_per_node + 1, plan_plural(policy->max_retries_per_node + 1),
+                failed, failed == 1 ? " has" : "s have");
+    if (policy->reboot_timeout_ms != CAU_NEVER) {
+        output_item(out,
+                    "A node that is not back %s after its restart counts as lost. The run stops "
+                    "once %u node%s lost.",
+                    forecast_span(policy->reboot_timeout_ms * 1000000, span), lost,
+                    lost == 1 ? " is" : "s are");
+    }
+    output_item(out, "If an update breaks a service, the run stops and marks that node. Later runs "
+                     "keep its updates away from the other nodes.");
+    output_item(
+        out,
+        "`caucus stop %s` ends the run early, and returns the nodes to service. If the machine "
+        "that drives the run dies, repeat its command on another one with `--take-over`.",
+        cluster.data);
+    output_item(out,
+                "Nothing is undone automatically. `caucus rollback %s` reinstalls the old packages "
+                "on the marked nodes, or on those given with `--nodes`, within the limits under "
+                "\"Going back\" above. It does not restore data, so make a backup first. The "
+                "manual's page \"After a bad update\" has the steps.",
+                cluster.data);
+}
+
+static void output_unknowns(struct output *out, const struct plan *plan)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    output_heading(out, "What is not known");
+    output_paragraph(
+        out,
+        "All times are predictions from %u simulated runs. A simulation cannot tell whether the "
+        "new versions work, and does not model lost writes. Two faults at once were not tried.%s",
+        plan->answer.forecast.estimate.runs,
+        streq(plan->answer.options.engine, "heap")
+            ? ""
+            : " The worst cases ignore delays on shared network links.");
+    forecast_output_basis(out, &plan->answer);
+    if (scenario->captured && scenario->note != NULL) {
+        output_field(out, "Assumed", "%s", scenario->note);
+    }
+}
+
+static void output_details(struct output *out, const struct plan *plan)
+{
+    plan_output_timeline(out, plan);
+    output_paragraph(
+        out, "In a run, each server (node) in turn hands its services over to the others (it is "
+             "drained), installs the updates, restarts if necessary, and returns to service. The "
+             "cluster works only while it has quorum: a majority of the nodes' votes.");
+    if (plan->question.scenario->service_count > 0) {
+        output_heading(out, "Downtime of each service");
+        forecast_output_services(out, &plan->answer);
+    }
+    output_findings(out, plan);
+    if (plan->worst.cases.count > 0) {
+        output_heading(out, "What can go wrong");
+        output_paragraph(
+            out,
+            "These are the worst effects of one fault during the run, however unlikely it is. "
+            "\"Without a run\" is what the same fault would do on any other day, and \"Possible\" "
+            "is roughly for how much of the run it has this effect. `caucus verify` suggests "
+            "remedies.");
+        verify_output_cases(out, &plan->worst.cases);
+    }
+    output_failure_handling(out, plan);
+    output_unknowns(out, plan);
+    plan_output_updates(out, plan);
+}
+
+void plan_output(struct output *out, const struct plan *plan)
+{
+    const struct question *question = &plan->question;
+    const char *created = json_get_string(plan->json, "Created", "");
+    output_decision(out, plan);
+    output_summary(out, plan);
+    output_execution(out, plan);
+    output_select(out, OUTPUT_TEXT);
+    if (question->out == NULL) {
+        output_field(out, "Page", "--out DIR saves the plan, with a page that has all details");
+        return;
+    }
+    output_field(out, "Page", "%s/index.html", question->out);
+    output_select(out, OUTPUT_PAGE);
+    question_output_origin(out, question);
+    output_field(out, "Approved", plan->approved != NULL ? "only the versions in %s" : "%s",
+                 plan->approved != NULL ? plan->approved : "");
+    output_field(out, "Planned", "%.10s %.5s UTC, for %s", created, created + 11,
+                 question->subject);
+    output_field(out, "Digest", "%s", plan_file_digest(plan->json));
+    output_details(out, plan);
+}

@@ -1,0 +1,73 @@
+/* The parts of `caucus plan`. Functions that return int return 0, or an exit code after a message.
+ */
+#ifndef SIM_CMD_PLAN_H
+#define SIM_CMD_PLAN_H
+
+#include "analysis/output/output.h"
+#include "core/driver/plan_file.h"
+#include "core/driver/report/json_tree.h"
+#include "sim/cmd/forecast_answer.h"
+#include "sim/run/progress.h"
+
+#define PLAN_COMMAND "plan"
+
+/* A stretch of the typical run, in ms UTC. Lanes are the nodes, and then the services. */
+struct plan_bar {
+    cau_msec from, to;
+    uint32_t lane;
+    enum cau_part part; /* of a node */
+};
+
+struct plan {
+    struct question question; /* must be first */
+    struct sim_requirements required;
+    struct strv skip;
+    const char *approved;
+    uint32_t runs;
+    bool full_search;
+
+    struct sim_progress progress;
+    cJSON *captured;       /* by `caucus capture --for-plan`; NULL for a scenario */
+    cJSON *findings;       /* by `caucus check`; likewise */
+    cJSON *updates;        /* each once, with its "Nodes" */
+    char *update_records;  /* the contents of PLAN_UPDATES_FILE */
+    struct strv obstacles; /* the plan is ready if there are none */
+    struct strv notes;     /* of the dry run */
+    struct forecast_answer answer;
+    struct verify_worst worst; /* without passes if there was no search */
+    uint64_t faults_tried, fault_count;
+    uint32_t hidden_faults; /* of the scenario */
+    struct plan_bar *bars;
+    uint32_t bar_count, restarts;
+    bool removes;          /* packages, according to the dry run */
+    cau_msec begins, ends; /* the typical run */
+    cJSON *json;           /* PLAN_FILE */
+};
+
+/* cluster.c: captures a live cluster; checks it and makes a dry run on it. */
+int plan_capture(struct plan *plan);
+int plan_check(struct plan *plan);
+
+/* updates.c: collects the updates from the records of a run, and writes their sections. */
+void plan_collect_updates(struct plan *plan, const char *records);
+void plan_output_changes(struct output *out, const struct plan *plan);
+void plan_output_undo(struct output *out, const struct plan *plan);
+void plan_output_updates(struct output *out, const struct plan *plan);
+
+/* search.c: tries single faults, and judges the worst-case requirements. */
+int plan_search(struct plan *plan);
+void plan_output_coverage(struct output *out, const struct plan *plan);
+
+/* timeline.c: repeats the typical run for its bars, and for the updates of a scenario. */
+int plan_replay(struct plan *plan);
+void plan_output_timeline(struct output *out, const struct plan *plan);
+
+/* page.c: the screen and, with --out, the page. */
+void plan_output(struct output *out, const struct plan *plan);
+
+static inline const char *plan_plural(size_t count)
+{
+    return count == 1 ? "" : "s";
+}
+
+#endif

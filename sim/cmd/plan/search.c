@@ -1,0 +1,126 @@
+/* The fault search of a plan: that of `verify --faults 1`, at fewer moments if it would take long.
+ * The bound is a number of runs, so that the answer does not depend on the machine. */
+#include "sim/cmd/plan/plan.h"
+
+#include <inttypes.h>
+#include <sys/param.h>
+
+#define BUDGET 800000u /* runs times their cost: about ten seconds of CPU time */
+
+/* Roughly proportional to the time that one simulated run takes. */
+static uint64_t cost_of(const struct scenario *scenario)
+{
+    uint64_t nodes = scenario->node_count;
+    return (nodes + scenario->role_count) * MAX(nodes, 16) / 16 +
+           nodes * scenario->update_count / 20;
+}
+
+/* The number of runs if no timing has more than `limit`. */
+static uint64_t count_runs(const struct verify_timings *timings, uint64_t limit)
+{
+    uint64_t runs = 0;
+    for (uint32_t i = 0; i < timings->count; i++) {
+        const struct verify_space *space = &timings->passes[i].space;
+        bool shared = space->base.timing.kind == SIM_TIMING_STRAGGLER; /* one for each node */
+        runs += MIN(space->plain.size, shared ? limit / space->base.scenario.node_count : limit);
+    }
+    return runs;
+}
+
+static void show_progress(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
+{
+    struct plan *plan = ctx;
+    (void)row;
+    if (done % (total / 100 + 1) == 0) {
+        CAU_OWNED char *text = xasprintf("trying faults: %" PRIu64 " of %" PRIu64, done, total);
+        sim_progress_say(&plan->progress, text);
+    }
+}
+
+static bool run_search(struct plan *plan, char **reterr_why)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    struct verify_timings *timings = &plan->worst.timings;
+    struct verify_space_options space = {.seed = plan->question.seed, .kinds = VERIFY_ALL_KINDS};
+    const struct verify_search search = {.faults = 1,
+                                         .jobs = plan->question.jobs,
+                                         .requirements = plan->required.worst,
+                                         .requirement_count = plan->required.worst_count,
+                                         .required_faults = 1,
+                                         .ctx = plan,
+                                         .report = show_progress};
+    if (!verify_timings_init(timings, scenario, &space, &search, reterr_why)) {
+        return false;
+    }
+    uint64_t allowed = BUDGET / cost_of(scenario);
+    plan->fault_count = count_runs(timings, UINT64_MAX);
+    if (plan->fault_count > allowed && !plan->full_search) {
+        /* A partial search proves nothing, so it gets only half of the budget. */
+        space.singles_max = allowed + 1;
+        while (space.singles_max > 1 && count_runs(timings, space.singles_max) > allowed / 2) {
+            space.singles_max = space.singles_max * 7 / 8;
+        }
+        verify_timings_done(timings);
+        if (!verify_timings_init(timings, scenario, &space, &search, reterr_why)) {
+            return false;
+        }
+    }
+    plan->faults_tried = count_runs(timings, UINT64_MAX);
+    return verify_timings_run(timings, reterr_why) == 0 &&
+           verify_worst_conclude(&plan->worst, plan->answer.options.subject, reterr_why) == 0;
+}
+
+/* After a partial search, only a FAIL stands. */
+static void withhold_passes(struct plan *plan)
+{
+    CAU_OWNED char *command =
+        xasprintf("%s --full-search", plan->answer.options.subject.command_line);
+    CAU_OWNED char *detail =
+        xasprintf("none of %" PRIu64 " faults violates it", plan->faults_tried);
+    for (uint32_t i = 0; i < plan->required.worst_count; i++) {
+        struct sim_judgement *judgement =
+            &plan->answer.assessment.judgements[plan->required.worst[i].index];
+        if (judgement->verdict == SIM_PASS) {
+            sim_judgement_clear(judgement);
+            *judgement = sim_judge(false, true, detail, "the faults that were left out", command);
+        }
+    }
+}
+
+int plan_search(struct plan *plan)
+{
+    bool wanted = plan->answer.forecast.order_count > 0 || plan->required.worst_count > 0;
+    bool feasible =
+        plan->full_search || plan->question.scenario->node_count <= FORECAST_WORST_NODES_MAX;
+    if (wanted && feasible) {
+        char *why = NULL;
+        sim_progress_say(&plan->progress, "trying faults");
+        bool ok = run_search(plan, &why);
+        sim_progress_say(&plan->progress, NULL);
+        if (!ok) {
+            return cau_say_why(PLAN_COMMAND, why, CAU_EXIT_INTERNAL);
+        }
+        sim_assess_findings(&plan->answer.assessment, &plan->answer.options, &plan->worst);
+    }
+    if (!feasible || plan->faults_tried < plan->fault_count) {
+        withhold_passes(plan);
+    }
+    return 0;
+}
+
+void plan_output_coverage(struct output *out, const struct plan *plan)
+{
+    if (plan->faults_tried < plan->fault_count) {
+        output_field(out, "Searched",
+                     "%" PRIu64 " of %" PRIu64
+                     " single faults: every kind, but not at every moment, so worse cases may "
+                     "exist; `--full-search` tries the rest",
+                     plan->faults_tried, plan->fault_count);
+    } else if (plan->fault_count > 0) {
+        output_field(out, "Searched", "all %" PRIu64 " single faults", plan->fault_count);
+    } else if (plan->answer.forecast.order_count > 0) {
+        output_field(out, "Worst case",
+                     "not known: above %u nodes, faults are tried only with --full-search",
+                     FORECAST_WORST_NODES_MAX);
+    }
+}

@@ -1,0 +1,202 @@
+/* The updates of a plan, each listed once for all nodes that get the same change. */
+#include "sim/cmd/plan/plan.h"
+
+#define NAMES_MAX 4u /* in the summary */
+
+/* The records of a simulated run lack what the scenario knows. */
+static void add_from_scenario(cJSON *record, const struct scenario *scenario)
+{
+    const char *id = json_get_string(record, "UpdateId", "");
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        const struct scenario_update *update = &scenario->updates[i];
+        if (streq(update->id, id)) {
+            json_set(record, "RebootExpected", cJSON_CreateBool(update->restart));
+            return;
+        }
+    }
+}
+
+/* Adds "JSON\nNODE", so that sorting brings equal changes together. */
+static void add_row(struct strv *rows, const cJSON *record)
+{
+    static const char *const keys[] = {"UpdateId",        "Plugin",  "PackageName",
+                                       "PreviousVersion", "Version", "Security",
+                                       "RebootExpected",  "CanUndo", "UndoObstacle"};
+    JSON_OWNED *change = xcheck(cJSON_CreateObject());
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        if (json_get(record, keys[i]) != NULL) {
+            json_set(change, keys[i], cJSON_Duplicate(json_get(record, keys[i]), true));
+        }
+    }
+    CAU_OWNED char *text = json_print(change);
+    strv_addf(rows, "%s\n%s", text, json_get_string(record, "NodeName", ""));
+}
+
+void plan_collect_updates(struct plan *plan, const char *records)
+{
+    STRV rows = {0};
+    CAU_TEXT(kept);
+    const char *line;
+    for (size_t size; next_line(&records, &line, &size);) {
+        JSON_OWNED *record = cJSON_ParseWithLength(line, size);
+        plan->removes |= json_get(record, "PlannedRemovals") != NULL;
+        if (streq(json_get_string(record, "Type", ""), "UpdateInfo")) {
+            if (json_get(record, "RebootExpected") == NULL) {
+                add_from_scenario(record, plan->question.scenario);
+            }
+            add_row(&rows, record);
+            cau_text_printf(&kept, "%.*s\n", (int)size, line);
+        }
+    }
+    plan->update_records = xstrdup(kept.data);
+    plan->updates = xcheck(cJSON_CreateArray());
+    strv_sort(&rows);
+    cJSON *nodes = NULL;
+    for (uint32_t i = 0; i < rows.count; i++) {
+        const char *row = rows.list[i], *previous = i > 0 ? rows.list[i - 1] : "";
+        size_t size = strcspn(row, "\n") + 1;
+        if (strncmp(row, previous, size) != 0) {
+            cJSON *update = json_append(plan->updates, cJSON_ParseWithLength(row, size));
+            nodes = json_set(update, "Nodes", cJSON_CreateArray());
+        }
+        if (!streq(row, previous)) {
+            json_append(nodes, cJSON_CreateString(row + size));
+        }
+    }
+}
+
+static const char *name_of(const cJSON *update)
+{
+    return json_get_string(update, "PackageName", json_get_string(update, "UpdateId", ""));
+}
+
+/* The names of the updates whose member `key` has this value; all of them if `key` is NULL. */
+static struct strv list_names(const struct plan *plan, const char *key, bool value)
+{
+    struct strv names = {0};
+    JSON_FOR_EACH (update, plan->updates) {
+        if (key == NULL || json_get_bool(update, key) == value) {
+            strv_add_once(&names, name_of(update));
+        }
+    }
+    return names;
+}
+
+static void append_names(struct cau_text *text, const struct strv *names)
+{
+    for (uint32_t i = 0; i < names->count && i < NAMES_MAX; i++) {
+        cau_text_printf(text, "%s%s", i > 0 ? ", " : "", names->list[i]);
+    }
+    if (names->count > NAMES_MAX) {
+        cau_text_printf(text, " and %u more", names->count - NAMES_MAX);
+    }
+}
+
+static uint32_t count_nodes(const struct plan *plan)
+{
+    STRV nodes = {0};
+    JSON_FOR_EACH (update, plan->updates) {
+        JSON_FOR_EACH (node, json_get(update, "Nodes")) {
+            strv_add_once(&nodes, node->valuestring);
+        }
+    }
+    return nodes.count;
+}
+
+void plan_output_changes(struct output *out, const struct plan *plan)
+{
+    STRV all = list_names(plan, NULL, true), security = list_names(plan, "Security", true);
+    uint32_t nodes = plan->question.scenario->node_count;
+    CAU_TEXT(text);
+    if (all.count > 0) {
+        cau_text_printf(&text, "%u update%s on %u of %u node%s (", all.count,
+                        plan_plural(all.count), count_nodes(plan), nodes, plan_plural(nodes));
+        append_names(&text, &all);
+    }
+    cau_text_say(&text, all.count > 0               ? ")"
+                        : plan->obstacles.count > 0 ? "no updates were found"
+                                                    : "no updates");
+    if (security.count > 0) {
+        cau_text_printf(&text, "; %u security fix%s", security.count,
+                        security.count == 1 ? "" : "es");
+    }
+    output_field(out, "Changes", "%s; %u restart%s%s", text.data, plan->restarts,
+                 plan_plural(plan->restarts),
+                 plan->removes ? "; packages are also removed, see the notes" : "");
+}
+
+void plan_output_undo(struct output *out, const struct plan *plan)
+{
+    STRV lasting = list_names(plan, "CanUndo", false);
+    CAU_TEXT(names);
+    append_names(&names, &lasting);
+    if (json_count(plan->updates) == 0) {
+        return;
+    }
+    if (!plan->question.scenario->options.keep_old_packages) {
+        output_field(out, "Going back", "not possible: --keep-old-packages is turned off");
+    } else if (plan->captured == NULL) {
+        output_field(out, "Going back",
+                     "`caucus rollback` restores packages, but not data; only a plan of the real "
+                     "cluster shows whether the old ones are available");
+    } else if (lasting.count > 0) {
+        output_field(
+            out, "Going back",
+            "do not count on it: %s cannot be undone, and a rollback of a node is all or nothing",
+            names.data);
+    } else {
+        output_field(out, "Going back",
+                     "`caucus rollback` can undo all updates; it does not restore data");
+    }
+}
+
+static void output_row(struct output *out, const struct plan *plan, const cJSON *update)
+{
+    const cJSON *nodes = json_get(update, "Nodes");
+    const char *obstacle =
+        json_get_string(update, "UndoObstacle", "its plug-in keeps no old version");
+    CAU_TEXT(names);
+    CAU_TEXT(remarks);
+    JSON_FOR_EACH (node, nodes) {
+        cau_text_item(&names, ", ", "%s", node->valuestring);
+    }
+    if (json_get_bool(update, "Security")) {
+        cau_text_item(&remarks, "; ", "security fix");
+    }
+    if (json_get_bool(update, "RebootExpected")) {
+        cau_text_item(&remarks, "; ", "needs a restart");
+    }
+    if (plan->captured != NULL && plan->question.scenario->options.keep_old_packages &&
+        !json_get_bool(update, "CanUndo")) {
+        cau_text_item(&remarks, "; ", "cannot be undone: %s", obstacle);
+    }
+    output_cell(out, "%s", name_of(update));
+    if (plan->captured != NULL) {
+        output_cell(out, "%s",
+                    cJSON_IsNull(json_get(update, "PreviousVersion"))
+                        ? "not installed"
+                        : json_get_string(update, "PreviousVersion", "unknown"));
+        output_cell(out, "%s", json_get_string(update, "Version", "unknown"));
+    }
+    output_cell(out, "%s",
+                json_count(nodes) == plan->question.scenario->node_count ? "all" : names.data);
+    output_cell(out, "%s", remarks.data);
+}
+
+void plan_output_updates(struct output *out, const struct plan *plan)
+{
+    if (json_count(plan->updates) == 0) {
+        return;
+    }
+    output_heading(out, "All updates");
+    output_paragraph(out, plan->captured != NULL
+                              ? "Only these versions are installed. Anything that is published "
+                                "later is left out, and listed in the run's report."
+                              : "A scenario has no package versions.");
+    output_table(out, "Updates",
+                 plan->captured != NULL ? "Update|Old version|New version|Nodes|Remarks"
+                                        : "Update|Nodes|Remarks");
+    JSON_FOR_EACH (update, plan->updates) {
+        output_row(out, plan, update);
+    }
+}

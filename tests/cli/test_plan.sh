@@ -1,0 +1,67 @@
+#!/bin/sh
+# `caucus plan` on scenarios: the decision, the page, and the limits of its search.
+. tests/golden/rig.sh
+cd "$tmp" || exit 1
+unset COLUMNS
+cat >pair.json <<'END'
+{"caucus": 1, "cluster": {"name": "pair", "quorum": {"two_node": true}}, "nodes": 2,
+ "roles": [{"name": "web", "node": "node1", "stop": "10s", "start": "20s"}],
+ "updates": [{"id": "kernel", "restart": true}, {"id": "tool", "nodes": ["node2"]}]}
+END
+
+# has FILE TEXT...: wherever its lines are wrapped.
+has() {
+    file=$1
+    shift
+    for text; do
+        want "$file must have '$text': $(head -c 2000 "$file")" [ "$(tr -s ' \n' ' ' <"$file" | grep -cF -e "$text")" = 1 ]
+    done
+}
+
+echo "one screen, one page, and the figures of the forecast"
+set -- --window 'Sat 22:00-23:00 UTC' --set start=2027-01-04 --reason '<b>x</b>' --gate 'command=probe hunter2'
+ends 0 plan pair.json "$@" --require 'out<=2' --out p
+want "the first line must decide: $(cat out)" [ "$(sed -n '1s/about [0-9ms]*;/about T;/p' out)" = 'Ready: takes about T; interrupts web (1m)' ]
+want "it must fit a screen: $(cat out)" awk 'length > 80 || NR > 24 { exit 1 }' out
+has out 'out<=2: PASS' '2 updates on 2 of 2 nodes (kernel, tool); 2 restarts' 'Sat 2027-01-09 22:00' 'Searched all'
+has p/index.html '&lt;b&gt;x' "$(jq -r .Digest p/plan.json)" 'caucus rollback' 'needs a restart'
+! command -v gnuplot >/dev/null || has p/index.html '<svg' 'to Sat 2027-01-09 23:00'
+want "no secret may be saved" [ -z "$(grep -rl hunter2 p)" ]
+want "each update must be listed once" jq -e '[.Updates[].Nodes] == [["node1", "node2"], ["node2"]]' p/plan.json
+has p/plan.json "$(sed 's/,"Digest":"[0-9a-f]*"}$/}/' p/plan.json | tr -d '\n' | sha256sum | cut -c 1-64)"
+ends 0 forecast pair.json "$@" --format json
+figures='{DurationSeconds, Order, Services, Windows}'
+want "the forecast must agree" [ "$(jq "$figures" out)" = "$(jq ".Forecast | $figures" p/plan.json)" ]
+
+echo "not ready"
+ends 1 plan pair.json --require 'down:web<=1s'
+has out 'Not ready' 'down:web<=1s: FAIL'
+jq '.roles[0].movable = false' pair.json >stuck.json
+ends 1 plan stuck.json --format json
+want "an obstacle must be named" jq -e '.Ready == false and (.Obstacles | length) > 0' out
+
+echo "what was left out is named, and does not pass"
+jq '.nodes = 65 | del(.cluster.quorum)' pair.json >large.json
+ends 1 plan large.json --runs 10 --require quorum
+has out 'quorum: INCONCLUSIVE' 'above 64 nodes'
+jq '.nodes = 5 | .updates += [range(1500) | {id: "u\(.)", nodes: ["node5"]}]' large.json >many.json
+ends 1 plan many.json --runs 10 --require quorum --exclude node5
+has out 'quorum: INCONCLUSIVE' 'not at every moment' '--full-search'
+
+echo "plans that cannot be run"
+unusable() {
+    ends 65 run --plan "$1" --force
+    has err "$2"
+    want "one message is expected: $(cat err)" [ "$(wc -l <err)" = 1 ]
+}
+unusable p 'made from a scenario'
+unusable missing 'expected the directory'
+mkdir q
+head -c 100 p/plan.json >q/plan.json && unusable q 'is damaged'
+jq '.Cluster = "other"' p/plan.json >q/plan.json && unusable q 'digest does not match'
+jq '.PlanFormat = 2' p/plan.json >q/plan.json && unusable q 'newer version'
+cp pair.json q/plan.json && unusable q 'not written by'
+ends 65 plan pair.json --out q
+ends 64 run --plan p --max-failed-nodes 1
+ends 64 plan pair.json --approved p/plan.json
+finish "$checks checks"

@@ -1,0 +1,99 @@
+#!/bin/sh
+# `caucus run --plan` does what was planned, whoever coordinates it, or refuses with the difference.
+. tests/cli/paper_packages.sh
+plan=$tmp/plan
+
+# make_plan CODE [OPTION]...: the skipped rules would describe this machine.
+make_plan() {
+    plan_code=$1
+    shift
+    ends "$plan_code" plan root@n1 --cau-plugin-name repo --out "$plan" \
+        --skip packages,sources,proxy,room,restart,versions "$@"
+    cat "$tmp/out"
+}
+
+# refused CODE MESSAGE [OPTION]...
+refused() {
+    refused_code=$1 message=$2 before=$(cat "$paper/cib" "$paper/updated")
+    shift 2
+    ends "$refused_code" run --plan "$plan" --force "$@"
+    want "the refusal must have '$message': $(cat "$tmp/err")" grep -q -e "$message" "$tmp/err"
+    want "a refusal must change nothing" [ "$(cat "$paper/cib" "$paper/updated")" = "$before" ]
+}
+
+# refused_after SED-SCRIPT MESSAGE: with an edited CIB.
+refused_after() {
+    cp "$paper/cib" "$tmp/cib"
+    sed -i "$1" "$paper/cib"
+    refused 4 "$2"
+    cp "$tmp/cib" "$paper/cib"
+}
+
+all_have() {
+    for node in n1 n2; do
+        want "$node must have $1, has $(xargs <"$paper/$node/installed")" [ "$(sort -u "$paper/$node/installed" | xargs)" = "$1" ]
+    done
+}
+
+move_web() {
+    crm_resource --resource web --move --node "$1" >/dev/null && converge
+    crm_resource --resource web --clear >/dev/null && converge
+}
+
+cluster_with_repo 2
+move_web n1
+echo 'app 2' >"$paper/repo"
+printf '#!/bin/sh\n' >"$tmp/pre"
+
+echo "secrets, trust and damage"
+crm_resource --resource power --set-parameter community --parameter-value hunter2
+make_plan 0 --gate 'command=true hunter2' --pre-update-script "$tmp/pre"
+want "only the private profile may have secrets" [ "$(grep -rl hunter2 "$plan" | xargs stat -c '%n %a')" = "$plan/profile.json 600" ]
+chmod 777 "$plan" && refused 65 'decides what is run' && chmod 755 "$plan"
+echo true >>"$tmp/pre" && refused 4 "+ script $tmp/pre"
+refused 4 'was replaced' --digest 0123456789abcdef
+sed -i s/app=2/app=3/ "$plan/updates.ndjson" && refused 65 'updates.ndjson: is damaged'
+
+echo "a plan that is not ready"
+make_plan 1 --require 'down:web<=1s'
+refused 4 'not ready'
+
+echo "a service has moved, and a requirement fails"
+make_plan 0 --nodes n2 --assume typical --require 'P(down:web>1s)<20%' --runs 100
+move_web n2
+refused 4 'no longer pass'
+move_web n1
+
+echo "the cluster has changed"
+make_plan 0 --require 'out<=2' --max-retries-per-node 1 --node-order n1,n2
+refused_after 's/value="paper"/value="other"/' 'this is cluster other'
+refused_after "s|<constraints/>|<constraints>$(location web n2 5)</constraints>|" '+ constraints/rsc_location web-on-n2'
+refused_after 's/hunter2/hunter3/' '- resources/primitive power.*community'
+echo n3 >>"$paper/nodes" && refused 4 '- corosync quorum.two_node' && sed -i /n3/d "$paper/nodes"
+
+echo "newer updates appear, a service moves, and a successor does not have the plan"
+printf 'app 3\nlib 5\n' >"$paper/repo"
+move_web n2
+sed -i 's/$/\r/' "$plan"/*json
+echo "until [ -e $tmp/go ]; do sleep 0.2; done" >"$paper/installer"
+coordinate --plan "$plan" --force
+await grep -qx n1 "$paper/updated"
+has_logged 'requirements still pass'
+kill -KILL "$coordinator"
+wait "$coordinator" || :
+touch "$tmp/go"
+coordinate root@n2 --take-over --force --out "$tmp/second"
+exits 0
+all_have app=2
+has_logged 'not approved: lib=5'
+digest=$(jq -r .Digest "$plan/plan.json")
+want "the options must be the plan's" jq -e '.policy.max_retries_per_node == 1' "$tmp/second/scenario.json"
+want "the report must name the plan" jq -e ".ClusterResult.Plan.Digest == \"$digest\"" "$tmp/second/report.json"
+want "and its prediction" grep -q 'followed the plan .* predicted' "$tmp/second/report.html"
+
+echo "a plan that was partly carried out"
+: >"$paper/n2/installed"
+coordinate --plan "$plan" --force --digest "$digest"
+exits 0
+all_have app=2
+finish "$checks checks"
