@@ -1,6 +1,5 @@
 /* The directory that `caucus plan` writes and `caucus run --plan` reads. Its plan.json has the
- * digests of the other two files, so that its own digest identifies all that a run uses.
- * real-backend/FILES.md lists the members. */
+ * digests of the other two files, so that its own digest identifies all that a run uses. */
 #ifndef CAU_PLAN_FILE_H
 #define CAU_PLAN_FILE_H
 

@@ -12,11 +12,9 @@ function(caucus_install_tree destination)
 endfunction()
 
 caucus_install_tree(${CMAKE_INSTALL_DATADIR}/caucus scenarios/*.json scenarios/*/*.json scenarios/*/*/*.json)
-caucus_install_tree(${CMAKE_INSTALL_DOCDIR} README.md CHANGELOG.md tests/RESULTS.md real-backend/dist/sudoers
-                    real-backend/dist/sudoers-rs real-backend/dist/alerts.yml real-backend/dist/dashboard.json)
-foreach(folder IN ITEMS analysis core real-backend scenarios sim)
-    caucus_install_tree(${CMAKE_INSTALL_DOCDIR} ${folder}/*.md ${folder}/*/*.md ${folder}/*.svg)
-endforeach()
+file(GLOB manual RELATIVE "${CMAKE_SOURCE_DIR}" README.md "${dist}/sudoers*" "${dist}/alerts.yml" "${dist}/dashboard.json")
+install(CODE "set(top [[${CMAKE_SOURCE_DIR}]])\nset(destination [[${CMAKE_INSTALL_DOCDIR}]])\nset(pending [[${manual}]])")
+install(SCRIPT "${dist}/install_manual.cmake")
 install(FILES "${dist}/completion.bash" DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME caucus)
 install(FILES "${dist}/caucus-resume.service" DESTINATION lib/systemd/system)
 

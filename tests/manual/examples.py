@@ -25,14 +25,14 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from pages import TOP, manual_pages, split_lines, text_of
+from pages import TOP, broken_links, manual_pages, split_lines, text_of
 from program import Program
 
 SKIP = "[...]"
 LOCAL_TOOLS = {"cat", "cmp", "cp", "echo", "grep", "head", "jq", "ls", "mkdir", "tail", "wc"}
 LOCAL_COMMANDS = {"simulate", "scenario", "campaign", "policy", "compare", "replay", "calibrate", "man", "help",
                   "--help", "--version"}
-SCENARIO_OR_HOST = {"forecast", "verify", "tune"}
+SCENARIO_OR_HOST = {"plan", "forecast", "verify", "tune"}
 REPORTS_OF_HOST = {"list", "show", "export", "keep"}
 
 
@@ -131,6 +131,8 @@ def stays_local(words: list[str]) -> bool:
     if any(word.startswith("--scheduler") for word in rest):
         return False
     if name in SCENARIO_OR_HOST and rest and (rest[0].endswith(".json") or rest[0] == "report"):
+        return True
+    if name == "plan" and rest[:1] == ["shop"]:
         return True
     if name == "report" and not REPORTS_OF_HOST & set(rest):
         return True
@@ -235,6 +237,10 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as root, ThreadPoolExecutor(2) as pool:
         subprocess.run(["cmake", "--install", arguments.build, "--prefix", "/usr"], env=os.environ | {"DESTDIR": root},
                        stdout=subprocess.DEVNULL, check=True)
+        installed = Path(root, "usr/share/doc/caucus")
+        missing = [f"{page}: is not installed" for page in manual_pages(TOP) if not (installed / page.relative_to(TOP)).exists()]
+        if missing := missing + list(broken_links(installed)):
+            sys.exit("in the installed manual:\n" + "\n".join(missing))
         program = Program(f"{root}/usr/bin/caucus")
         path = f"{root}/usr/bin:{os.environ['PATH']}"
         results = list(pool.map(lambda page: check_page(page, program, path, arguments.rewrite), pages))

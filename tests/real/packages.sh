@@ -32,6 +32,7 @@ install_packages() { apt-get -q -y --no-install-recommends install "$@"; }
 
 use() { # PREFIX
     "$1/bin/caucus" forecast "$1/share/caucus/scenarios/shop.json"
+    "$1/bin/caucus" plan shop --out /root/demo
     "$1/bin/caucus" campaign check "$1/share/caucus/scenarios/campaigns/demo.json"
     "$1/bin/caucus" scenario schema | cmp - "$1/share/caucus/scenarios/schema/scenario.json"
     "$1/bin/caucus" run local --backend local --force --cau-plugin-name exec \
@@ -77,6 +78,7 @@ use_deb() {
     local scenario=/usr/share/caucus/scenarios/cases/nothing-to-do.json
     install_packages /mnt/caucus_*.deb
     use /usr
+    cp -r /usr/share/doc/caucus /mnt/manual
     [ -z "$(find /usr/lib -name 'libsimgrid*')" ]
     caucus simulate $scenario
     [[ $(caucus simulate $scenario --engine simgrid 2>&1) = *'without simgrid'* ]]
@@ -121,4 +123,5 @@ cp -a "$work/builder" "$work/user"
 
 for step in from_git build_deb build_rpm; do inside builder $step; done
 for step in use_deb first_minutes use_rpm; do inside user $step; done
+python3 -B "$top/tests/manual/pages.py" links --top "$work/shared/manual" || fail "the installed manual has dead links"
 cat "$work/shared/transcript"

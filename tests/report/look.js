@@ -1,6 +1,7 @@
 // look.js NAME=PAGE... - looks at pages in headless Chromium: an accessibility check (axe-core) wide and narrow, each
 // scrollable part reached by the keyboard, nothing asked of a network; a picture of each in colour and in grey, NAME.png
-// and NAME-grey.png in the present folder. Exit 1 when something is wrong. NODE_PATH tells where its two modules are.
+// and NAME-grey.png, and NAME.pdf, in the present folder.
+// Exit 1 when something is wrong. NODE_PATH tells where its two modules are.
 /* eslint-env node, browser */
 'use strict';
 const fs = require('fs');
@@ -53,6 +54,7 @@ async function look(browser, name, file) {
     const tables = await tab(page, name);
     await page.setViewportSize({ width: 1200, height: 900 });
     await page.screenshot({ path: `${name}.png`, fullPage: true });
+    await page.pdf({ path: `${name}.pdf`, format: 'A4', margin: { top: '1cm', bottom: '1cm', left: '1cm', right: '1cm' } });
     await page.addStyleTag({ content: 'html { filter: grayscale(1) }' });
     await page.screenshot({ path: `${name}-grey.png`, fullPage: true });
     console.log(`ok      ${name}: ${rules} rules hold, the keyboard reaches ${tables} tables`);

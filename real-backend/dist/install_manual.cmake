@@ -1,0 +1,25 @@
+# Run at install time: installs the pages in `pending`, and every file that their links lead to, under `destination`.
+# Paths are relative to `top`.
+
+cmake_policy(VERSION 3.18)
+get_filename_component(destination "${destination}" ABSOLUTE BASE_DIR "${CMAKE_INSTALL_PREFIX}/")
+set(seen ${pending})
+while(pending)
+    list(POP_FRONT pending file)
+    get_filename_component(folder "${file}" DIRECTORY)
+    file(INSTALL "${top}/${file}" DESTINATION "${destination}/${folder}")
+    if(NOT file MATCHES "\\.md$")
+        continue()
+    endif()
+    file(READ "${top}/${file}" text)
+    string(REPLACE "](" "<link>" text "${text}") # a bracket would join the elements of a list
+    string(REGEX MATCHALL "<link>[A-Za-z0-9_./-]+" links "${text}")
+    foreach(link IN LISTS links)
+        string(REPLACE "<link>" "${top}/${folder}/" link "${link}")
+        file(RELATIVE_PATH link "${top}" "${link}")
+        if(EXISTS "${top}/${link}" AND NOT IS_DIRECTORY "${top}/${link}" AND NOT link IN_LIST seen)
+            list(APPEND seen "${link}")
+            list(APPEND pending "${link}")
+        endif()
+    endforeach()
+endwhile()
