@@ -57,6 +57,17 @@ on node1 cibadmin --create --scope constraints --xml-text "$constraint"
 refused '+ constraints/rsc_location new'
 on node1 cibadmin --delete --xml-text "$constraint"
 
+say "the same while the run waits for its window"
+"$caucus" plan testbed --window "$(date -u -d '2 minutes' +%H:%M) for 2h UTC" --out "$work/later"
+"$caucus" run --plan "$work/later" --force 2>"$work/waiting" &
+started+=($!)
+until_true 60 "the wait" grep -q 'next window opens' "$work/waiting"
+on node1 cibadmin --create --scope constraints --xml-text "$constraint"
+run_wait $!
+[[ $code = 4 && $(<"$work/waiting") = *'+ constraints/'* ]] || fail "exit code $code: $(<"$work/waiting")"
+on node1 cibadmin --delete --xml-text "$constraint"
+check_at_rest
+
 say "a planned version is gone"
 mv "$repo/plain_2.0_all.deb" "$work/" && index_repo
 refused 'plain=2.0'
