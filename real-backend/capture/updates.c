@@ -93,6 +93,19 @@ static struct update *update_of(struct asking_all *all, const struct wire_update
     return added;
 }
 
+/* Fails the scan if a plug-in offers another version in place of a pinned one. */
+static void check_unapproved(struct asking *asking, const struct wire_update *update)
+{
+    const struct wire_pair *pins;
+    uint32_t count = real_texts_pins(asking->all->approved, asking->all->plugin_index, &pins);
+    for (uint32_t i = 0; i < count && asking->why == NULL; i++) {
+        if (streq(pins[i].name, update->name) && !streq(pins[i].value, update->previous)) {
+            asking->why = xasprintf("%s is offered instead of version %s", wire_text(update->id),
+                                    pins[i].value);
+        }
+    }
+}
+
 static void take(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
@@ -101,6 +114,8 @@ static void take(void *ctx, const struct wire_said *said)
         (approved == NULL ||
          real_texts_is_approved(approved, asking->all->plugin_index, &said->update))) {
         update_of(asking->all, &said->update)->nodes[asking->node] = true;
+    } else if (said->kind == WIRE_UPDATE) {
+        check_unapproved(asking, &said->update);
     } else if (said->kind == WIRE_LOOKED) {
         store_report(asking->all->members, asking->node, &said->look.node);
         cau_replace(&asking->manager, xstrdup(wire_usual_plugin(&said->look.node)));

@@ -132,6 +132,7 @@ static char *describe(const struct cau_options *options, const char *plugin,
             scans[i].arguments = run_arguments(options, i, &scans[i].argument_count);
         }
         scans[i].skip_checks = options->skip_update_checks;
+        scans[i].pin_count = real_texts_pins(subject.approved, (uint8_t)i, &scans[i].pins);
         real_texts_prepare_scan(subject.approved, (uint8_t)i, &scans[i]);
     }
     CAU_OWNED char *text = capture_describe(&subject, notes, reterr_why);

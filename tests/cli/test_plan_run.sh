@@ -9,7 +9,6 @@ make_plan() {
     shift
     ends "$plan_code" plan root@n1 --cau-plugin-name repo --out "$plan" \
         --skip packages,sources,proxy,room,restart,versions "$@"
-    cat "$tmp/out"
 }
 
 # refused CODE MESSAGE [OPTION]...
@@ -36,8 +35,8 @@ all_have() {
 }
 
 move_web() {
-    crm_resource --resource web --move --node "$1" >/dev/null && converge
-    crm_resource --resource web --clear >/dev/null && converge
+    crm_resource --resource web --move --node "$1" >/dev/null 2>&1 && converge
+    crm_resource --resource web --clear >/dev/null 2>&1 && converge
 }
 
 cluster_with_repo 2
@@ -55,7 +54,7 @@ refused 4 'was replaced' --digest 0123456789abcdef
 sed -i s/app=2/app=3/ "$plan/updates.ndjson" && refused 65 'updates.ndjson: is damaged'
 
 echo "a plan that is not ready"
-make_plan 1 --require 'down:web<=1s'
+make_plan 1 --window 'Sat 22:00-22:01' --turn-time 1h
 refused 4 'not ready'
 
 echo "a service has moved, and a requirement fails"
@@ -70,6 +69,7 @@ refused_after 's/value="paper"/value="other"/' 'this is cluster other'
 refused_after "s|<constraints/>|<constraints>$(location web n2 5)</constraints>|" '+ constraints/rsc_location web-on-n2'
 refused_after 's/hunter2/hunter3/' '- resources/primitive power.*community'
 echo n3 >>"$paper/nodes" && refused 4 '- corosync quorum.two_node' && sed -i /n3/d "$paper/nodes"
+echo 'app 3' >"$paper/n2/repo" && refused 4 'n2: app=3 is offered instead' && rm "$paper/n2/repo"
 
 echo "newer updates appear, a service moves, and a successor does not have the plan"
 printf 'app 3\nlib 5\n' >"$paper/repo"

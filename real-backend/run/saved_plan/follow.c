@@ -46,6 +46,7 @@ int saved_plan_resume(struct run *run)
         run_say(run->request, "%s/" PLAN_FILE ": %s, or use --take-over", run->live.path, why);
         return CAU_EXIT_INPUT;
     }
+    saved_plan_approve(run);
     return run_status(run).rests_until != 0 ? saved_plan_verify_again(run) : 0;
 }
 
@@ -156,11 +157,17 @@ int saved_plan_follow(struct run *run, const struct real_answer *answer)
 
 void saved_plan_approve(struct run *run)
 {
-    const cJSON *plan = run->request->plan.json;
-    JSON_FOR_EACH (update, json_get(plan, "Updates")) {
+    JSON_FOR_EACH (update, json_get(run->request->plan.json, "Updates")) {
+        const char *name = json_get_string(update, "PackageName", NULL);
+        const char *version = json_get_string(update, "Version", NULL);
         for (uint8_t i = 0; i < run->plan.plugin_count; i++) {
-            if (streq(cau_name_plugin(&run->names, i), json_get_string(update, "Plugin", NULL))) {
-                real_texts_approve(run->texts, i, json_get_string(update, "UpdateId", ""));
+            const char *plugin = cau_name_plugin(&run->names, i);
+            if (!streq(plugin, json_get_string(update, "Plugin", NULL))) {
+                continue;
+            }
+            real_texts_approve(run->texts, i, json_get_string(update, "UpdateId", ""));
+            if (name != NULL && version != NULL && !wire_is_reserved(plugin)) {
+                real_texts_pin(run->texts, i, name, version);
             }
         }
     }

@@ -28,7 +28,7 @@ void saved_plan_upload(struct run *run);
 int saved_plan_resume(struct run *run);
 /* If the cluster has an unfinished run, adopts its plan and options, or refuses another plan. */
 int saved_plan_follow(struct run *run, const struct real_answer *answer);
-/* Limits the run to the updates of a plan that was adopted in that way. */
+/* Approves the plan's updates, and pins them for external plug-ins, which get no approved list. */
 void saved_plan_approve(struct run *run);
 
 #endif

@@ -10,6 +10,8 @@
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/saved_plan/state.h"
 
+#include <math.h>
+
 /* Each line of `details` starts with a newline. */
 static int refuse(const struct run *run, const char *reason, const char *details)
 {
@@ -121,7 +123,8 @@ static void adopt_forecast(struct run *run, const cJSON *plan)
     JSON_OWNED *forecast =
         xcheck(stored != NULL ? cJSON_Duplicate(stored, true) : cJSON_CreateObject());
     const char *created = json_get_string(plan, "Created", "");
-    cau_msec duration = json_get_int(forecast, "EndsAfterSeconds", 0) * 1000;
+    cau_msec duration =
+        llround(fmin(fabs(json_get_number(forecast, "EndsAfterSeconds", 0)), 1e9)) * 1000;
     char buf[32];
     CAU_OWNED char *message =
         xasprintf("%.*s of %.10s, which predicted %s", PLAN_SHORT_DIGEST, plan_file_digest(plan),
@@ -154,9 +157,7 @@ int saved_plan_verify(struct run *run, const struct real_answer *answer)
         return CAU_EXIT_REFUSED;
     }
     adopt_forecast(run, plan->json);
-    if (run->continues && plan->dir == NULL) {
-        saved_plan_approve(run);
-    }
+    saved_plan_approve(run);
     return saved_plan_is_takeover(run, answer) ? 0 : verify_updates_and_placement(run, answer);
 }
 
