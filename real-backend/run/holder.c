@@ -6,6 +6,7 @@
 #include "core/driver/exit.h"
 #include "core/driver/words.h"
 #include "core/util/plain.h"
+#include "real-backend/seam/marks/marks.h"
 
 /* A living coordinator writes the lock at each heartbeat, and tries again for a while. */
 #define ALIVE_MS (CAU_LOCK_HEARTBEAT_MS + 60000)
@@ -74,9 +75,6 @@ char *run_holder_write(const struct run_holder *holder)
         if (holder->by_role) {
             json_put_int(&json, "role", 1);
         }
-        if (*wire_text(holder->approved) != '\0') {
-            json_put_string(&json, "approved", holder->approved);
-        }
         json_put_int(&json, "patience", holder->patience);
         put_nodes(&json, holder);
         if (holder->wait_count > 0) {
@@ -131,9 +129,11 @@ struct run_holder run_holder_read(const struct snapshot *snapshot)
     JSON_OWNED *beside = read_object(snapshot->holder);
     JSON_OWNED *by_hand = read_object(snapshot->progress);
     const cJSON *json = beside != NULL ? beside : by_hand;
+    CAU_AT_END(marks_clear) struct marks marks = {0};
+    marks_parse(&marks, snapshot->marks);
     struct run_holder holder = {.who = get_line(json, "who"),
                                 .why = get_line(json, "why"),
-                                .approved = get_line(json, "approved"),
+                                .approved = xstrdup(wire_text(marks.approved)),
                                 .since = get_positive(json, "since"),
                                 .process = (long)get_positive(json, "process"),
                                 .by_hand = by_hand != NULL || run_rests(snapshot, NULL),

@@ -29,7 +29,7 @@ struct run_holder {
     long process;   /* that has it, on its machine; 0 = none: it stays until it is released */
     bool by_hand;   /* `caucus lock take`, not a run */
     /* of a run */
-    char *approved;       /* the digest of its approved updates; "" = any */
+    char *approved;       /* from struct marks, which outlasts a rest; "" = none */
     bool by_role;         /* the self-updating role has started it */
     cau_msec patience;    /* how long a node is waited for that is gone; 0 = not known */
     struct run_ends ends; /* when it will */

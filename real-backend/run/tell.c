@@ -85,7 +85,6 @@ char *run_tell_holder(void *ctx)
     RUN_HOLDER holder = {.why = xstrdup(wire_text(run->scenario->options.reason)),
                          .since = run_status(run).began,
                          .process = getpid(),
-                         .approved = xstrdup(wire_text(real_texts_restriction(run->texts))),
                          .by_role = run->request->as_role != NULL,
                          .patience = run->plan.policy.reboot_timeout_ms,
                          .ends = ends_of(run)};

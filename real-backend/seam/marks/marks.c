@@ -52,6 +52,7 @@ void marks_clear(struct marks *marks)
     free(marks->list);
     free(marks->updates);
     free(marks->rollback);
+    free(marks->approved);
     free(marks->stored);
     *marks = (struct marks){0};
 }

@@ -47,6 +47,9 @@ static bool parse_value(struct marks *marks, const char *value)
     if (json_get(json, "rollback") != NULL) {
         marks->rollback = copy_string(json, "rollback");
     }
+    if (json_get(json, "approved") != NULL) {
+        marks->approved = copy_string(json, "approved");
+    }
     JSON_FOR_EACH (update, updates) {
         *ARRAY_APPEND(marks->updates, marks->update_count) =
             (struct suspect){copy_string(update, "plugin"), copy_string(update, "id"),
@@ -112,7 +115,7 @@ static void put_update(struct json_writer *json, const struct suspect *update)
 
 char *marks_print(const struct marks *marks)
 {
-    if (marks->count == 0 && marks->rollback == NULL) {
+    if (marks->count == 0 && marks->rollback == NULL && marks->approved == NULL) {
         return xstrdup("");
     }
     bool used[MARKS_UPDATES_MAX] = {0};
@@ -122,6 +125,9 @@ char *marks_print(const struct marks *marks)
     json_put_int(&json, "version", FORMAT_VERSION);
     if (marks->rollback != NULL) {
         json_put_string(&json, "rollback", marks->rollback);
+    }
+    if (marks->approved != NULL) {
+        json_put_string(&json, "approved", marks->approved);
     }
     json_begin_array(&json, "updates");
     for (uint32_t i = 0; i < marks->update_count; i++) {
