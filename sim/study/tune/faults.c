@@ -129,6 +129,32 @@ static bool is_known(struct tune_faults *faults, struct sim_timing timing,
     return false;
 }
 
+static bool are_drained_together(const struct scenario *scenario, uint32_t a, uint32_t b)
+{
+    const struct scenario_service *x = &scenario->services[a], *y = &scenario->services[b];
+    return x->role_count == 1 && y->role_count == 1 &&
+           scenario->roles[x->roles[0]].node == scenario->roles[y->roles[0]].node;
+}
+
+/* Does this kind of fault, on any node, already cause a temporary outage of a service from the same
+ * node? Any change of the order shuffles which of them a drain moves to which node. */
+static bool is_known_elsewhere(struct tune_faults *faults, struct sim_timing timing, uint8_t kind,
+                               uint32_t service)
+{
+    const struct scenario *scenario = &faults->present.search.space->base.scenario;
+    for (uint32_t i = 0; verify_kinds[kind].cause == VERIFY_BY_NODE && i < faults->index.count;
+         i++) {
+        const struct verify_fault *fault = &faults->index.list[i].fault;
+        for (uint32_t other = 0; fault->kind == kind && other < scenario->service_count; other++) {
+            if (are_drained_together(scenario, service, other) &&
+                is_known(faults, timing, fault, other, FOR_A_WHILE)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static char *check_placement(struct tune_faults *faults, struct verify_space *space,
                              const struct verify_placement *placement)
 {
@@ -142,7 +168,9 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     }
     for (uint32_t what = quorum + 1; text.size == 0 && what-- > 0;) {
         if (losses[what] > NO_LOSS &&
-            !is_known(faults, space->base.timing, placement->faults, what, losses[what])) {
+            !is_known(faults, space->base.timing, placement->faults, what, losses[what]) &&
+            !(losses[what] == FOR_A_WHILE && what != quorum &&
+              is_known_elsewhere(faults, space->base.timing, placement->faults->kind, what))) {
             cau_text_printf(&text, "%s is %s%s",
                             what == quorum ? "quorum" : scenario->services[what].name,
                             what == quorum ? "lost" : "down",

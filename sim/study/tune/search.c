@@ -395,6 +395,26 @@ static char *reason_to_keep(struct tune *tune, uint32_t simpler)
     return NULL;
 }
 
+/* Lowers knob `k` as long as that is no worse, if it is max_parallel_nodes. Another setting may
+ * keep the run below that number, which would then mislead. Returns the resulting trial. */
+static uint32_t lower_parallelism(struct tune *tune, uint32_t index, uint32_t k)
+{
+    const struct tune_knob *knob = &tune->space->knobs[k];
+    double least = fmax(knob->from, tune->space->base->options.policy.max_parallel_nodes + 1.0);
+    while (streq(knob->option->name, "max_parallel_nodes") && knob->choices.count == 0 &&
+           tune->trials[index].candidate.values[k] > least) {
+        struct tune_candidate fewer = tune->trials[index].candidate;
+        fewer.values[k]--;
+        uint32_t next = add(tune, &fewer, index);
+        CAU_OWNED char *reason = may_continue(tune) ? reason_to_keep(tune, next) : NULL;
+        if (reason != NULL || tune->rc != 0) {
+            break;
+        }
+        index = next;
+    }
+    return index;
+}
+
 /* Drops one needless setting after the other, and tests the result; if `stepwise`, each step.
  * False: the result has failed the test. */
 static bool simplify(struct tune *tune, bool stepwise)
@@ -414,6 +434,7 @@ static bool simplify(struct tune *tune, bool stepwise)
             tune->reasons[k] = rejected != NULL ? xstrdup(rejected) : NULL;
         }
         simplest = tune->reasons[k] == NULL ? simpler : simplest;
+        simplest = stepwise ? simplest : lower_parallelism(tune, simplest, k);
     }
     if (simplest != tune->best) {
         test(tune, simplest);
