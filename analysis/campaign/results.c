@@ -63,13 +63,34 @@ static bool split(struct results_file *f)
     return false;
 }
 
+/* As getline, but a line break in a quoted field does not end the record. */
+static ssize_t read_record(struct results_file *f)
+{
+    ssize_t size = getline(&f->line, &f->capacity, f->file);
+    bool quoted = false;
+    for (ssize_t i = 0; i < size; i++) {
+        quoted ^= f->line[i] == '"';
+        int next = i + 1 == size && (quoted || f->line[i] != '\n') ? getc(f->file) : EOF;
+        if (next != EOF) {
+            if ((size_t)size + 2 > f->capacity) {
+                f->capacity *= 2;
+                f->line = xrealloc(f->line, f->capacity);
+            }
+            f->number += f->line[i] == '\n';
+            f->line[size++] = (char)next;
+            f->line[size] = '\0';
+        }
+    }
+    return size;
+}
+
 /* 0, 1 at the end, or < 0 with a sentence. */
 static int read_line(struct results_file *f, char **reterr_why)
 {
     if (f->read) {
         return 0;
     }
-    ssize_t size = getline(&f->line, &f->capacity, f->file);
+    ssize_t size = read_record(f);
     if (size < 0) {
         return 1;
     }

@@ -297,6 +297,8 @@ char *cau_duration_hint(const char *text, char buf[CAU_HINT_MAX])
     if (second >= 0 && !*skip_blanks(p + 3)) {
         snprintf(buf, CAU_HINT_MAX, "; %d:%02d is ambiguous, write %dh%dm or %dm%ds", first, second,
                  first, second, first, second);
+    } else if (first >= 0 && *p == ',' && p[1] >= '0' && p[1] <= '9') {
+        snprintf(buf, CAU_HINT_MAX, "; write a decimal point instead of the comma");
     }
     return buf;
 }

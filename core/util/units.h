@@ -20,7 +20,8 @@
 int cau_duration_read(const char *text, bool negative, int64_t *ret_ns);
 
 /* The end of a message about a duration that was refused. For "01:30", which has two meanings, it
- * is "; 1:30 is ambiguous, write 1h30m or 1m30s"; otherwise "". Returns buf. */
+ * is "; 1:30 is ambiguous, write 1h30m or 1m30s". It also points out a decimal comma; otherwise it
+ * is "". Returns buf. */
 #define CAU_HINT_MAX 96
 char *cau_duration_hint(const char *text, char buf[CAU_HINT_MAX]);
 

@@ -1,5 +1,6 @@
 /* The services of a scenario: which roles are instances of which, and whether their keys fit. */
 #include "core/cli/minimum.h"
+#include "core/util/strv.h"
 #include "scenarios/format/read.h"
 
 #include <ctype.h>
@@ -172,6 +173,33 @@ static void name_services(struct scn_reader *reader)
     }
 }
 
+/* Refuses values of "service" that differ only in case or spaces, which would split a service. A
+ * capture has Pacemaker's own names, in which case matters. */
+static void check_spelling(struct scn_reader *reader, const struct scn_at *at)
+{
+    const struct scenario *scenario = reader->scenario;
+    struct scn_index index = scn_index_new(scenario->role_count);
+    STRV keys = {0};
+
+    for (uint32_t i = 0; i < scenario->role_count && !scenario->captured && !reader->failed; i++) {
+        const char *name = scenario->roles[i].service_name;
+        CAU_TEXT(key);
+
+        for (const char *c = name; *c != '\0'; c++) {
+            cau_text_printf(&key, *c == ' ' ? "" : "%c", tolower((unsigned char)*c));
+        }
+        strv_add(&keys, key.data);
+        const char *first = scenario->roles[scn_index_add(&index, keys.list[i], i)].service_name;
+        if (!streq(name, first)) {
+            scn_fail(reader, at,
+                     "the services \"%s\" and \"%s\" differ only in case or spaces; use one "
+                     "spelling, or two distinct names",
+                     first, name);
+        }
+    }
+    scn_index_done(&index);
+}
+
 /* `last_on`: by node, 1 + the last service that was seen there. */
 static void describe_service(struct scn_reader *reader, const struct scn_at *at, uint32_t index,
                              uint32_t *last_on)
@@ -216,6 +244,7 @@ void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *e
     scenario->services = xcalloc(scenario->role_count, sizeof *scenario->services);
     scenario->service_roles = xcalloc(scenario->role_count, sizeof(uint32_t));
     name_services(reader);
+    check_spelling(reader, at);
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         scenario->services[i].roles = &scenario->service_roles[used];
         used += scenario->services[i].role_count;

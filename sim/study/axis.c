@@ -4,6 +4,7 @@
 #include "core/util/owned.h"
 #include "core/util/units.h"
 
+#include <ctype.h>
 #include <math.h>
 
 #define PERMUTED_SITES_MAX 4u      /* of more, each site is tried as the first */
@@ -148,11 +149,35 @@ static void add_list(struct sim_axis *axis)
     }
 }
 
+/* Finds a bare number that a comma joins to a duration, as in "1,5h". Zero needs no unit, so of
+ * lists that start with it only "0,5h" counts. */
+static bool may_have_decimal_comma(const char *text)
+{
+    static const char digits[] = "0123456789";
+    for (const char *at = text; *at != '\0'; at += strspn(at, ", ")) {
+        const char *comma = at + strspn(at, digits);
+        size_t fraction = comma > at && *comma == ',' ? strspn(comma + 1, digits) : 0;
+        const char *unit = fraction > 0 ? comma + 1 + fraction : "";
+        unit += strspn(unit, " ");
+        if (isalpha((unsigned char)*unit) &&
+            (!starts_with(at, "0,") || (starts_with(at, "0,5") && *unit == 'h'))) {
+            return true;
+        }
+        at += strcspn(at, ",");
+    }
+    return false;
+}
+
 char *sim_axis_expand(struct sim_axis *axis, const struct scenario *scenario)
 {
     const char *name = axis->option->name;
     if (streq(name, "site_aware_updating_order") && scenario->site_count < 2) {
         return xasprintf("%s: the cluster has only one site", name);
+    }
+    if (axis->option->type == CAU_OPTION_DURATION && may_have_decimal_comma(axis->text)) {
+        return xasprintf("%s=%s: the comma is ambiguous; give each value a unit, as in 1m,5h, and "
+                         "write fractions with a point, as in 1.5h",
+                         name, axis->text);
     }
     if (!streq(axis->text, "all")) {
         add_list(axis);
