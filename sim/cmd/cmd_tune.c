@@ -107,10 +107,8 @@ static int set_knobs(struct tune_space *space, const struct arguments *arguments
 {
     const struct sim_over *over = &arguments->question.over;
     for (size_t i = 0; i < over->count; i++) { /* options on the command line are not varied */
-        const char *key = over->settings[i];
-        key += strncmp(key, "policy.", strlen("policy.")) == 0 ? strlen("policy.") : 0;
-        CAU_OWNED char *name = xasprintf("%.*s", (int)strcspn(key, "="), key);
-        free(tune_space_hold(space, name)); /* start= is not an option */
+        const struct cau_option *option = sim_over_option_of(over->settings[i]);
+        free(option != NULL ? tune_space_hold(space, option->name) : NULL);
     }
     for (uint32_t i = 0; i < arguments->knob_count; i++) {
         bool holds = arguments->holds[i];
@@ -278,7 +276,8 @@ static const struct cau_command command = {
         "percentage point.\n"
         "faults\tNo single fault of `caucus verify`, with the same seed, causes a loss of quorum "
         "or of a service that it does not cause now. An outage of up to two minutes more than a "
-        "failover is not counted. With more than eight nodes, a sample of the faults is "
+        "failover is not counted, nor is a temporary one that only shifts to another node or to a "
+        "service from the same node. With more than eight nodes, a sample of the faults is "
         "tried.\n\nA requirement on EVENT replaces its default limit; 'P(EVENT)<=own' means no "
         "more often than now. If the current policy fails a requirement, a slower one may be "
         "recommended.\n\n" QUESTION_CLUSTER_HELP

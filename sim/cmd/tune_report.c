@@ -29,7 +29,7 @@ static void append_settings(struct cau_text *text, const struct tune *tune, uint
         double value = tune->trials[index].candidate.values[k];
         char buf[CAU_UNIT_MAX];
         if (!isnan(value)) {
-            const char *shown = tune_knob_text(knob, value, buf);
+            CAU_OWNED char *shown = sim_over_redact(knob->option, tune_knob_text(knob, value, buf));
             cau_text_printf(text, "%s%s=%.*s%s", text->size > start ? " " : "", knob->option->name,
                             most, shown, strlen(shown) > (size_t)most ? "..." : "");
         }

@@ -42,6 +42,11 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
         if (why != NULL) {
             return cau_usage_error(vary->command, "--vary: %s", why);
         }
+        for (uint32_t k = 0; k < vary->axes[i].values.count; k++) {
+            CAU_OWNED char *shown =
+                sim_over_redact(vary->axes[i].option, vary->axes[i].values.list[k]);
+            strv_add(&vary->shown[i], shown);
+        }
         vary->row_count *= vary->axes[i].values.count;
     }
     if (vary->row_count > VARY_ROWS_MAX) {
@@ -51,10 +56,15 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
     return 0;
 }
 
-const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
+static uint32_t value_index(const struct vary *vary, uint32_t row, uint32_t axis)
 {
     uint32_t inner = vary->axis_count > 1 ? vary->axes[1].values.count : 1;
-    return vary->axes[axis].values.list[axis == 0 ? row / inner : row % inner];
+    return axis == 0 ? row / inner : row % inner;
+}
+
+const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
+{
+    return vary->shown[axis].list[value_index(vary, row, axis)];
 }
 
 int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
@@ -64,7 +74,8 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
     CAU_OWNED char *why = NULL;
     STRV settings = {0};
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        strv_addf(&settings, "policy.%s=%s", vary->axes[i].option->name, vary_value(vary, row, i));
+        strv_addf(&settings, "policy.%s=%s", vary->axes[i].option->name,
+                  vary->axes[i].values.list[value_index(vary, row, i)]);
     }
     const struct scenario_over over = {.settings = (const char *const *)settings.list,
                                        .setting_count = settings.count};
@@ -82,19 +93,17 @@ static void append_flag(struct cau_text *text, const struct cau_option *option, 
     char flag[CAU_OPTION_FLAG_MAX];
     cau_text_item(text, " ", "%s%s", cau_option_flag(option, flag),
                   cau_option_is_switch(option) ? "=" : " ");
-    cau_text_word(text, value);
+    CAU_OWNED char *shown = sim_over_redact(option, value);
+    cau_text_word(text, shown);
 }
 
 /* A setting of the command line, unless the row replaces it. */
 static void append_setting(struct cau_text *text, const struct vary *vary, const char *setting)
 {
-    const char *key = setting + (strncmp(setting, "policy.", 7) == 0 ? 7 : 0);
-    size_t size = strcspn(key, "=");
-    CAU_OWNED char *name = xasprintf("%.*s", (int)size, key);
-    const struct cau_option *option = cau_option_find_any(name);
-    if (option != NULL && key[size] == '=' && !varies(vary, option->name) &&
+    const struct cau_option *option = sim_over_option_of(setting);
+    if (option != NULL && !varies(vary, option->name) &&
         !(vary_pins_max_lost(vary) && streq(option->name, "max_lost_nodes"))) {
-        append_flag(text, option, key + size + 1);
+        append_flag(text, option, strchr(setting, '=') + 1);
     }
 }
 
@@ -122,5 +131,6 @@ void vary_done(struct vary *vary)
 {
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         sim_axis_clear(&vary->axes[i]);
+        strv_clear(&vary->shown[i]);
     }
 }

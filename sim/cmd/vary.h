@@ -11,6 +11,7 @@
 struct vary {
     const char *command; /* for messages */
     struct sim_axis axes[VARY_OPTIONS_MAX];
+    struct strv shown[VARY_OPTIONS_MAX]; /* their values without secrets */
     uint32_t axis_count, row_count;
 };
 
@@ -34,6 +35,7 @@ int vary_expand(struct vary *vary, const struct scenario *scenario);
 int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
                   struct scenario **ret);
 
+/* As it may be shown. */
 const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis);
 
 /* As a flag, max_failed_nodes also sets max_lost_nodes unless that is given. Would it here? */

@@ -1,5 +1,7 @@
 #include "sim/study/again.h"
 
+#include "core/util/owned.h"
+
 #include <inttypes.h>
 
 static void say_flag(struct cau_text *text, const char *flag, const char *value)
@@ -10,6 +12,19 @@ static void say_flag(struct cau_text *text, const char *flag, const char *value)
     }
 }
 
+/* The simulator does not need the secrets. */
+static void append_setting(struct cau_text *text, const char *setting)
+{
+    if (setting == NULL) {
+        return;
+    }
+    size_t size = strcspn(setting, "=");
+    size += setting[size] != '\0';
+    CAU_OWNED char *value = sim_over_redact(sim_over_option_of(setting), setting + size);
+    CAU_OWNED char *shown = xasprintf("%.*s%s", (int)size, setting, value);
+    say_flag(text, "--set", shown);
+}
+
 void sim_again_say(struct cau_text *text, const struct sim_again *again)
 {
     cau_text_say(text, "caucus simulate ");
@@ -18,10 +33,10 @@ void sim_again_say(struct cau_text *text, const struct sim_again *again)
     say_flag(text, "--assume", again->over != NULL ? again->over->assume : NULL);
     say_flag(text, "--decider", again->decider);
     for (size_t i = 0; again->over != NULL && i < again->over->count; i++) {
-        say_flag(text, "--set", again->over->settings[i]);
+        append_setting(text, again->over->settings[i]);
     }
     for (size_t i = 0; i < again->setting_count; i++) {
-        say_flag(text, "--set", again->settings[i]);
+        append_setting(text, again->settings[i]);
     }
     cau_text_printf(text, " --engine %s --seed %" PRIu64 " --run %" PRIu64, again->engine,
                     again->seed, again->run);

@@ -2,6 +2,8 @@
 
 #include "core/cli/talk.h"
 #include "core/driver/exit.h"
+#include "core/driver/redact.h"
+#include "core/util/strv.h"
 #include "core/util/text.h"
 
 #include <stdlib.h>
@@ -46,4 +48,37 @@ void sim_over_done(struct sim_over *over)
     while (over->count > 0) {
         free(over->settings[--over->count]);
     }
+}
+
+const struct cau_option *sim_over_option_of(const char *setting)
+{
+    const char *key = starts_with(setting, "policy.") ? setting + strlen("policy.") : setting;
+    CAU_OWNED char *name = xstrndup(key, strcspn(key, "="));
+    return strchr(key, '=') != NULL ? cau_option_find_any(name) : NULL;
+}
+
+static char *redact_table(const char *text)
+{
+    CAU_AT_END(cau_table_done) struct cau_table table = {0};
+    CAU_TEXT(shown);
+    const char *why;
+    bool changed = false;
+    if (cau_table_read(&table, text, &why) != 0) {
+        return xstrdup(CAU_REDACTED);
+    }
+    for (uint32_t i = 0; i < table.count; i++) {
+        CAU_OWNED char *value = cau_redact_argument(table.pairs[i].name, table.pairs[i].value);
+        changed |= !streq(value, table.pairs[i].value);
+        cau_text_item(&shown, ";", "%s=%s", table.pairs[i].name, value);
+    }
+    return xstrdup(changed ? shown.data : text);
+}
+
+char *sim_over_redact(const struct cau_option *option, const char *value)
+{
+    if (option == cau_option_find("gate") || option == cau_option_find("notify")) {
+        return *value == '[' ? xstrdup(CAU_REDACTED) : cau_redact_hook(value);
+    }
+    return option != NULL && option->type == CAU_OPTION_TABLES ? redact_table(value)
+                                                               : xstrdup(value);
 }

@@ -33,6 +33,12 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
             CAU_FLAG_CALL, .take = sim_over_set                                                    \
     }
 
+/* The option that a setting names, or NULL. */
+const struct cau_option *sim_over_option_of(const char *setting);
+
+/* A value of an option, which may be NULL, without its secrets; malloc'd. */
+char *sim_over_redact(const struct cau_option *option, const char *value);
+
 /* What a summary calls the policy. */
 const char *sim_over_name(const struct sim_over *over);
 
