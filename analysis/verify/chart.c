@@ -15,7 +15,7 @@ enum { LEGEND_ROW = 26, LEGEND_COLUMNS = 4, LEGEND_COLUMN = 290, LABEL_MAX = 32 
 
 #define TEXT_STYLE "textcolor rgb '#333333' front"
 
-enum phase { DRAIN, INSTALL, RESTART, RETURN, IN_SERVICE, PHASES };
+enum phase { DRAIN, INSTALL, RESTART, RETURN, OTHER, PHASES };
 
 /* Greys, so that colour always means harm. */
 static const struct {
@@ -27,7 +27,7 @@ static const struct {
     [INSTALL] = {"install", 0x747c86, 0.8},
     [RESTART] = {"restart", 0x2f343a, 0.8},
     [RETURN] = {"return", 0xd5dae0, 0.8},
-    [IN_SERVICE] = {"in service: scan, checks", 0x747c86, 0.2},
+    [OTHER] = {"scan, checks, waiting", 0x747c86, 0.2},
 };
 
 struct lane {
@@ -76,12 +76,13 @@ static struct lane *find_lane(const struct chart *chart, const char *node)
 static enum phase phase_of(const struct chart *chart, const cJSON *step)
 {
     static const enum phase of_part[] = {
-        [CAU_PART_IDLE] = PHASES,   [CAU_PART_SCAN] = IN_SERVICE,  [CAU_PART_BEFORE] = IN_SERVICE,
-        [CAU_PART_DRAIN] = DRAIN,   [CAU_PART_INSTALL] = INSTALL,  [CAU_PART_RESTART] = RESTART,
-        [CAU_PART_RETURN] = RETURN, [CAU_PART_AFTER] = IN_SERVICE, [CAU_PART_DONE] = PHASES,
+        [CAU_PART_IDLE] = PHASES,   [CAU_PART_SCAN] = OTHER,      [CAU_PART_BEFORE] = OTHER,
+        [CAU_PART_DRAIN] = DRAIN,   [CAU_PART_INSTALL] = INSTALL, [CAU_PART_RESTART] = RESTART,
+        [CAU_PART_RETURN] = RETURN, [CAU_PART_AFTER] = OTHER,     [CAU_PART_DONE] = PHASES,
     };
     const char *state = answer_text(chart->answer, step, "State");
-    return of_part[cau_state_part(cau_word_value(&cau_words_node_state, state))];
+    enum phase phase = of_part[cau_state_part(cau_word_value(&cau_words_node_state, state))];
+    return phase < PHASES && json_get_bool(step, "Waits") ? OTHER : phase;
 }
 
 /* In the order of their turns; then the nodes that have none. */
@@ -90,7 +91,7 @@ static void make_lanes(struct chart *chart)
     for (int pass = 0; pass < 2; pass++) {
         JSON_FOR_EACH (step, json_get(chart->timeline, "States")) {
             const char *node = answer_text(chart->answer, step, "Node");
-            if ((pass == 1 || phase_of(chart, step) < IN_SERVICE) && !find_lane(chart, node)) {
+            if ((pass == 1 || phase_of(chart, step) < OTHER) && !find_lane(chart, node)) {
                 chart->lanes[chart->lane_count++] = (struct lane){node, PHASES, 0};
             }
         }

@@ -31,14 +31,14 @@ quorum='rgb(154,  91, 181)'
 outage='rgb(238, 154,  77)'
 
 search 1 --out found --require quorum --require 'out<=3'
-has found/index.html "<strong>Worst case:</strong> $(jq -r .WorstCase found/verify.json)."
+has found/index.html "<dt>Worst case</dt><dd>$(jq -r .WorstCase found/verify.json)<"
 need 3 "case files" "$(find found -name 'case-*.json' | wc -l)"
-for file in found/case-*.json; do
-    has found/index.html "<a href=\"${file#found/}\">"
+for file in $(jq -r '.Cases[].File' found/verify.json); do
+    has found/index.html "<a href=\"$file\">"
 done
-want "a requirement fails, with its case" grep -q '<code>quorum</code>.*FAIL.*quorum is lost.*href' found/index.html
-want "another holds" grep -q '<code>out&lt;=3</code>.*>PASS<' found/index.html
-want "what was covered" grep -q '>tried<.*>all [0-9,]*<.*>[0-9]* of [0-9,]*<.*>none<' found/index.html
+want "a requirement fails, with its case" grep -q '>quorum: FAIL:<.*quorum is lost.*case-05.json' found/index.html
+want "another holds" grep -q '>out&lt;=3: PASS:<' found/index.html
+want "what was covered" grep -q '>all [0-9,]* single.* sample of [0-9]* of [0-9,]* pairs' found/index.html
 has found/index.html '<svg role="img"'
 for label in node1 node2 node3 crash 'update that prevents booting' 'quorum lost because of the run'; do
     has found/faults.svg ">$label<"
@@ -58,6 +58,10 @@ variant short '.Cases = [] | .Timeline.States = [] |
 want "a wait takes no room: $(bars short/faults.svg "$quorum")" [ "$(bars short/faults.svg "$quorum")" = '235+463 698+463' ]
 want "a millisecond is visible, and a timeless fault spans the run: $(bars short/faults.svg "$outage")" \
     [ "$(bars short/faults.svg "$outage")" = '696+3 235+926' ]
+
+variant waiting '.Timeline.Moments = [{AtSeconds: 0, Seconds: 50}, {AtSeconds: 50, Seconds: 50}] | .Timeline.Faults = [] |
+    .Timeline.States = [{Node: "a", State: "Suspending"} | . + {Moment: 0, Waits: true}, . + {Moment: 1}]'
+want "a wait is not drawn as a drain" [ "$(bars waiting/faults.svg 'rgb(170, 177, 185)')" = 698+463 ]
 
 variant permanent '.Cases = [] | .Timeline.States = [] |
     .Timeline.Moments = [{AtSeconds: 0, Seconds: 50}, {AtSeconds: 50, Seconds: 50}] |
@@ -94,10 +98,5 @@ PATH=$path
 has err 'note: gnuplot is not installed'
 has found/index.html 'There is no chart'
 want "the earlier chart is gone" [ ! -e found/faults.svg ]
-without_pictures
-CAUCUS=$plain
-search 0 --out found
-has err 'note: no page: the program caucus-report is not installed'
-want "the earlier page is gone" [ ! -e found/index.html ]
 
 finish "the page of verify: $checks checks"

@@ -139,8 +139,8 @@ static void show_progress(void *ctx, const struct verify_row *row, uint64_t done
     double left = spent * (double)(total - done) / (double)done;
     char estimate[64] = "";
     if (spent >= 5) { /* the first runs are no guide */
-        snprintf(estimate, sizeof estimate, ", about %.0f %s left",
-                 left < 120 ? left + 1 : left / 60, left < 120 ? "s" : "min");
+        snprintf(estimate, sizeof estimate, ", about %.0f%s left",
+                 left < 120 ? left + 1 : left / 60, left < 120 ? "s" : "m");
     }
     dprintf(STDERR_FILENO, "%s%" PRIu64 " of %" PRIu64 " runs%s%s",
             progress->terminal ? "\r" : "caucus " COMMAND ": ", done, total, estimate,

@@ -282,6 +282,7 @@ static void add_timeline(cJSON *object, const struct verify_answer *answer)
         add_count(step, "Moment", moments->steps[i].moment);
         add_text(step, "Node", space->base.scenario.nodes[moments->steps[i].node].name);
         add_text(step, "State", cau_word_node_state(moments->steps[i].state));
+        cJSON_AddBoolToObject(step, "Waits", moments->steps[i].waits);
     }
     cJSON_AddItemToObject(object, "Harms",
                           cJSON_CreateStringArray(verify_harm_words, VERIFY_HARMS));

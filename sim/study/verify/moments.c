@@ -127,6 +127,16 @@ static uint8_t state_of(const struct cau_record *record)
                                                : record->state;
 }
 
+static bool was_waiting(const struct verify_moments *moments, uint32_t node)
+{
+    for (uint32_t i = moments->step_count; i-- > 0;) {
+        if (moments->steps[i].node == node) {
+            return moments->steps[i].waits;
+        }
+    }
+    return false;
+}
+
 void verify_moments_record(struct verify_moments *moments, sim_nsec now,
                            const struct cau_record *record)
 {
@@ -141,9 +151,14 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
     }
     moments->minor = 0;
     mark(moments, just_after(now), VERIFY_COARSE_MOMENT);
-    if (changed && moments->count > 0) {
+    if (moments->nodes == NULL || moments->count == 0) {
+        return;
+    }
+    bool is_notice = record->why == CAU_WHY_WARN_AFTER || record->why == CAU_WHY_FEATURE_SET;
+    bool waits = record->why != CAU_WHY_NONE && !is_notice;
+    if (changed || (!is_notice && waits != was_waiting(moments, record->node))) {
         *ARRAY_APPEND(moments->steps, moments->step_count) =
-            (struct verify_step){moments->count - 1, record->node, state};
+            (struct verify_step){moments->count - 1, record->node, state, waits};
     }
 }
 

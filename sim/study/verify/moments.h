@@ -26,10 +26,11 @@ struct verify_moment {
     bool locked;
 };
 
-/* A node entered a state just before a moment. */
+/* A node entered a state, or began or ended a wait in it, just before a moment. */
 struct verify_step {
     uint32_t moment, node;
     uint8_t state; /* enum cau_node_state */
+    bool waits;    /* a guard holds it back */
 };
 
 /* A download or installation, from its request to its result; `to` is SIM_NEVER unless it

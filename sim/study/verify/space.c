@@ -94,7 +94,11 @@ static void thin_out(struct verify_moments *moments, uint64_t most)
     }
     for (uint32_t i = 0; i < moments->count; i++) {
         if (moments->list[i].rank <= rank && ++seen * most / up_to[rank] > kept) {
-            moments->list[kept++] = moments->list[i];
+            sim_nsec earlier = kept == 0 && i > 0 ? moments->list[0].width : 0;
+            moments->list[kept] = moments->list[i];
+            moments->list[kept++].width += earlier;
+        } else if (i > 0) { /* a moment that stays also stands for this one's time */
+            moments->list[kept > 0 ? kept - 1 : 0].width += moments->list[i].width;
         }
     }
     moments->count = kept;
