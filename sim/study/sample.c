@@ -1,7 +1,9 @@
 #include "sim/study/sample.h"
 
 #include "sim/run/stage.h"
+#include "sim/run/turns.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 struct state {
@@ -31,6 +33,19 @@ static bool turn_to(struct state *state, uint32_t cell, void *row)
     return sample->open(sample->ctx, cell, &state->cell, &why) || sim_measure_refuse(row, why);
 }
 
+/* The scenario keeps the estimate, so that the runs forked from this process need not repeat it. */
+static void estimate_turns(const struct scenario *scenario, uint64_t seed)
+{
+    struct scenario_plan plan;
+    char *why = NULL;
+    if (cau_options_need_estimate(&scenario->options) &&
+        scenario_plan_init_quiet(&plan, scenario, 0, seed, &why) == 0) {
+        sim_turns_estimate(&plan, 0);
+        scenario_plan_done(&plan);
+    }
+    free(why); /* the first run reports it */
+}
+
 static bool prepare(void *ctx, uint32_t cell, void *row)
 {
     struct state *state = ctx;
@@ -38,6 +53,7 @@ static bool prepare(void *ctx, uint32_t cell, void *row)
     if (!turn_to(state, cell, row)) {
         return false;
     }
+    estimate_turns(state->cell.scenario, state->sample->seed);
     state->prepared = sim_stage_prepare(state->cell.scenario, state->sample->engine, &why);
     return state->prepared != NULL || sim_measure_refuse(row, why);
 }
