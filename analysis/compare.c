@@ -4,6 +4,7 @@
 #include "analysis/decisions.h"
 #include "analysis/markup.h"
 #include "analysis/memory.h"
+#include "analysis/output/output.h"
 #include "analysis/rests.h"
 #include "analysis/run.h"
 #include "analysis/step_text.h"
@@ -12,7 +13,7 @@
 #include "core/driver/output.h"
 #include "core/driver/times.h"
 #include "core/util/file.h"
-#include "core/util/owned.h"
+#include "core/util/json_write.h"
 #include "core/util/strv.h"
 
 #include <errno.h>
@@ -22,6 +23,7 @@
 
 struct request {
     const char *dirs[2], *picture;
+    bool json;
 };
 
 struct side {
@@ -52,36 +54,34 @@ static size_t common(const struct decisions_of_node *a, const struct decisions_o
     return i;
 }
 
-static void print_step(const char *label, const struct decisions_of_node *node, size_t i,
-                       struct strv *explained)
+static void add_step(struct output *out, const char *label, const struct decisions_of_node *node,
+                     size_t i, struct strv *explained)
 {
     CAU_TEXT(text);
     step_append_text(&text, i < node->count ? node->lines[i] : "(nothing more)",
                      streq(node->name, "cluster") ? "nodes" : "updates", explained);
-    printf("%11s%-7s", "", label);
-    cau_wrap(stdout, text.data + (text.size > 0), 18, 18);
+    output_field(out, "", "%-7s%s", label, text.data + (text.size > 0));
 }
 
-static bool compare_node(const struct decisions_of_node *a, const struct decisions_of_node *b,
-                         struct strv *explained)
+static bool compare_node(struct output *out, const struct decisions_of_node *a,
+                         const struct decisions_of_node *b, struct strv *explained)
 {
     size_t same = common(a, b);
     if (same == a->count && same == b->count) {
-        printf(same == 1 ? "%-10s the same in its only step\n"
-                         : "%-10s the same in all %zu steps\n",
-               a->name, same);
+        output_field(out, a->name,
+                     same == 1 ? "the same in its only step" : "the same in all %zu steps", same);
         return true;
     }
-    printf("%-10s differs at step %zu\n", a->name, same + 1);
+    output_field(out, a->name, "differs at step %zu", same + 1);
     if (same > 0) {
-        print_step("After:", a, same - 1, explained);
+        add_step(out, "After:", a, same - 1, explained);
     }
-    print_step("A:", a, same, explained);
-    print_step("B:", b, same, explained);
+    add_step(out, "A:", a, same, explained);
+    add_step(out, "B:", b, same, explained);
     return false;
 }
 
-static bool compare_nodes(const struct side *a, const struct side *b)
+static bool compare_nodes(struct output *out, const struct side *a, const struct side *b)
 {
     bool same = true;
     STRV explained = {0};
@@ -89,13 +89,13 @@ static bool compare_nodes(const struct side *a, const struct side *b)
         const struct decisions_of_node *one = &a->decisions.nodes[i];
         const struct decisions_of_node *other = find(&b->decisions, one->name);
         if (other == NULL) {
-            printf("%-10s is only in A\n", one->name);
+            output_field(out, one->name, "is only in A");
         }
-        same = other != NULL && compare_node(one, other, &explained) && same;
+        same = other != NULL && compare_node(out, one, other, &explained) && same;
     }
     for (size_t i = 0; i < b->decisions.node_count; i++) {
         if (find(&a->decisions, b->decisions.nodes[i].name) == NULL) {
-            printf("%-10s is only in B\n", b->decisions.nodes[i].name);
+            output_field(out, b->decisions.nodes[i].name, "is only in B");
             same = false;
         }
     }
@@ -103,18 +103,18 @@ static bool compare_nodes(const struct side *a, const struct side *b)
 }
 
 /* "anna installs, anna restarts, bert installs". */
-static void print_order(const char *before, const struct decisions *decisions)
+static void add_order(struct output *out, const char *before, const struct decisions *decisions)
 {
-    printf("%s", before);
+    CAU_TEXT(text);
     for (size_t i = 0; i < decisions->order_count; i++) {
         const struct decisions_step *step = &decisions->order[i];
         bool installs = starts_with(step->what, "-> Install");
-        printf("%s%s %s", i > 0 ? ", " : "", step->node, installs ? "installs" : "restarts");
+        cau_text_item(&text, ", ", "%s %s", step->node, installs ? "installs" : "restarts");
     }
-    puts(decisions->order_count == 0 ? "nothing was installed" : "");
+    output_field(out, "Order", "%s%s", before, text.size > 0 ? text.data : "nothing was installed");
 }
 
-static bool compare_order(const struct side *a, const struct side *b)
+static bool compare_order(struct output *out, const struct side *a, const struct side *b)
 {
     const struct decisions *one = &a->decisions, *other = &b->decisions;
     bool same = one->order_count == other->order_count;
@@ -123,20 +123,20 @@ static bool compare_order(const struct side *a, const struct side *b)
                strcmp(one->order[i].what, other->order[i].what) == 0;
     }
     if (same) {
-        print_order("Order      the same: ", one);
+        add_order(out, "the same: ", one);
     } else {
-        print_order("Order      A: ", one);
-        print_order("           B: ", other);
+        add_order(out, "A: ", one);
+        add_order(out, "B: ", other);
     }
     return same;
 }
 
 /* ---- durations ---- */
 
-static void print_side(const char *name, const struct side *side)
+static void add_side(struct output *out, const char *name, const struct side *side)
 {
     CAU_OWNED char *headline = timeline_headline(side->run);
-    printf("%-10s %s: %s\n", name, side->dir, headline);
+    output_field(out, name, "%s: %s", side->dir, headline);
 }
 
 static const struct run_node *find_node(const struct run *run, const char *name)
@@ -150,29 +150,34 @@ static const struct run_node *find_node(const struct run *run, const char *name)
 }
 
 /* The nodes whose results differ. */
-static void print_results(const struct run *a, const struct run *b)
+static void add_results(struct output *out, const struct run *a, const struct run *b)
 {
     for (size_t i = 0; i < a->node_count; i++) {
         const struct run_node *x = &a->nodes[i], *y = find_node(b, x->name);
         if (y != NULL && !streq(x->status, y->status)) {
-            printf("%-10s %s in A, %s in B\n", x->name, *x->status ? x->status : "no result",
-                   *y->status ? y->status : "no result");
+            output_field(out, x->name, "%s in A, %s in B", *x->status ? x->status : "no result",
+                         *y->status ? y->status : "no result");
         }
     }
 }
 
-static void print_times(const struct run *a, const struct run *b)
+static void add_duration(struct output *out, int64_t ms)
 {
-    char one[32], other[32];
-    printf("\n%-20s %14s %14s\n", "Duration", "A", "B");
-    printf("%-20s %14s %14s\n", "the run", cau_format_duration(a->end_ms - a->start_ms, one),
-           cau_format_duration(b->end_ms - b->start_ms, other));
-    puts("Out of service");
+    output_cell(out, "%s", ms != RUN_NO_TIME ? cau_format_duration(ms, (char[32]){0}) : "-");
+}
+
+static void add_times(struct output *out, const struct run *a, const struct run *b)
+{
+    output_table(out, "Durations", "Duration|#A|#B");
+    output_cell(out, "the run");
+    add_duration(out, a->end_ms - a->start_ms);
+    add_duration(out, b->end_ms - b->start_ms);
     for (size_t i = 0; i < a->node_count; i++) {
         const struct run_node *x = &a->nodes[i], *y = find_node(b, x->name);
         if (y != NULL) {
-            printf("%-20s %14s %14s\n", x->name, cau_format_duration(x->suspended_ms, one),
-                   cau_format_duration(y->suspended_ms, other));
+            output_cell(out, "%s out of service", x->name);
+            add_duration(out, x->suspended_ms);
+            add_duration(out, y->suspended_ms);
         }
     }
 }
@@ -187,42 +192,90 @@ static const struct run_service *find_service(const struct run *run, const char 
     return NULL;
 }
 
-static const char *duration_or_dash(int64_t ms, char buf[32])
-{
-    return ms != RUN_NO_TIME ? cau_format_duration(ms, buf) : "-";
-}
-
 /* One of the two may be NULL. */
-static void print_service(const struct run_service *a, const struct run_service *b)
+static void add_service(struct output *out, const struct run_service *a,
+                        const struct run_service *b)
 {
     static const struct run_service absent = {.down_ms = RUN_NO_TIME, .no_spare_ms = RUN_NO_TIME};
     const char *name = a != NULL ? a->name : b->name;
-    char text[4][32];
     a = a != NULL ? a : &absent;
     b = b != NULL ? b : &absent;
-    printf("%-20s %14s %14s %14s %14s%s%s%s\n", name, duration_or_dash(a->down_ms, text[0]),
-           duration_or_dash(b->down_ms, text[1]), duration_or_dash(a->no_spare_ms, text[2]),
-           duration_or_dash(b->no_spare_ms, text[3]),
-           a->unexpected || b->unexpected ? "  unexpected in" : "", a->unexpected ? " A" : "",
-           b->unexpected ? " B" : "");
+    output_cell(out, "%s", name);
+    add_duration(out, a->down_ms);
+    add_duration(out, b->down_ms);
+    add_duration(out, a->no_spare_ms);
+    add_duration(out, b->no_spare_ms);
+    output_cell(out, "%s%s", a->unexpected ? "A" : "", b->unexpected ? " B" : "");
 }
 
 /* Those that were down or without their spare copy in either run. */
-static void print_services(const struct run *a, const struct run *b)
+static void add_services(struct output *out, const struct run *a, const struct run *b)
 {
-    if (a->affected_count + b->affected_count > 0) {
-        printf("\n%-20s %14s %14s %14s %14s\n", "Service", "down in A", "down in B",
-               "no spare in A", "no spare in B");
-    }
+    output_table(
+        out, "Services",
+        "Service|#Down in A|#Down in B|#No spare copy in A|#No spare copy in B|Unexpected in");
     for (size_t i = 0; i < a->affected_count; i++) {
-        print_service(&a->services[i], find_service(b, a->services[i].name));
+        add_service(out, &a->services[i], find_service(b, a->services[i].name));
     }
     for (size_t i = 0; i < b->affected_count; i++) {
         const struct run_service *other = find_service(a, b->services[i].name);
         if (other == NULL || other >= a->services + a->affected_count) {
-            print_service(other, &b->services[i]);
+            add_service(out, other, &b->services[i]);
         }
     }
+}
+
+/* ---- JSON ---- */
+
+static void put_seconds(struct json_writer *json, const char *key, int64_t ms)
+{
+    json_put_raw(json, key, ms != RUN_NO_TIME ? "%.3f" : "null", (double)ms / 1000);
+}
+
+static void put_side(struct json_writer *json, const char *key, const struct side *side,
+                     const struct side *other)
+{
+    const struct run *run = side->run;
+    json_begin_object(json, key);
+    json_put_string(json, "Status", run->status);
+    put_seconds(json, "DurationSeconds", run->end_ms - run->start_ms);
+    json_begin_array(json, "Nodes");
+    for (size_t i = 0; i < run->node_count; i++) {
+        const struct decisions_of_node *a = find(&side->decisions, run->nodes[i].name);
+        const struct decisions_of_node *b = find(&other->decisions, run->nodes[i].name);
+        json_begin_object(json, NULL);
+        json_put_string(json, "Name", run->nodes[i].name);
+        json_put_string(json, "Status", run->nodes[i].status);
+        json_put_bool(json, "Same",
+                      a == NULL || b == NULL ? a == b
+                                             : a->count == b->count && common(a, b) == a->count);
+        put_seconds(json, "OutOfServiceSeconds", run->nodes[i].suspended_ms);
+        json_end(json);
+    }
+    json_end(json);
+    json_begin_array(json, "Services");
+    for (size_t i = 0; i < run->service_count; i++) {
+        json_begin_object(json, NULL);
+        json_put_string(json, "Name", run->services[i].name);
+        put_seconds(json, "DownSeconds", run->services[i].down_ms);
+        put_seconds(json, "NoSpareCopySeconds", run->services[i].no_spare_ms);
+        json_put_bool(json, "Unexpected", run->services[i].unexpected);
+        json_end(json);
+    }
+    json_end(json);
+    json_end(json);
+}
+
+static void print_json(const struct side sides[2], bool same)
+{
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_bool(&json, "Same", same);
+    put_side(&json, "A", &sides[0], &sides[1]);
+    put_side(&json, "B", &sides[1], &sides[0]);
+    json_end(&json);
+    puts(text.data);
 }
 
 /* ---- the picture ---- */
@@ -325,14 +378,21 @@ static int compare(void *arguments)
             return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
         }
     }
-    print_side("A", &sides[0]);
-    print_side("B", &sides[1]);
-    print_results(sides[0].run, sides[1].run);
-    puts("\nThe first step that differs for each node, and for the cluster as a whole:");
-    bool same = compare_nodes(&sides[0], &sides[1]);
-    same = compare_order(&sides[0], &sides[1]) && same;
-    print_times(sides[0].run, sides[1].run);
-    print_services(sides[0].run, sides[1].run);
+    OUTPUT *out = output_new("caucus " COMMAND);
+    add_side(out, "A", &sides[0]);
+    add_side(out, "B", &sides[1]);
+    add_results(out, sides[0].run, sides[1].run);
+    output_paragraph(out,
+                     "The first step that differs for each node, and for the cluster as a whole:");
+    bool same = compare_nodes(out, &sides[0], &sides[1]);
+    same = compare_order(out, &sides[0], &sides[1]) && same;
+    add_times(out, sides[0].run, sides[1].run);
+    add_services(out, sides[0].run, sides[1].run);
+    if (request->json) {
+        print_json(sides, same);
+    } else {
+        fputs(output_text(out), stdout);
+    }
     if (request->picture != NULL && draw(sides, request->picture, &why) != 0) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
@@ -347,6 +407,8 @@ int compare_command(char **words)
         {"--picture", "FILE",
          "write both timelines to an SVG file, one above the other on the same scale",
          CAU_FLAG_TEXT, CAU_FLAG_AT(request, picture)},
+        {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,
+         CAU_FLAG_AT(request, json)},
     };
     static const struct cau_command command = {
         .name = COMMAND,

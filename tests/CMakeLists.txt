@@ -18,7 +18,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")
 # Under a sanitizer a run's memory for actions, megabytes that it hardly touches, is marked byte by byte; where
 # the marks are mapped anew for each run, and little is used again, that takes longer than the runs.
 set(asan_options "clear_shadow_mmap_threshold=1000000000:quarantine_size_mb=16")
-# COLUMNS: tests match whole sentences, except cli.output, which checks the wrapping.
+# COLUMNS: tests match whole sentences, except cli.answers, which checks the wrapping.
 set(test_environment "CAUCUS_BUILD=${CMAKE_BINARY_DIR}" "CAUCUS_WITH_SIMGRID=$<BOOL:${have_simgrid}>"
     "COLUMNS=2000" "UBSAN_OPTIONS=print_stacktrace=1" "ASAN_OPTIONS=${asan_options}")
 

@@ -3,15 +3,16 @@
 #include "analysis/campaign/report.h"
 #include "core/cli/command.h"
 #include "core/driver/output.h"
-#include "core/util/owned.h"
+#include "core/util/file.h"
 
 struct request {
     const char *dir;
     int risk;
+    bool json;
 };
 
 /* Without gnuplot it writes all but the pictures. */
-static int write_report(struct report *report, char **reterr_why)
+static int write_report(struct report *report, bool json, char **reterr_why)
 {
     CAU_OWNED char *missing = NULL;
     int rc = report_tables(report, reterr_why);
@@ -27,11 +28,17 @@ static int write_report(struct report *report, char **reterr_why)
     report->missing = missing = *reterr_why;
     *reterr_why = NULL;
     report_check_plan(report);
-    rc = report_put(report, "campaign.html", report_write_page, reterr_why);
-    if (rc == 0) {
-        report_write_text(stdout, report);
+    OUTPUT *out = report_output(report);
+    CAU_OWNED char *path = xasprintf("%s/campaign.html", report->dir);
+    CAU_OWNED char *page = output_page(out);
+    if ((rc = cau_file_replace(path, 0644, page, strlen(page))) != 0) {
+        *reterr_why = xasprintf("%s: cannot be written: %s", path, strerror(-rc));
+        return rc;
     }
-    if (rc == 0 && missing != NULL) {
+    CAU_OWNED char *text =
+        json ? report_json(report) : xasprintf("%s\nPage       %s", output_text(out), path);
+    puts(text);
+    if (missing != NULL) {
         cau_say("campaign", "%s", missing);
     }
     return rc;
@@ -47,7 +54,7 @@ static int make(void *arguments)
     }
     int rc = report_read(&report, request->dir, (enum summary_event)request->risk, &why);
     if (rc == 0) {
-        rc = write_report(&report, &why);
+        rc = write_report(&report, request->json, &why);
     }
     report_done(&report);
     return rc < 0 ? cau_say_why("campaign", why, CAU_EXIT_INPUT) : 0;
@@ -73,6 +80,8 @@ int campaign_cmd_report(char **args)
          "failed, partially_failed, canceled, refused, node_failed, left_suspended, not_ended or "
          "not_through (the run is aborted)",
          CAU_FLAG_CALL, .take = take_risk},
+        {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,
+         CAU_FLAG_AT(request, json)},
     };
     static const struct cau_command command = {
         .name = "campaign report",

@@ -2,7 +2,6 @@
  * settings that say how much there is to draw. One that would show nothing is not drawn. */
 #include "analysis/campaign/report.h"
 
-#include "analysis/markup.h"
 #include "analysis/plot.h"
 #include "core/util/csv.h"
 #include "core/util/owned.h"
@@ -378,14 +377,14 @@ int report_figures(const struct report *report, const char *gnuplot, char **rete
     return rc;
 }
 
-void report_print_figures(FILE *to, const struct report *report)
+void report_add_figures(struct output *out, const struct report *report)
 {
     CAU_OWNED char *dir = xasprintf("%s/figures", report->dir);
     for (size_t i = 0; i < FIGURES; i++) {
         CAU_OWNED char *path = xasprintf("%s/%s.svg", dir, figures[i].name);
         if (access(path, R_OK) == 0) {
-            markup_say(to, "<h2>%s</h2>\n", figures[i].heading);
-            markup_picture(to, dir, figures[i].name, figures[i].caption);
+            output_heading(out, figures[i].heading);
+            output_figure(out, dir, figures[i].name, figures[i].caption);
         }
     }
 }

@@ -1,9 +1,5 @@
-/* The report as campaign.html and as text: the answer, a table, the findings. */
+/* The report as a page, as text and as JSON: the answer, a table, the findings. */
 #include "analysis/campaign/report.h"
-
-#include "analysis/markup.h"
-#include "analysis/plot.h"
-#include "core/util/owned.h"
 
 #include <math.h>
 
@@ -35,128 +31,104 @@ static bool is_chosen(const struct table *table, const struct choice_row *row)
     return table->report->candidate_count > 1 && row == row->best;
 }
 
-/* Lines 0 and 1 are the titles; the rows follow. */
-static const char *entry(const struct table *table, size_t line, size_t column,
-                         char buf[MEASURE_TEXT_MAX])
+/* The text has the first rows, and the page has all of them, with marks. */
+static void add_table(struct output *out, const struct table *table, const char *name,
+                      enum output_target target)
 {
-    size_t c = table->columns[column];
-    return line < 2 ? choice_info(&table->report->choice, c)->title[line]
-                    : choice_format(c, row_of(table, line - 2)->figures[c], buf);
-}
-
-/* ---- text ---- */
-
-static void print_text_table(FILE *to, const struct table *table)
-{
-    size_t lines = 2 + (table->rows < TEXT_ROWS_MAX ? table->rows : TEXT_ROWS_MAX);
-    size_t names = 0, widths[CHOICE_CRITERIA] = {0};
-    char buf[MEASURE_TEXT_MAX];
-    for (size_t line = 0; line < lines; line++) {
-        size_t length = line < 2 ? 0 : plot_length(row_of(table, line - 2)->name);
-        names = length > names ? length : names;
-        for (size_t c = 0; c < table->width; c++) {
-            length = strlen(entry(table, line, c, buf));
-            widths[c] = length > widths[c] ? length : widths[c];
-        }
-    }
-    for (size_t line = 0; line < lines; line++) {
-        const char *name = line < 2 ? "" : row_of(table, line - 2)->name;
-        bool chosen = line >= 2 && is_chosen(table, row_of(table, line - 2));
-        fprintf(to, "%c %s%*s", chosen ? '*' : ' ', name, (int)(names - plot_length(name)), "");
-        for (size_t c = 0; c < table->width; c++) {
-            fprintf(to, "  %*s", (int)widths[c], entry(table, line, c, buf));
-        }
-        fputc('\n', to);
-    }
-    if (table->rows > TEXT_ROWS_MAX) {
-        fprintf(to, "  ... the page has all %zu rows\n", table->rows);
-    }
-}
-
-void report_write_text(FILE *to, const struct report *report)
-{
-    const struct table table = table_of(report, false);
-    CAU_TEXT(answer);
-    CAU_TEXT(findings);
-    report_append_answer(&answer, report);
-    report_append_findings(&findings, report);
-    fprintf(to, "%s\n\n", answer.data);
-    print_text_table(to, &table);
-    fprintf(to, "\n%s\nPage      %s/campaign.html\n", findings.data, report->dir);
-}
-
-/* ---- the page ---- */
-
-static void print_table(FILE *to, const struct table *table, const char *heading)
-{
+    const struct choice *choice = &table->report->choice;
+    bool page = target == OUTPUT_PAGE;
     char buf[MEASURE_TEXT_MAX];
     CAU_TEXT(titles);
     cau_text_say(&titles, table->of_cells && table->rows > 1 ? "Case" : "Policy");
     for (size_t c = 0; c < table->width; c++) {
-        cau_text_printf(&titles, "|#%s %s", entry(table, 0, c, buf), entry(table, 1, c, buf));
+        const struct measure_info *info = choice_info(choice, table->columns[c]);
+        cau_text_printf(&titles, "|#%s %s", info->title[0], info->title[1]);
     }
-    markup_begin_table(to, heading, titles.data);
-    for (size_t i = 0; i < table->rows; i++) {
+    output_select(out, target);
+    output_heading(out, name);
+    output_table(out, name, titles.data);
+    for (size_t i = 0; i < table->rows && (page || i < TEXT_ROWS_MAX); i++) {
         const struct choice_row *row = row_of(table, i);
-        markup_say(to, "<tr><th scope=\"row\">%s", row->name);
-        fputs(is_chosen(table, row) ? " <span class=\"Succeeded\">&#10003;</span></th>" : "</th>",
-              to);
+        output_cell(out, "%s", row->name)->chosen = is_chosen(table, row);
         for (size_t c = 0; c < table->width; c++) {
             size_t k = table->columns[c];
-            bool worse = (isinf(row->figures[k]) && isfinite(row->best->figures[k])) ||
-                         choice_is_worse(&table->report->choice, row, row->best, k);
-            markup_say(to, worse ? "<td class=\"n Failed\">! %s</td>" : "<td class=\"n\">%s</td>",
-                       entry(table, i + 2, c, buf));
+            bool worse = page && ((isinf(row->figures[k]) && isfinite(row->best->figures[k])) ||
+                                  choice_is_worse(choice, row, row->best, k));
+            output_cell(out, "%s%s", worse ? "! " : "", choice_format(k, row->figures[k], buf))
+                ->bad = worse;
         }
-        fputs("</tr>\n", to);
     }
-    markup_end_table(to);
-    if (table->report->candidate_count > 1) {
-        markup_say(to,
-                   "<p class=\"soft\">&#10003; marks the choice%s. ! marks a figure that is worse "
-                   "than that of the choice, by enough to matter and not by chance.%s</p>\n",
-                   table->of_cells ? " in each case" : "",
-                   row_of(table, 0)->case_count > 1
-                       ? " Figures are averages over the cases; the duration is their median."
-                       : "");
+    if (!page && table->rows > TEXT_ROWS_MAX) {
+        output_paragraph(out, "The page has all %zu rows.", table->rows);
+    } else if (page && table->report->candidate_count > 1) {
+        output_paragraph(out,
+                         "* marks the choice%s. ! marks a figure that is worse than that of the "
+                         "choice, by enough to matter and not by chance.%s",
+                         table->of_cells ? " in each case" : "",
+                         row_of(table, 0)->case_count > 1
+                             ? " Figures are averages over the cases; the duration is their median."
+                             : "");
     }
 }
 
-void report_write_page(FILE *to, const struct report *report)
+struct output *report_output(const struct report *report)
 {
     const struct table table = table_of(report, false), cells = table_of(report, true);
-    CAU_OWNED char *title = xasprintf("%s (simulated)", report->name);
+    struct output *out = output_new("%s (simulated)", report->name);
     CAU_TEXT(answer);
     CAU_TEXT(findings);
     report_append_answer(&answer, report);
     report_append_findings(&findings, report);
-    markup_begin_styled_page(to, title, "tbody th{white-space:nowrap}\n");
-    markup_say(to, "<h1>%s <small>(simulated)</small></h1>\n<p class=\"outcome\">%s</p>\n",
-               report->name, answer.data);
-    print_table(to, &table, "Results");
-    fputs("<ul>\n", to);
+    output_lead(out, OUTPUT_NEUTRAL, "%s", answer.data);
+    add_table(out, &table, "Results", OUTPUT_TEXT);
+    add_table(out, &table, "Results", OUTPUT_PAGE);
+    output_select(out, OUTPUT_BOTH);
     for (char *rest = findings.data; *rest != '\0';) {
-        markup_say(to, "<li>%s</li>\n", strsep(&rest, "\n"));
+        output_item(out, "%s", strsep(&rest, "\n"));
     }
-    fputs("</ul>\n", to);
+    output_select(out, OUTPUT_PAGE);
     if (report->missing != NULL) {
-        markup_say(to, "<p class=\"soft\">%s</p>\n", report->missing);
+        output_paragraph(out, "%s", report->missing);
     } else {
-        report_print_figures(to, report);
-        report_print_timelines(to, report);
+        report_add_figures(out, report);
+        report_add_timelines(out, report);
     }
     if (cells.rows > table.rows) {
-        print_table(to, &cells, "Results in each case");
+        add_table(out, &cells, "Results in each case", OUTPUT_PAGE);
     }
-    fputs("<h2>What the columns mean</h2>\n<dl>\n", to);
+    output_heading(out, "What the columns mean");
     for (size_t c = 0; c < table.width; c++) {
         const struct measure_info *info = choice_info(&report->choice, table.columns[c]);
-        markup_say(to, "<dt>%s %s</dt><dd>%s</dd>\n", info->title[0], info->title[1],
-                   info->meaning);
+        output_item(out, "%s %s: %s", info->title[0], info->title[1], info->meaning);
     }
-    fputs("</dl>\n<p class=\"soft\">summary.csv and comparison.csv have the figures with their "
-          "confidence intervals, results.csv has each run, and figures/ has each picture with its "
-          "data.</p>\n",
-          to);
-    markup_end_page(to);
+    output_paragraph(
+        out, "summary.csv and comparison.csv have the figures with their confidence intervals, "
+             "results.csv has each run, and figures/ has each picture with its data.");
+    return out;
+}
+
+char *report_json(const struct report *report)
+{
+    const struct table table = table_of(report, false);
+    CAU_TEXT(answer);
+    CAU_TEXT(findings);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    report_append_answer(&answer, report);
+    report_append_findings(&findings, report);
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "Campaign", report->name);
+    json_put_string(&json, "Answer", answer.data);
+    json_put_string(&json, "Findings", findings.data);
+    json_begin_array(&json, "Rows");
+    for (size_t i = 0; i < table.rows; i++) {
+        json_begin_object(&json, NULL);
+        json_put_string(&json, "Name", row_of(&table, i)->name);
+        json_put_bool(&json, "Chosen", is_chosen(&table, row_of(&table, i)));
+        measures_put_json(&json, row_of(&table, i)->figures);
+        json_end(&json);
+    }
+    json_end(&json);
+    json_end(&json);
+    return xstrdup(text.data);
 }

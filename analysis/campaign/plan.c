@@ -2,7 +2,6 @@
  * on the plan, and timelines of a typical run and of the longest one. */
 #include "analysis/campaign/report.h"
 
-#include "analysis/markup.h"
 #include "analysis/tables.h"
 #include "analysis/timeline.h"
 #include "core/util/file.h"
@@ -104,7 +103,7 @@ void report_draw_timelines(const struct report *report, const char *gnuplot)
     }
 }
 
-void report_print_timelines(FILE *to, const struct report *report)
+void report_add_timelines(struct output *out, const struct report *report)
 {
     CAU_OWNED char *dir = xasprintf("%s/figures", report->dir);
     for (const struct timeline *which = timelines; which < timelines + TIMELINES; which++) {
@@ -118,8 +117,9 @@ void report_print_timelines(FILE *to, const struct report *report)
         CAU_OWNED char *caption = xasprintf(
             "To simulate it again: caucus campaign repeat DIR %" PRIu64 " %" PRIu64 " --out RUNDIR",
             cell->summary.cell, run);
-        markup_say(to, "<h2>%s run with %s</h2>\n", which->longest ? "The longest" : "A typical",
-                   cell->row.name);
-        markup_picture(to, dir, which->name, caption);
+        CAU_OWNED char *heading = xasprintf(
+            "%s run with %s", which->longest ? "The longest" : "A typical", cell->row.name);
+        output_heading(out, heading);
+        output_figure(out, dir, which->name, caption);
     }
 }

@@ -7,7 +7,7 @@
 #define CAMPAIGN_REPORT_H
 
 #include "analysis/campaign/summary.h"
-#include "core/util/text.h"
+#include "analysis/output/output.h"
 #include "sim/study/stats/choice.h"
 
 struct report_cell {
@@ -95,12 +95,14 @@ void report_print_interval(FILE *to, const struct stats_interval *interval, cons
 /* The files; 0, or < 0 with a message. report_figures may also return PLOT_NO_GNUPLOT. */
 int report_tables(const struct report *report, char **reterr_why);
 int report_figures(const struct report *report, const char *gnuplot, char **reterr_why);
-void report_write_page(FILE *to, const struct report *report);
-void report_write_text(FILE *to, const struct report *report);
 
-/* Prints the pictures that were drawn, each under its heading. */
-void report_print_figures(FILE *to, const struct report *report);
-void report_print_timelines(FILE *to, const struct report *report);
+/* page.c; the JSON is malloc'd. */
+struct output *report_output(const struct report *report);
+char *report_json(const struct report *report);
+
+/* These add the pictures that were drawn, each under its heading. */
+void report_add_figures(struct output *out, const struct report *report);
+void report_add_timelines(struct output *out, const struct report *report);
 
 /* plan.c: these need the plan, and do nothing without it. */
 void report_draw_timelines(const struct report *report, const char *gnuplot);

@@ -50,7 +50,9 @@ static void write_cell(FILE *to, const struct output_cell *cell)
         fprintf(to, "<span class=\"swatch\" style=\"background:#%06" PRIx32 "\"></span>",
                 cell->swatch & ~OUTPUT_SWATCH);
     }
-    output_html(to, "", cell->text, cell->chosen ? " *" : "");
+    output_html(to, cell->bad ? "<span class=\"Failed\">" : "", cell->text,
+                cell->bad ? "</span>" : "");
+    fputs(cell->chosen ? " *" : "", to);
     if (*link != '\0' && link[strspn(link, "abcdefghijklmnopqrstuvwxyz0123456789-.")] == '\0') {
         markup_say(to, " <a href=\"%s\">%s</a>", link, link);
     }

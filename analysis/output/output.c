@@ -6,6 +6,8 @@
 #include "core/util/plain.h"
 
 #include <assert.h>
+#include <errno.h>
+#include <unistd.h>
 
 #define LABEL_WIDTH 10
 
@@ -264,6 +266,10 @@ struct output_cell *output_cell(struct output *out, const char *format, ...)
 int output_figure(struct output *out, const char *dir, const char *name, const char *caption)
 {
     end_table(out);
+    CAU_OWNED char *path = xasprintf("%s/%s.svg", dir, name);
+    if (access(path, R_OK) != 0) {
+        return -errno;
+    }
     if (!begin_in_page(out, PARAGRAPH)) {
         return 0;
     }

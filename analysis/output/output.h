@@ -57,6 +57,7 @@ struct output_cell {
     char *link;      /* the page links to this file in its own directory */
     double bar;      /* the page draws a bar of this length, 0 to 1 */
     uint32_t swatch; /* and a square of this color, OUTPUT_SWATCH | 0xRRGGBB */
+    bool bad;        /* and shows the text in red */
     bool chosen;     /* in the first cell: marks the row with "*" */
 };
 #define OUTPUT_SWATCH 0x1000000u

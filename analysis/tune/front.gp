@@ -20,11 +20,12 @@ stats data using ($1 == 0 ? minutes(0) : 0):($13 == 1 ? minutes(0) : 0) nooutput
 stats data using (rejected('fault')):(rejected('limit')) nooutput name 'rejected'
 stats data using ($1 > 0 && rejected('no') && valid(5)):($1 > 0 && $12 == 1 && $13 == 0) nooutput name 'kept'
 present = chosen_max_x
+span(m) = (m >= 60 ? sprintf('%dh', m / 60) : '').(m % 60 > 0 || m == 0 ? sprintf('%dm', m % 60) : '')
 best = chosen_max_y
 
-set title (best == 0 ? 'No policy was shown to be better than the present one within the limits' \
-           : present == 0 ? 'The recommended policy finishes, while the present one is aborted too often' \
-           : sprintf('The recommended policy takes %.0f minutes instead of %.0f', best, present)) \
+set title (best == 0 ? 'No policy was shown to be better than the current one within the limits' \
+           : present == 0 ? 'The recommended policy finishes, while the current one is aborted too often' \
+           : 'The recommended policy takes '.span(int(best + 0.5)).' instead of '.span(int(present + 0.5))) \
     font 'DejaVu Sans,13'
 # Where nothing fails, the risk would put all marks on one line.
 risky = all_max_y > 0
@@ -54,6 +55,6 @@ plot data using (rejected('fault') ? x(NaN) : NaN):(y(0)) with points pointtype 
          pointsize 1.1 linecolor rgb '#1f4e8c' title (kept_max_y > 0 ? 'Best trade-offs found' : ''), \
      '' using ($1 == 0 ? x(1.1 * all_max_x) : NaN):(y(0)) with points pointtype 4 pointsize 2.2 \
          linewidth 2 linecolor rgb '#222222' \
-         title (present > 0 ? 'Present policy' : 'Present policy (aborted too often)'), \
+         title (present > 0 ? 'Current policy' : 'Current policy (aborted too often)'), \
      '' using ($13 == 1 ? x(NaN) : NaN):(y(0)) with points pointtype 6 pointsize 2.4 linewidth 2.5 \
          linecolor rgb '#2e7d4f' title (best > 0 ? 'Recommended' : '')

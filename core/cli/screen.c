@@ -3,6 +3,7 @@
 #include "core/cli/calendar.h"
 #include "core/cli/columns.h"
 #include "core/driver/report/summary.h"
+#include "core/driver/times.h"
 #include "core/util/owned.h"
 
 #include <inttypes.h>
@@ -81,11 +82,10 @@ static void put(struct line *line, const char *string, uint32_t width, bool name
     pad(line, width - used);
 }
 
-/* Hours go on counting; the clock of a node that is ahead of ours shows nothing. */
+/* Whole seconds. A node whose clock is ahead of ours gives "0s". */
 static void write_elapsed(cau_msec elapsed, char buf[32])
 {
-    cau_msec s = cau_msec_max(0, elapsed) / 1000;
-    snprintf(buf, 32, "%" PRId64 ":%02d:%02d", s / 3600, (int)(s / 60 % 60), (int)(s % 60));
+    cau_format_duration(cau_msec_max(0, elapsed) / 1000 * 1000, buf);
 }
 
 /* The line ends without the blanks that filled it up, and the next one starts. */
@@ -256,7 +256,7 @@ static bool is_down(const struct cau_status_node *node)
     return node->gone_since != 0 && !cau_final(node->state);
 }
 
-/* "fenced, down for 0:02:00, waited for another 0:13:00; look at its console" */
+/* "fenced, down for 2m, waited for another 13m; look at its console" */
 static void say_down(const struct cau_status_node *node, cau_msec now, struct cau_text *ret)
 {
     char time[32];

@@ -1,4 +1,5 @@
 /* caucus campaign: many runs of many cells, and what is needed to trust the table of them. */
+#include "core/util/process.h"
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/campaign_open.h"
@@ -141,12 +142,29 @@ static int schedule(const struct request *request)
     return code;
 }
 
+/* The store must be closed, because the report repeats some runs. If it fails, it prints why, and
+ * the results are still complete. */
+static void write_report(const char *dir)
+{
+    CAU_OWNED char *path = xasprintf("%s%s", *dir == '-' ? "./" : "", dir);
+    const char *const argv[] = {"caucus", "campaign", "report", path, NULL};
+    fflush(stdout);
+    if (process_run(&(struct process){argv, .sibling = true}) != 0) {
+        cau_say("campaign", "note: no page was made; `caucus campaign report %s` tries again",
+                path);
+    }
+}
+
 static int run(const struct request *request)
 {
     char *why = NULL;
     struct open_campaign plan = {0}, c = {0};
     int code = open_plan(&plan, request->plan);
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
+    if (code == 0 && !request->parts.sharded &&
+        (why = cau_output_check_files(request->out, CAU_OUTPUT_CAMPAIGN_REPORT, NULL)) != NULL) {
+        code = campaign_fail(why);
+    }
     if (code == 0 && folder_make(request->out, plan.campaign, &why) != 0) {
         code = campaign_fail(why);
     }
@@ -156,7 +174,11 @@ static int run(const struct request *request)
         code = work_on(&c, request);
     }
     campaign_close(&c);
-    return code == 0 && request->parts.scheduled ? schedule(request) : code;
+    code = code == 0 && request->parts.scheduled ? schedule(request) : code;
+    if (code == 0 && !request->parts.sharded) {
+        write_report(request->out);
+    }
+    return code;
 }
 
 /* ---- the others ---- */
@@ -309,7 +331,8 @@ static const struct cau_command command = {
         "To compare a few values of one option, `caucus forecast --vary` is simpler.\n\nPLAN is a "
         "JSON file, or - for standard input; its format is described in scenarios/KEYS.md. Results "
         "are collected in DIR/results.db. When all runs are done, they are also written to "
-        "DIR/results.csv. To resume after an interruption, repeat the command. The results do not "
+        "DIR/results.csv, and `report` follows unless --shard is given. To resume after an "
+        "interruption, repeat the command. The results do not "
         "depend on interruptions or on how the work is divided.",
     CAU_FLAGS(flag_list),
     .notes =
@@ -338,7 +361,11 @@ static const struct cau_command command = {
 
 static int do_merge(char **words)
 {
-    return merge(words[0], words + 1);
+    int code = merge(words[0], words + 1);
+    if (code == 0) {
+        write_report(words[0]);
+    }
+    return code;
 }
 
 static int do_schema(char **words)

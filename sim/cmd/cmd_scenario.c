@@ -1,5 +1,6 @@
 /* caucus scenario check|expand|test FILE... */
 #include "core/cli/command.h"
+#include "core/util/json_write.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
@@ -10,28 +11,61 @@
 
 #include <unistd.h>
 
-static void check(const struct scenario *scenario, const char *path)
+static void find_notes(struct strv *notes, const struct scenario *scenario)
 {
-    const char *contended = NULL;
-    bool yes = scenario_contended(scenario, &contended);
-    printf("%s: valid%s%s%s\n", path, yes ? "; " : "", yes ? contended : "",
-           yes ? ", which only the engine simgrid models" : "");
     CAU_OWNED char *note = sim_room_note(scenario);
     if (note != NULL) {
-        printf("%s: note: %s\n", path, note);
+        strv_add(notes, note);
     }
     if (scenario->role_count > 0 && scenario->place_count == 0) {
-        printf("%s: note: a role moves to the node with the fewest roles; `caucus capture` knows "
-               "where Pacemaker would put it\n",
-               path);
+        strv_addf(notes, "a role moves to the node with the fewest roles; `caucus capture` knows "
+                         "where Pacemaker would put it");
     }
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
         if (scenario_fault_spoils_boot(fault->kind) && fault->when.repeats && !fault->when.per) {
-            printf("%s: note: faults[%u].every: the risk accumulates until the next boot, also "
-                   "while a run waits; for a share of the restarts use \"probability\": \"2%%\"\n",
-                   path, i);
+            strv_addf(notes,
+                      "faults[%u].every: the risk accumulates until the next boot, also "
+                      "while a run waits; for a share of the restarts use \"probability\": \"2%%\"",
+                      i);
         }
+    }
+}
+
+/* One line for each file. `error` is NULL if it is valid. */
+static void print_json(const char *path, const char *error, const struct strv *notes)
+{
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "File", path);
+    json_put_bool(&json, "Valid", error == NULL);
+    json_put_string(&json, "Error", error);
+    json_begin_array(&json, "Notes");
+    for (uint32_t i = 0; i < notes->count; i++) {
+        json_put_string(&json, NULL, notes->list[i]);
+    }
+    json_end(&json);
+    json_end(&json);
+    puts(text.data);
+}
+
+static void check(const struct scenario *scenario, const char *path, bool json)
+{
+    const char *shared = NULL;
+    bool contended = scenario_contended(scenario, &shared);
+    STRV notes = {0};
+    if (contended) {
+        strv_addf(&notes, "%s, which only the engine simgrid models", shared);
+    }
+    find_notes(&notes, scenario);
+    if (json) {
+        print_json(path, NULL, &notes);
+        return;
+    }
+    printf("%s: valid%s%s\n", path, contended ? "; " : "", contended ? notes.list[0] : "");
+    for (uint32_t i = contended; i < notes.count; i++) {
+        printf("%s: note: %s\n", path, notes.list[i]);
     }
 }
 
@@ -107,14 +141,23 @@ static int test(const struct scenario *scenario, const char *path, const char *e
 struct request {
     const char *verb, *engine;
     struct strv files;
+    bool json;
 };
+
+static int refuse(const struct request *request, const char *path, char *why)
+{
+    if (request->json) {
+        print_json(path, why, &(struct strv){0});
+    }
+    return cau_say_why("scenario", why, CAU_EXIT_INPUT);
+}
 
 static int run_on_file(const struct request *request, const char *path)
 {
     char *why = NULL;
     struct scenario *scenario = scenario_read_file(path, NULL, &why);
     if (scenario == NULL) {
-        return cau_say_why("scenario", why, CAU_EXIT_INPUT);
+        return refuse(request, path, why);
     }
     int code = 0;
     CAU_OWNED char *too_large = sim_too_large(scenario);
@@ -122,9 +165,9 @@ static int run_on_file(const struct request *request, const char *path)
         CAU_OWNED char *text = scenario_write(scenario);
         fputs(text, stdout);
     } else if (too_large != NULL) {
-        code = cau_fail("scenario", CAU_EXIT_INPUT, "%s: %s", path, too_large);
+        code = refuse(request, path, xasprintf("%s: %s", path, too_large));
     } else if (streq(request->verb, "check")) {
-        check(scenario, path);
+        check(scenario, path, request->json);
     } else {
         code = test(scenario, path, request->engine);
     }
@@ -170,11 +213,13 @@ static int add_file(void *request, const char *path)
 
 int sim_cmd_scenario(char **argv)
 {
-    enum { TEST = 1, OTHERS = 2 };
+    enum { TEST = 1, CHECK = 2, OTHERS = 4 };
     static const struct cau_flag flags[] = {
         CAU_OPERAND("COMMAND", "command", request, verb),
         {"--engine", "simgrid|heap|both", "which engine to test with [both]", CAU_FLAG_WORD, TEST,
          CAU_FLAG_AT(request, engine)},
+        {"--format", "text|json", "output format of check; json is a line for each file [text]",
+         CAU_FLAG_SECOND, CHECK, CAU_FLAG_AT(request, json)},
     };
     const struct cau_command command = {
         .name = "scenario",
@@ -192,7 +237,10 @@ int sim_cmd_scenario(char **argv)
                  "file. Both engines are used unless --engine selects one.",
         .notes = "Example: caucus scenario expand shop",
         CAU_FLAGS(flags),
-        .which = streq(argv[1], "test") || cau_is_help(argv[1]) ? TEST : OTHERS,
+        .which = cau_is_help(argv[1])      ? TEST | CHECK
+                 : streq(argv[1], "test")  ? TEST
+                 : streq(argv[1], "check") ? CHECK
+                                           : OTHERS,
         .exit_codes = "0 success; 1 the outcome is not as expected, or an invariant was violated; "
                       "64 usage error; 65 invalid scenario; 70 internal error.",
         .word = add_file,

@@ -2,6 +2,7 @@
 #include "sim/cmd/forecast_answer.h"
 
 #include "core/cli/calendar.h"
+#include "scenarios/format/file.h"
 #include "sim/study/stats/measures.h"
 
 #include <inttypes.h>
@@ -10,7 +11,6 @@
 #define NAMES_MAX   8 /* in a list; more are counted */
 #define REASONS_MAX 2u
 #define DAY_MS      86400000
-#define START_MS    INT64_C(1893456000000) /* of a scenario that names no time */
 
 struct answer {
     struct output *out;
@@ -186,7 +186,7 @@ static void say_length(const struct answer *answer)
     } else if (strcmp(one, forecast_span(most, other)) != 0) {
         cau_text_printf(text, ", 90th percentile %s", other);
     }
-    if (answer->scenario->start_ms != START_MS && forecast->begun == 0) {
+    if (answer->scenario->start_ms != SCENARIO_DEFAULT_START_MS && forecast->begun == 0) {
         cau_text_printf(text, "; started at %s, it ends at %s",
                         say_clock(answer->scenario, 0, begin),
                         say_clock(answer->scenario, median, then));

@@ -1,6 +1,7 @@
 #include "sim/run/progress.h"
 
 #include "core/cli/pace.h"
+#include "core/driver/times.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -22,9 +23,8 @@ static bool pass(void *ctx, sim_nsec at)
     int64_t now = cau_clock_real.now(cau_clock_real.ctx);
     if (now - progress->said_at >= EVERY_NS) {
         char text[80];
-        long long seconds = at / 1000000000;
-        snprintf(text, sizeof text, "simulating: %lld:%02lld:%02lld have passed", seconds / 3600,
-                 seconds / 60 % 60, seconds % 60);
+        snprintf(text, sizeof text, "simulating: %s have passed",
+                 cau_format_duration(at / 1000000, (char[32]){0}));
         sim_progress_say(progress, text);
         progress->said_at = now;
     }

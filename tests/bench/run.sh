@@ -248,7 +248,8 @@ campaign() {
     jq --argjson runs "$2" --arg scenario "$top/scenarios/sixteen-on-a-bad-night.json" \
         '.runs = $runs | .scenario = $scenario' scenarios/campaigns/demo.json >"$tmp/plan.json"
     rm -rf "$tmp/campaign"
-    measure "$1" "$programs/spent" "$caucus" campaign "$tmp/plan.json" --out "$tmp/campaign" --jobs "$3" 2>"$tmp/err" ||
+    measure "$1" "$programs/spent" "$caucus" campaign "$tmp/plan.json" --out "$tmp/campaign" --shard 1/1 --jobs "$3" \
+        2>"$tmp/err" ||
         cat "$tmp/err"
     rows=$(sed 1d "$tmp/campaign/results.csv" | wc -l)
     [ "$rows" = $((40 * $2)) ] || complain "a campaign of $((40 * $2)) runs has $rows rows"

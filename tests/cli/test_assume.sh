@@ -19,7 +19,7 @@ want "and the saved scenario" grep -q "^Assumed   $assumed" "$tmp/out"
 want "whose rates win" grep -q 'assume bad-night changes nothing' "$tmp/err"
 
 ends 0 policy validate --on "$tmp/plain.json" --assume bad-night --runs 50 --jobs 1
-replay=$(sed -n 's/^  caucus \(simulate .*--assume bad-night .*\)/\1/p' "$tmp/out" | head -n 1)
+replay=$(sed -n 's/^Example  *caucus \(simulate .*--assume bad-night .*\)/\1/p' "$tmp/out" | head -n 1)
 # shellcheck disable=SC2086 # the words of a command
 "$CAUCUS" $replay >"$tmp/out" || true
 want "the replay command shows a run that went wrong" grep -q '^Status .*Failed' "$tmp/out"

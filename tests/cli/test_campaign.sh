@@ -5,12 +5,16 @@
 scenarios=$PWD/scenarios
 # shellcheck disable=SC2034 # rig.sh's
 cd "$tmp"
+without_pictures
 
 # call CODE WORDS...: `caucus campaign WORDS`.
 call() {
     call_want=$1
     shift
-    ends "$call_want" campaign "$@"
+    case ${1-} in
+    *.json | merge) CAUCUS=$plain ends "$call_want" campaign "$@" ;; # their report takes long
+    *) ends "$call_want" campaign "$@" ;;
+    esac
 }
 
 # plan NAME RUNS [MEMBERS]: the demo's plan with so many runs.

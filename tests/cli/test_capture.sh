@@ -15,7 +15,7 @@ caucus capture: assumed: status: all members are online, and each resource runs 
 caucus capture: assumed: replicas: all are in sync, and any may be the primary
 caucus capture: assumed: updates: one for each node, which requires a restart
 caucus capture: assumed: resources: an operation without a recorded duration takes a few seconds, and at most its timeout
-caucus capture: assumed: fencing: a device takes 5 s; use --fencing-time for the actual time
+caucus capture: assumed: fencing: a device takes 5s; use --fencing-time for the actual time
 END
 want "what is assumed is told" diff -u want err
 ends 0 scenario check shop.json

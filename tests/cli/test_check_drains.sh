@@ -111,6 +111,6 @@ refused 1 'the cluster would lose quorum .*first repair the QDevice'
 has_logged 'note: n2: the QDevice does not vote'
 coordinate root@n1 --what-if --cau-plugin-name exec --cau-plugin-arguments Command=/bin/true
 exits 1
-has_logged '^Quorum  *has no vote to spare, so'
+has_logged '^Quorum  *has no spare vote, so'
 
 finish "check and the dry run agree with the guard"

@@ -19,7 +19,7 @@ jq '.faults = [{kind: "crash", nodes: ["node3"], repair: "1m", when: {node: "nod
 
 # Planned moves are measured, and alarm nobody. A live migration is no outage.
 ends 0 simulate calm.json --engine heap --out calm
-has out '^web +44 s +2 +-$'
+has out '^web +44s +2 +-$'
 lacks out 'WARNING|^vm '
 want "the report has each service" jq -e '.ClusterResult.Services | INDEX(.Name) |
     (.web.Outages | map(.Cause)) == ["Drain", "Failback"] and .db.Outages[0].ToNode == "node2" and
@@ -29,7 +29,7 @@ jq '.roles[2] += {start: "500ms", stop: "100ms"}' calm.json >quick.json
 ends 0 simulate quick.json --engine heap --out quick
 want "a move back just before the next drain is not that drain's" jq -e '.ClusterResult.Services[] |
     select(.Name == "web") | .Outages | map(.Cause) == ["Drain", "Failback"]' quick/report.json
-has calm/report.html '<dt>Services down</dt><dd>.*<b>web</b>&nbsp;44 s'
+has calm/report.html '<dt>Downtime</dt><dd>.*<b>web</b>&nbsp;44s'
 has calm/report.html '<dt>Without a spare copy</dt><dd>.*<b>db</b>'
 ends 0 report calm --format junit
 has out 'failures="0"'
@@ -49,7 +49,7 @@ lacks out 'failures="0"'
 ends 0 report crash --format text
 has out '^WARNING: service web'
 ends 1 compare calm crash
-has out '^web +44 s .* unexpected in B$'
+has out '^web +44s .*  B$'
 
 # An update breaks a service that reaches the updated nodes only after their results.
 jq '.roles = [{name: "web", node: "node1"}] | .updates[0].breaks = ["web"]' calm.json >broken.json
@@ -77,7 +77,7 @@ want "the JUnit file is XML" python3 -c 'import xml.dom.minidom as m; m.parse("o
 if command -v gnuplot >/dev/null; then
     want "no name is run" [ -z "$(find . -name ran)" ]
     has odd/timeline.svg 'service down, unexpected'
-    has calm/timeline.svg '>down 44 s<'
+    has calm/timeline.svg '>down 44s<'
     lacks calm/timeline.svg 'unexpected|>vm<'
 fi
 

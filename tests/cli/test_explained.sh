@@ -18,9 +18,9 @@ want "no option is missing" [ "$(cat changed defaults | grep -c '<dt>')" -eq "$(
 ends 3 simulate shop --stop-after 1s
 want "the run's reason is explained once: $(cat out)" [ "$(grep -c 'StopAfter: ' out)" -eq 1 ]
 
-ends 0 forecast shop.json --vary max_failed_nodes=0..1 --runs 10
-want "the columns are explained: $(cat out)" grep -q '^Columns    Duration 90th pct: 90th percentile of ' out
-want "each of them" grep -q '^           Nodes lost: mean number of nodes ' out
+ends 0 forecast shop.json --vary max_failed_nodes=0..1 --runs 10 --out varied
+want "the columns are explained" grep -q '>Duration 90th pct: 90th percentile of ' varied/index.html
+want "each of them" grep -q '>Nodes lost: mean number of nodes ' varied/index.html
 
 # A real run's scenario is captured before the user confirms. Its times count from the start that the report names.
 cp -R first real
@@ -29,5 +29,5 @@ jq '.simulated = false' first/manifest.json >real/manifest.json
 jq '.start = "2029-12-31T23:59:49Z"' first/scenario.json >real/scenario.json
 ends 0 report real --format text
 want "the start: $(head -n 3 out)" grep -q ', from 2030-01-01 00:00:00 UTC' out
-want "the first step is at that time" grep -q '^  0:00:00  Scanning' out
+want "the first step is at that time" grep -q '^  *0s  Scanning' out
 finish "names are explained"

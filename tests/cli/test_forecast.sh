@@ -12,23 +12,20 @@ ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 ends 0 forecast shop.json
 cat >want <<'END'
 Forecast   from 200 simulated runs of cluster shop
-Based on   usual durations (restart 2m, update 1m); no earlier run of this cluster is on record
 Order      anna, bert
 Duration   about 6m35s
            plus at most 4m21s: some operations were never measured, so only their timeout is known
 Downtime   shop unknown, at most 2m40s; pg unknown, at most 1m40s
-Quorum     holds, with no vote to spare while anna is out
+Quorum     holds, with no spare vote while anna is out
 Waits      the run waits up to 5s at each of anna, bert, until all instances of pg are ready again
 Fails      cora: the cluster would lose quorum without this node; `caucus check` shows which votes are missing
-Note       pg: how long a replica takes to catch up is not known; the run waits for that; the timeout is --recover-limit
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
-Worst case with or without a run, quorum is lost permanently and pg is down permanently
-             if site east loses power permanently
-           quorum is lost for 1m34s and shop is down for 2m10s
-             if anna hangs permanently while bert restarts
+Worst case with or without a run, quorum is lost permanently and pg is down permanently if site east loses power permanently
+           quorum is lost for 1m34s and shop is down for 2m10s if anna hangs permanently while bert restarts
            quorum can be lost if one of these fails during the run: anna, bert, cora, site east, site west
-           N permanent faults of nodes and of any sites or witness were tried;
-           `caucus verify` also tries bad updates, short faults and pairs
+           N permanent faults of nodes and of any sites or witness were tried; `caucus verify` also tries bad updates, short faults and pairs
+Based on   usual durations (restart 2m, update 1m); no earlier run of this cluster is on record
+Note       pg: how long a replica takes to catch up is not known; the run waits for that; the timeout is --recover-limit
 END
 sed -i 's/[0-9]* permanent faults/N permanent faults/' out
 want "the forecast of a captured cluster" diff -u want out
@@ -46,14 +43,12 @@ cat >two-places.json <<'END'
              {"from": 0, "out": ["node5"], "to": 0}, {"from": 0, "out": [], "to": 0}]}}
 END
 ends 0 forecast two-places.json
-sed -n 's/[0-9]* permanent faults/N permanent faults/; /^Risk/,$p' out >risk
+sed -n 's/[0-9]* permanent faults/N permanent faults/; /^Risk/,/N permanent/p' out >risk
 cat >want <<'END'
 Risk       how often your nodes fail is not known; see `caucus forecast --assume`
-Worst case disk is down for 2m8s
-             if node2 loses power permanently while node1 restarts
+Worst case disk is down for 2m8s if node2 loses power permanently while node1 restarts
            quorum holds after each fault
-           N permanent faults of nodes and of any sites or witness were tried;
-           `caucus verify` also tries bad updates, short faults and pairs
+           N permanent faults of nodes and of any sites or witness were tried; `caucus verify` also tries bad updates, short faults and pairs
 END
 want "a role without a place" diff -u want risk
 ends 0 forecast two-places.json --format json
@@ -118,7 +113,7 @@ want "the same as JSON" diff -u want now
 
 ends 0 forecast "$scenarios/cases/three-at-once-in-racks.json"
 want "nodes that are out together" grep -q '^Order      a1, b1, c1, .* and 1 more; up to 3 at the same time$' out
-want "and that quorum does without them" grep -q '^Quorum     holds, with 1 vote to spare while a1, b1, c1 are out$' out
+want "and that quorum does without them" grep -q '^Quorum     holds, with 1 spare vote while a1, b1, c1 are out$' out
 
 ends 0 forecast shop.json --nodes bert
 want "options of a run count" grep -q '^Order      bert$' out

@@ -105,7 +105,7 @@ says "the requirement" '"Text":"P(quorum_lost)<0.3%","Shown":true,'
 call 1 validate --on "$fc1" --require 'P(quorum_lost)<0.29%' --runs 1000
 says "one run in a thousand too few" '^P(quorum_lost)<0.29%: INCONCLUSIVE: 0 of 1000 runs, so between 0 % and 0.3 %[.] Missing: a larger sample; run .* --runs 4000.$'
 call 0 validate --on "$fc1" --require ' P( quorum_lost ) < 0.29 %'
-says "as many runs as it needs" '^ P( quorum_lost ) < 0.29 %: PASS: 0 of 10[0-9][0-9] runs, so less than 0.29 %; no faults were'
+says "as many runs as it needs" '^P( quorum_lost ) < 0.29 %: PASS: 0 of 10[0-9][0-9] runs, so less than 0.29 %; no faults were'
 call 1 validate --on "$fc1" --runs 50 --require 'P(longer:1s)<0.5' \
     --require 'P(failed)<0.1'
 says "what always happens" '^P(longer:1s)<0.5: FAIL: 50 of 50 runs do not finish in time, so more than 0.94$'
@@ -146,7 +146,7 @@ want "without retries more nodes must fail: $before, then $after" [ "$after" -gt
 mkdir "it's here"
 cp "$night" "it's here/night.json"
 call 0 validate --on "it's here/night.json" --runs 300 --seed 7
-grep '^  caucus simulate ' out | sed "s|caucus|'$CAUCUS'|" >named.sh
+grep '^Example ' out | sed "s|^Example *caucus|'$CAUCUS'|" >named.sh
 code=0
 sh named.sh >named.txt || code=$?
 want "$(cat named.sh): must not go well" [ "$code" -ne 0 ]
@@ -171,7 +171,7 @@ room '' 1 "[{\"name\": \"a\", $left, {\"name\": \"b\", $left]"
 
 call 1 validate --on "$scenarios/a-bad-night.json" --runs 400 --require 'P(canceled)<0.5' --require 'P(quorum_lost)<1e-4'
 first=$(awk '$1 == "quorum_lost" { print $3 }' out)
-want "the first that made the requirement false, $first" grep -q "^To see run $first:\$" out
+want "the first that made the requirement false, $first" grep -q "^Example .* --run $first\$" out
 want "by its command" grep -q " --engine heap --seed 1 --run $first\$" out
 want "which is not the first of all" [ "$first" != "$(awk '$3 ~ /^[0-9]+$/ { print $3 }' out | sort -n | head -1)" ]
 

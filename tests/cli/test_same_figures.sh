@@ -27,7 +27,7 @@ compare() { # NAME SEED
     "$CAUCUS" policy validate --on "$name.json" "$@" --format json --jobs 1 >validate.out
     "$CAUCUS" tune "$name.json" "$@" --candidates 1 --held-out 100 --out "$name.tune" >out 2>err || [ $? = 1 ]
     printf '{"campaign": 1, "scenario": "%s.json", "seed": %s, "runs": %s, "engine": "heap"}' "$name" "$2" $runs >plan
-    "$CAUCUS" campaign plan --out "$name.campaign" >out
+    "$CAUCUS" campaign plan --shard 1/1 --out "$name.campaign" >out
     "$CAUCUS" campaign report "$name.campaign" >out
     row "$name.tune/candidates.csv" >tune
     row "$name.campaign/summary.csv" >campaign

@@ -124,7 +124,7 @@ lacks sesame
 exec 9>"$dir/journal.ndjson"
 flock 9 # as its coordinator does
 echo '2030-01-01T00:00:00.000Z cluster run Paused' >"$dir/trace.txt"
-shows 'shop: Paused' 'the run is paused' '7 d 0 h cut out' 'This run has no forecast' 'Running for 168 h'
+shows 'shop: Paused' 'the run is paused' '7d cut out' 'This run has no forecast' 'Running for 7d'
 echo '{"Courses": [[1200, 613200, 616800, 616800]]}' >"$dir/expected.json"
 shows 'The run is being held back'
 echo '2030-01-01T00:00:00.000Z cluster run Updating' >>"$dir/trace.txt"
@@ -142,7 +142,7 @@ stop
 if command -v gnuplot >/dev/null; then
     ends 0 report "$dir"
     for picture in timeline quorum; do
-        want "$picture.svg marks the same rest" grep -q '7 d 0 h cut out' "$dir/$picture.svg"
+        want "$picture.svg marks the same rest" grep -q '7d cut out' "$dir/$picture.svg"
     done
 fi
 finish "serve: $checks checks"

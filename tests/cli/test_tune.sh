@@ -19,7 +19,7 @@ print(next(r[sys.argv[2]] for r in csv.DictReader(open(sys.argv[1])) if re.searc
         "$1/candidates.csv" "$2" "${3:-}"
 }
 stays() {
-    [ "$(head -n 1 out)" = "Keep the present policy: no other was shown to be faster within the limits." ]
+    [ "$(head -n 1 out)" = "Keep the current policy: no other was shown to be faster within the limits." ]
 }
 
 # Three nodes go one at a time. The soak of 20 minutes is all that can be saved.
@@ -38,10 +38,10 @@ want "the first line is the answer, without needless settings: $(head -n 1 out)"
     grep -q '^Use --soak 30s: runs take [0-9]*m instead of 1h[0-9]*m (90th percentile), within all limits.$' out
 want "the reason" grep -q '^Reasons    without soak, runs take [0-9]* % longer$' out
 want "what it trades" grep -q '^Trade-off  none' out
-want "every fault was tried" grep -q '^  *\([0-9]*\) of the \1 cases' out
-want "downtime can be required" grep -q '^  P(down:db>5m)<1% .* PASS with 95 % confidence$' out
-want "other events have a limit" grep -q '^  Event quorum_lost .* PASS: no more often$' out
-want "unless one was given" [ "$(grep -c '^  P(failed)' out)" -eq 1 ]
+want "every fault was tried" grep -q '; \([0-9]*\) of the \1 cases' out
+want "downtime can be required" grep -q '^P(down:db>5m)<1% .* PASS with 95 % confidence$' out
+want "other events have a limit" grep -q '^Event quorum_lost .* PASS: no more often$' out
+want "unless one was given" [ "$(grep -c '^P(failed)' out)" -eq 1 ]
 want "the best trade-offs" grep -q '^\* .* soak=30s$' out
 want "the profile is the whole policy: $(cat a/profile.json)" \
     [ "$(jq -cS . a/profile.json)" = '{"max_failed_nodes":2,"max_retries_per_node":1,"soak":"30s"}' ]
@@ -50,7 +50,7 @@ want "and they do overlap" [ "$(cell a 'P(partially_failed)<=own')" != 0 ]
 cp -r a first
 if command -v gnuplot >/dev/null; then
     ends 0 tune report a
-    want "the picture has a title" grep -q 'The recommended policy takes [0-9]* minutes instead of' a/front.svg
+    want "the picture has a title" grep -q 'The recommended policy takes [0-9]*m instead of' a/front.svg
     want "and names the objective" grep -q 'Run time, 90th percentile (minutes)' a/front.svg
     want "also as PNG" [ -s a/front.png ]
     cp -r "$released/d4bfd33/tuned" old
@@ -63,12 +63,12 @@ want "the same files from three processes, and no stale picture" diff -r first a
 
 # shellcheck disable=SC2086
 small 1 $soak --require 'P(down:db>1s)<1%'
-want "a requirement that no policy meets" grep -q '^No recommendation: the present policy fails a requirement' out
+want "a requirement that no policy meets" grep -q '^No recommendation: the current policy fails a requirement' out
 want "is named" grep -q '^Rejected .* because it fails the limit P(down:db>1s)<1% (100 % against 100 % now' out
 # shellcheck disable=SC2086
 small 1 $soak --require 'P(canceled)<1e-6' --out unproven
 want "what is not shown is not recommended" grep -q 'inconclusive for the limit P(canceled)<1e-6 .* in 600 held-out runs' out
-want "the profile then holds the present policy" [ "$(jq -cS . unproven/profile.json)" = "$(jq -cS .policy three.json)" ]
+want "the profile then holds the current policy" [ "$(jq -cS . unproven/profile.json)" = "$(jq -cS .policy three.json)" ]
 want "no candidate is marked" [ "$(cell unproven recommended soak=30s)" = 0 ]
 
 # A node whose update is not retried is soon done with: that gains minutes and costs nodes.

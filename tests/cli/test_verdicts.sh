@@ -22,7 +22,7 @@ for command in forecast verify\ --faults=1; do
     is '.Requirements[2].Detail | test("no faults were simulated")' true
 done
 tune 1 tune three.json "$@"
-line 1 '^No recommendation: the present policy fails a requirement'
+line 1 '^No recommendation: the current policy fails a requirement'
 want "the same verdicts: $(cat out)" [ "$(sed -n 2,5p out | cut -d' ' -f2 | xargs)" = 'FAIL: FAIL: PASS: PASS:' ]
 ends 64 policy validate --on three.json --require quorum
 ends 64 verify three.json --require 'P(failed)<=own'
@@ -82,7 +82,8 @@ jq '.nodes = 5 | del(.roles) | .policy.max_parallel_nodes = 2' three.json >five.
 tune 0 tune five.json --require quorum --hold min_spare_votes
 line 1 '^Use --max-parallel-nodes 1: '
 line 2 '^quorum: PASS'
-line 4 '^Present    quorum: FAIL'
+line 3 '^With the current policy:'
+line 4 '^quorum: FAIL'
 
 echo "ranges and lists in every command"
 for command in forecast verify\ --fault-kinds=no_return; do

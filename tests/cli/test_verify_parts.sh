@@ -17,7 +17,7 @@ said() { # TEXT
 }
 
 search 1 --out whole
-cp out whole.txt
+sed '/^Page/s/whole/merged/' out >whole.txt
 for i in 1 2 3; do
     search 0 --shard $i/3 --out p$i --jobs $i
 done

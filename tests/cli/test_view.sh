@@ -51,14 +51,14 @@ on_terminal 80 24 xterm "$scenario" --speed 1e9
 want "on a terminal: exit code must be 2, is $code" [ "$code" -eq 2 ]
 last_view >view.txt
 cat >expected <<'END'
-five  Ended, PartiallyFailed  0:23:15  votes 4 of 5, quorate
+five  Ended, PartiallyFailed  23m15s  votes 4 of 5, quorate
 failed 1 of at most 1
 
-node1  Succeeded   0:19:05
-node2  Succeeded   0:15:00
-node3  Failed      0:00:00  the cluster fenced the node: it was switched off
-node4  Succeeded   0:10:54
-node5  Succeeded   0:06:49
+node1  Succeeded     19m5s
+node2  Succeeded       15m
+node3  Failed           0s  the cluster fenced the node: it was switched off
+node4  Succeeded    10m54s
+node5  Succeeded     6m49s
 END
 want "the last view stays: $(diff expected view.txt)" cmp -s expected view.txt
 want "colours" grep -q "node3  $escape\[31mFailed" seen.txt

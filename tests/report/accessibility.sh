@@ -15,10 +15,13 @@ for name in contoso-fc1 kinds-of-failure sixty-four-nodes; do
 done
 sed "s|\"runs\": 2500|\"runs\": 70|; s|\.\./|$top/scenarios/|" "$top/scenarios/campaigns/demo.json" >"$work/demo.json"
 "$caucus" campaign "$work/demo.json" --out "$work/demo" >"$work/said" 2>&1
-"$caucus" campaign report "$work/demo" >"$work/said" 2>&1
 pages+=("campaign=$work/demo/campaign.html")
 "$caucus" verify "$top/scenarios/testbed/real-06-witness-lost.json" --budget 500 --require quorum --require 'out<=2' \
     --out "$work/verify" >"$work/said" 2>&1 || [ $? = 1 ]
 pages+=("verify=$work/verify/index.html")
+"$caucus" forecast shop.json --require 'P(longer:1h)<5%' --out "$work/forecast" >"$work/said" 2>&1
+"$caucus" forecast shop.json --vary max_failed_nodes=0,1 --runs 50 --out "$work/vary" >"$work/said" 2>&1
+"$caucus" tune shop.json --candidates 2 --runs 64 --held-out 400 --out "$work/tune" >"$work/said" 2>&1 || [ $? = 1 ]
+for name in forecast vary tune; do pages+=("$name=$work/$name/index.html"); done
 cd "$keep"
 NODE_PATH=$work/node_modules node "$top/tests/report/look.js" "${pages[@]}"

@@ -166,7 +166,7 @@ static void test_votes(void)
     CU_ASSERT_EQUAL(run_unquorate_ms(run), 30 * 1000);
     CU_ASSERT_EQUAL(run_least_margin(run), -1);
     char *sentence = quorum_sentence(run);
-    CU_ASSERT_STRING_EQUAL(sentence, "The cluster was without quorum for 30 s.");
+    CU_ASSERT_STRING_EQUAL(sentence, "The cluster was without quorum for 30s.");
     free(sentence);
     run_free(run);
 }

@@ -229,7 +229,7 @@ static void test_real(void)
         char *text = get(dir, files[i]);
         CU_ASSERT_FALSE(holds(text, "imulated"));
         CU_ASSERT(holds(text, i == 1 ? "The cluster was without quorum for a time."
-                                     : "shop: Canceled, 10 min 00 s, quorum lost"));
+                                     : "shop: Canceled, 10m, quorum lost"));
         CU_ASSERT(i != 0 || (holds(text, ">down, unreachable<") && !holds(text, ">held back<")));
         free(text);
     }

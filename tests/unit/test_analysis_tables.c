@@ -173,7 +173,7 @@ static void test_text(void)
             CU_ASSERT_PTR_NOT_NULL(strstr(text, node->errors[k].why));
         }
     }
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\n  database: on node1, moves 2, down 30 s\n"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(text, "\n  database: on node1, moves 2, down 30s\n"));
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "\n  <web>: DOWN, last on node4, moves 0, down "));
     CU_ASSERT_PTR_NULL(strstr(text, " \n"));
     free(text);

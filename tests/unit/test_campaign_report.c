@@ -125,8 +125,9 @@ static void print_report(enum summary_event risk)
     struct report r;
     char *why = NULL;
     CU_ASSERT_EQUAL_FATAL(report_read(&r, folder, risk, &why), 0);
-    CAU_OWNED char *text = report_render(&r, report_write_text);
-    snprintf(printed, sizeof printed, "%s", text);
+    setenv("COLUMNS", "2000", 1);
+    OUTPUT *out = report_output(&r);
+    snprintf(printed, sizeof printed, "%s", output_text(out));
     report_done(&r);
 }
 
@@ -148,21 +149,24 @@ static void answers(const char *wanted)
 static void test_findings(void)
 {
     write_example();
-    answers("Choose slow. Safety violations rule out 1 of the 2 rows.\n\n"
-            "        Duration       Run     Total  Quorum  No spare     Safety\n"
-            "        90th pct  finishes  downtime    lost      vote  violation\n"
-            "* slow     3h34m    99.0 %        2s     0 %        1m        0 %\n"
-            "  fast     3h24m     100 %        2s    10 %        1m      3.0 %\n\n"
-            "An earlier version made these runs. It did not count unpatched and lost nodes, and "
-            "its downtime is that of roles.\n"
-            "The plan tries 2 cases and does not say how likely each is, so a share of the cases, "
-            "or an average over them, is not a probability.\n"
-            "Runs: 400, in 4 cells of 100. Aborted: 2; they count as never finishing.\n"
-            "With fast, x=plain, quorum is lost most often: in 10 of 100 runs (95 % confidence "
-            "interval: 5.5 % to 17 %).\n"
-            "Where x is plain, the typical duration (90th percentile) is 3h4m; where it is a,\"b, "
-            "3h54m.\n"
-            "fast has a safety violation in 6 of 200 runs, first in run 0 of cell 1.\n");
+    answers(
+        "Choose slow. Safety violations rule out 1 of the 2 rows.\n\n"
+        "  Policy  Duration 90th pct  Run finishes  Total downtime  Quorum lost  No spare vote  "
+        "Safety violation\n"
+        "* slow                3h34m        99.0 %              2s          0 %             1m     "
+        "          0 %\n"
+        "  fast                3h24m         100 %              2s         10 %             1m     "
+        "        3.0 %\n"
+        "\n- An earlier version made these runs. It did not count unpatched and lost nodes, and "
+        "its downtime is that of roles.\n"
+        "- The plan tries 2 cases and does not say how likely each is, so a share of the cases, "
+        "or an average over them, is not a probability.\n"
+        "- Runs: 400, in 4 cells of 100. Aborted: 2; they count as never finishing.\n"
+        "- With fast, x=plain, quorum is lost most often: in 10 of 100 runs (95 % confidence "
+        "interval: 5.5 % to 17 %).\n"
+        "- Where x is plain, the typical duration (90th percentile) is 3h4m; where it is a,\"b, "
+        "3h54m.\n"
+        "- fast has a safety violation in 6 of 200 runs, first in run 0 of cell 1.\n");
 }
 
 /* A run of one point: policy, run, minutes, how it ended, whether quorum was lost. */
@@ -262,12 +266,16 @@ static void test_option(void)
     write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"policy.max_failed_nodes\"}]}");
     answers("Choose x=1: fewer nodes are lost than with x=3 (0.00 against 1.00), and fewer nodes "
             "stay unpatched than with x=0 (1.00 against 5.00); 1 other row is as good.\n\n"
-            "       Duration       Run      Nodes  Nodes     Worst  Quorum\n"
-            "       90th pct  finishes  unpatched   lost  downtime    lost\n"
-            "  x=0       10m     100 %       5.00   0.00        1m     0 %\n"
-            "* x=1       10m     100 %       1.00   0.00        1m   2.0 %\n"
-            "  x=2       10m     100 %       1.00   0.00      1m2s     0 %\n"
-            "  x=3       10m     100 %       1.00   1.00        1m     0 %\n");
+            "  Policy  Duration 90th pct  Run finishes  Nodes unpatched  Nodes lost  Worst "
+            "downtime  Quorum lost\n"
+            "  x=0                   10m         100 %             5.00        0.00              "
+            "1m          0 %\n"
+            "* x=1                   10m         100 %             1.00        0.00              "
+            "1m        2.0 %\n"
+            "  x=2                   10m         100 %             1.00        0.00            "
+            "1m2s          0 %\n"
+            "  x=3                   10m         100 %             1.00        1.00              "
+            "1m          0 %\n");
     write_plan(NULL);
 }
 
@@ -296,7 +304,7 @@ static void test_sweep(void)
     write_values(1);
     write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"faults[0].node\"}]}");
     answers("Quorum is lost in 1 of the 4 cases tried. The duration is about 10m.\n");
-    says("\n  x=3 ");
+    says("\nx=3 ");
     says("is not a probability");
     CU_ASSERT_PTR_NULL(strstr(printed, "confidence"));
     write_plan(NULL);
@@ -521,10 +529,6 @@ static void check_figures(void)
     CU_ASSERT_PTR_NULL(strstr(text, "\nfront,1,"));
     read_text("figures/convergence.csv", text, sizeof text);
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "\n0,plain,20,102,101,104,105,104,NaN\n1,sorry,20,NaN,"));
-    read_text("campaign.html", text, sizeof text);
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "<td class=\"n\">1h45m</td><td class=\"n\">100 %</td>"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "! never</td><td class=\"n Failed\">! 0 %</td>"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "no-such-gnuplot is not installed"));
 }
 
 /* Twenty runs of one policy that is through and loses quorum twice, and one that is safe and never
@@ -548,13 +552,15 @@ static void test_without_pictures(void)
     char *why = NULL, path[200];
     CU_ASSERT_EQUAL(report_figures(&r, "no-such-gnuplot", &why), 1);
     CU_ASSERT_PTR_NOT_NULL(strstr(why, "no-such-gnuplot is not installed"));
-    char *other = NULL;
     r.missing = why;
-    CU_ASSERT_EQUAL(report_put(&r, "campaign.html", report_write_page, &other), 0);
+    OUTPUT *out = report_output(&r);
+    CAU_OWNED char *page = output_page(out);
+    CU_ASSERT_PTR_NOT_NULL(strstr(page, "<td class=\"n\">1h45m</td><td class=\"n\">100 %</td>"));
+    CU_ASSERT_PTR_NOT_NULL(
+        strstr(page, "! never</span></td><td class=\"n\"><span class=\"Failed\">! 0 %<"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(page, "no-such-gnuplot is not installed"));
     free(why);
     check_figures();
-    snprintf(path, sizeof path, "%s/campaign.html", folder);
-    CU_ASSERT_EQUAL(unlink(path), 0);
     static const char *const figures[] = {"length", "risk",        "outcomes",
                                           "heat",   "sensitivity", "convergence"};
     for (size_t i = 0; i < sizeof figures / sizeof figures[0]; i++) {

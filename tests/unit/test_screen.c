@@ -85,19 +85,19 @@ static void test_three_nodes(void)
 {
     three();
     expect(79, 24,
-           "prod  Updating  0:14:32  votes 4 of 5, quorate  failed 1 of at most 2\n"
+           "prod  Updating  14m32s  votes 4 of 5, quorate  failed 1 of at most 2\n"
            "\n"
-           "node1  Installing  0:01:12  attempt 2  installs updates\n"
-           "node2  Failed      0:05:40  attempt 4  the node did not come back within reb...\n"
-           "node3  Waiting     0:14:32  the cluster would lose quorum without this node\n");
+           "node1  Installing    1m12s  attempt 2  installs updates\n"
+           "node2  Failed        5m40s  attempt 4  the node did not come back within reb...\n"
+           "node3  Waiting      14m32s  the cluster would lose quorum without this node\n");
     screen.colour = true;
     expect(79, 24,
-           "prod  Updating  0:14:32  votes 4 of 5, quorate  failed 1 of at most 2\n"
+           "prod  Updating  14m32s  votes 4 of 5, quorate  failed 1 of at most 2\n"
            "\n"
-           "node1  \033[1mInstalling\033[m  0:01:12  attempt 2  installs updates\n"
-           "node2  \033[31mFailed    \033[m  0:05:40  attempt 4  the node did not come back "
+           "node1  \033[1mInstalling\033[m    1m12s  attempt 2  installs updates\n"
+           "node2  \033[31mFailed    \033[m    5m40s  attempt 4  the node did not come back "
            "within reb...\n"
-           "node3  \033[33mWaiting   \033[m  0:14:32  the cluster would lose quorum without "
+           "node3  \033[33mWaiting   \033[m   14m32s  the cluster would lose quorum without "
            "this node\n");
 }
 
@@ -111,13 +111,13 @@ static void test_down(void)
     node(2, CAU_NODE_WAITING, 0, CAU_WHY_QUORUM_WOULD_BE_LOST, 0);
     screen.run.notes = CAU_NOTE_WARN_AFTER;
     expect(110, 24,
-           "prod  Updating  0:14:32  votes 4 of 5, quorate  failed 1 of at most 2  "
+           "prod  Updating  14m32s  votes 4 of 5, quorate  failed 1 of at most 2  "
            "longer than warn_after\n"
            "\n"
-           "node1  Installing  0:04:32  down for 0:00:32, waiting another 0:01:28; check its "
+           "node1  Installing    4m32s  down for 32s, waiting another 1m28s; check its "
            "console\n"
-           "node2  Waiting     0:14:32  waits for node1, which is down\n"
-           "node3  Waiting     0:14:32  node1 is out of service, and quorum cannot spare another "
+           "node2  Waiting      14m32s  waits for node1, which is down\n"
+           "node3  Waiting      14m32s  node1 is out of service, and quorum cannot spare another "
            "node\n");
 }
 
@@ -125,30 +125,30 @@ static void test_wide_and_narrow(void)
 {
     three();
     expect(140, 24,
-           "prod  Updating  0:14:32  votes 4 of 5, quorate  failed 1 of at most 2\n"
+           "prod  Updating  14m32s  votes 4 of 5, quorate  failed 1 of at most 2\n"
            "\n"
-           "node1  Installing  0:01:12  attempt 2  installs updates\n"
-           "node2  Failed      0:05:40  attempt 4  the node did not come back within "
+           "node1  Installing    1m12s  attempt 2  installs updates\n"
+           "node2  Failed        5m40s  attempt 4  the node did not come back within "
            "reboot_timeout_minutes; check its console\n"
-           "node3  Waiting     0:14:32  the cluster would lose quorum without this node; "
+           "node3  Waiting      14m32s  the cluster would lose quorum without this node; "
            "`caucus check` shows which votes are missing\n");
     expect(40, 24,
-           "prod  Updating  0:14:32\n"
+           "prod  Updating  14m32s\n"
            "votes 4 of 5, quorate\n"
            "failed 1 of at most 2\n"
            "\n"
-           "node1  Installing  0:01:12  attempt 2\n"
-           "node2  Failed      0:05:40  RebootTim...\n"
-           "node3  Waiting     0:14:32  QuorumWou...\n");
+           "node1  Installing    1m12s  attempt 2\n"
+           "node2  Failed        5m40s  RebootTim...\n"
+           "node3  Waiting      14m32s  QuorumWou...\n");
     expect(23, 5,
-           "prod  Updating  0:14:32\n"
+           "prod  Updating  14m32s\n"
            "votes 4 of 5, quorate\n"
            "failed 1 of at most 2\n"
-           "node1  Installing  0...\n"
+           "node1  Installing    1m\n"
            "and 2 more: 1 Failed...\n");
-    expect(23, 3, "prod  Updating  0:14:32\nvotes 4 of 5, quorate\nfailed 1 of at most 2\n");
-    expect(23, 1, "prod  Updating  0:14:32\n");
-    expect(1, 4, "p\nU\n0\nv\n");
+    expect(23, 3, "prod  Updating  14m32s\nvotes 4 of 5, quorate\nfailed 1 of at most 2\n");
+    expect(23, 1, "prod  Updating  14m32s\n");
+    expect(1, 4, "p\nU\n1\nv\n");
     expect(80, 0, "");
 }
 
@@ -160,20 +160,19 @@ static void test_head(void)
     screen.quorum.heard = false;
     screen.label = "coordinator c1";
     nodes[0].since = 0;
-    expect(79, 1, "prod  coordinator c1  Checking  0:00:00  failed 0 of at most 2\n");
+    expect(79, 1, "prod  coordinator c1  Checking  0s  failed 0 of at most 2\n");
     screen.label = "";
     screen.ends = "21:17, or by 21:20";
     screen.run = (struct cau_status_run){.began = START, .state = CAU_RUN_UPDATING};
-    expect(99, 1,
-           "prod  Updating  0:14:32  ends about 21:17, or by 21:20  failed 0 of at most 2\n");
+    expect(99, 1, "prod  Updating  14m32s  ends about 21:17, or by 21:20  failed 0 of at most 2\n");
     screen.run = (struct cau_status_run){.began = START, .state = CAU_RUN_PAUSED};
     screen.quorum = (struct cau_screen_quorum){.heard = true};
-    expect(79, 1, "prod  Paused  0:14:32  no node answers  failed 0 of at most 2\n");
+    expect(79, 1, "prod  Paused  14m32s  no node answers  failed 0 of at most 2\n");
     screen.quorum = (struct cau_screen_quorum){
         .heard = true, .observers = 2, .needed = 3, .expected = 5, .settled = true};
-    expect(79, 1, "prod  Paused  0:14:32  NO QUORUM, needs 3 of 5 votes  failed 0 of at most 2\n");
+    expect(79, 1, "prod  Paused  14m32s  NO QUORUM, needs 3 of 5 votes  failed 0 of at most 2\n");
     screen.quorum.settled = false;
-    expect(79, 1, "prod  Paused  0:14:32  membership not settled  failed 0 of at most 2\n");
+    expect(79, 1, "prod  Paused  14m32s  membership not settled  failed 0 of at most 2\n");
     screen.quorum = (struct cau_screen_quorum){
         .heard = true, .observers = 1, .settled = true, .quorate = true}; /* no cluster at all */
     screen.run.state = CAU_RUN_ENDED;
@@ -183,10 +182,10 @@ static void test_head(void)
     nodes[0].since = screen.run.began;
     nodes[0].state = CAU_NODE_WAITING_FOR_STORAGE;
     expect(79, 4,
-           "prod  Ended, Canceled  100:14:32  failed 0 of at most 2\n"
+           "prod  Ended, Canceled  4d4h15m  failed 0 of at most 2\n"
            "the run took longer than stop_after\n"
            "\n"
-           "node1  WaitingForStorage  100:14:32  waits for its storage to be repaired\n");
+           "node1  WaitingForStorage  4d4h15m  waits for its storage to be repaired\n");
 }
 
 static void test_view(void)
@@ -216,7 +215,7 @@ static void test_view(void)
 static void test_many_nodes(void)
 {
     static const char head[] =
-        "prod  Updating  0:14:32  votes 4 of 5, quorate  failed 1 of at most 2\n";
+        "prod  Updating  14m32s  votes 4 of 5, quorate  failed 1 of at most 2\n";
     char expected[2048];
     begin(NODES);
     for (uint32_t i = 0; i < 30; i++) {
@@ -228,12 +227,12 @@ static void test_many_nodes(void)
     node(62, CAU_NODE_EXCLUDED, 0, CAU_WHY_EXCLUDED, 0);
     node(63, CAU_NODE_SUSPENDING, 14 * MIN + 30000, CAU_WHY_NOT_IDLE, 1);
     snprintf(expected, sizeof expected, "%s%s", head,
-             "node64  Suspending       0:00:02  the cluster is still moving, starting or...\n"
-             "node51  Waiting          0:14:32  a node of the same conflict group is out\n"
-             "node4   PartiallyFailed  0:09:32  at least one update failed\n"
-             "node41  Scanning         0:00:32  scans for updates\n"
-             "node31  Waiting          0:14:32  waits for its turn\n"
-             "node32  Waiting          0:14:32  waits for its turn\n"
+             "node64  Suspending            2s  the cluster is still moving, starting or...\n"
+             "node51  Waiting           14m32s  a node of the same conflict group is out\n"
+             "node4   PartiallyFailed    9m32s  at least one update failed\n"
+             "node41  Scanning             32s  scans for updates\n"
+             "node31  Waiting           14m32s  waits for its turn\n"
+             "node32  Waiting           14m32s  waits for its turn\n"
              "and 58 more: 29 Succeeded, 1 Excluded, 28 Waiting\n");
     expect(77, 8, expected);
     /* one line less than nodes: two of them make room for the line that counts them */
@@ -241,14 +240,14 @@ static void test_many_nodes(void)
     size_t size = (size_t)snprintf(expected, sizeof expected, "%s", head);
     for (uint32_t i = 1; i <= 22; i++) {
         size += (size_t)snprintf(expected + size, sizeof expected - size,
-                                 "node%-2u  Waiting     0:14:32  waits for its turn\n", i);
+                                 "node%-2u  Waiting      14m32s  waits for its turn\n", i);
     }
     snprintf(expected + size, sizeof expected - size, "and 2 more: 2 Waiting\n");
     expect(79, 24, expected);
     begin(2);
     snprintf(expected, sizeof expected, "%s%s", head,
-             "node1  Waiting     0:14:32  waits for its turn\n"
-             "node2  Waiting     0:14:32  waits for its turn\n");
+             "node1  Waiting      14m32s  waits for its turn\n"
+             "node2  Waiting      14m32s  waits for its turn\n");
     expect(79, 3, expected); /* they fit, an empty line would not */
 }
 
@@ -263,11 +262,11 @@ static void test_full_screen(void)
     }
     node(31, CAU_NODE_RESTARTING, 13 * MIN, CAU_WHY_NONE, 1);
     size = (size_t)snprintf(expected, sizeof expected, "%s",
-                            "prod  Updating  0:14:32  votes 4 of 5, quorate  failed 1 of at most "
-                            "2\nnode32  Restarting  0:01:32  restarts\n");
+                            "prod  Updating  14m32s  votes 4 of 5, quorate  failed 1 of at most "
+                            "2\nnode32  Restarting    1m32s  restarts\n");
     for (uint32_t i = 33; i <= 52; i++) {
         size += (size_t)snprintf(expected + size, sizeof expected - size,
-                                 "node%u  Waiting     0:14:32  waits for its turn\n", i);
+                                 "node%u  Waiting      14m32s  waits for its turn\n", i);
     }
     snprintf(expected + size, sizeof expected - size, "and 43 more: 31 Succeeded, 12 Waiting\n");
     expect(79, 23, expected);
@@ -283,12 +282,12 @@ static void test_long_names(void)
     names.cluster = "a-cluster-whose-name-is-much-longer-than-the-line-that-it-has-to-go-into";
     expect(60, 24,
            "a-cluster-whose-name-is-much-longer-than-the-line-that-it...\n"
-           "Updating  0:14:32  votes 4 of 5, quorate\n"
+           "Updating  14m32s  votes 4 of 5, quorate\n"
            "failed 1 of at most 2\n"
            "\n"
-           "db-primar...mple.org  Waiting     0:14:32\n"
-           "db-primar...mple.org  Waiting     0:14:32\n"
-           "M\xc3\xbcnchen-...23456789   Waiting     0:14:32\n");
+           "db-primar...mple.org  Waiting      14m32s\n"
+           "db-primar...mple.org  Waiting      14m32s\n"
+           "M\xc3\xbcnchen-...23456789   Waiting      14m32s\n");
 }
 
 /* Every width: nothing is cut within a character, nothing is too wide. */
@@ -386,8 +385,8 @@ static void test_core(void)
     cau_screen_ask(&screen, puppet.core);
     cau_text_init(&text);
     cau_screen_draw(&screen, puppet.now, 79, 5, &text);
-    CU_ASSERT_EQUAL(strncmp(text.data, "c  Ended, Succeeded  0:", 23), 0);
-    CU_ASSERT_PTR_NOT_NULL(strstr(text.data, "failed 0 of at most 1\n\nn1    Succeeded   0:"));
+    CU_ASSERT_EQUAL(strncmp(text.data, "c  Ended, Succeeded  ", 21), 0);
+    CU_ASSERT_PTR_NOT_NULL(strstr(text.data, "failed 0 of at most 1\n\nn1    Succeeded   "));
     cau_text_done(&text);
     cau_screen_done(&screen);
     puppet_done(&puppet);

@@ -58,11 +58,11 @@ want "the answer does not depend on the processes" diff -u one out
 ends 0 verify five.json --faults 1 --fault-kinds crash --require 'quorum survives any one fault' \
     --require 'no single fault takes db down for more than 2 minutes' --require 'out<=1'
 says "nothing but failovers" ' Worst case no single fault adds more than a failover'
-want "three requirements pass" [ "$(grep -c '^PASS' out)" -eq 3 ]
+want "three requirements pass" [ "$(grep -c ': PASS: ' out)" -eq 3 ]
 ends 1 verify five.json --faults 1 --fault-kinds crash --require quorum --max-parallel-nodes 2
-says "the failure" 'FAIL quorum: quorum is lost'
+says "the failure" 'quorum: FAIL: quorum is lost'
 says "the remedy is the option" 'Remedy: .--min-spare-votes 1. avoids this loss of quorum'
-says "the table" '# Fault Effect Without a run Possible 1 node. loses power.* quorum lost.* quorum holds.* [0-9ms]+ of'
+says "the table" 'Case Fault Effect Without a run Possible 1 node. loses power.* quorum lost.* quorum holds.* [0-9ms]+ of'
 
 # No requirement finds a longer outage than the worst case has.
 ends 1 verify "$top/scenarios/two-sites.json" --faults 1 --fault-kinds site_power --max-parallel-nodes 1 \
@@ -78,7 +78,7 @@ has "a sentence about one fault stays that" '.Requirements[1] | .Holds and .Faul
 has "the scenario comes with the answer" '.Requirements[0] | (.Holds | not) and
     (.Case.Scenario.faults | length) == 2'
 ends 1 verify five.json --faults 1 --fault-kinds crash --require 'down:db<15s' --out found
-says "the file of the failure" 'FAIL down:db<15s: db is down for [0-9]+s if .*\[case-0[0-9].json\]'
+says "the file of the failure" 'down:db<15s: FAIL: db is down for [0-9]+s if .*\[case-0[0-9].json\]'
 want "the earlier cases are gone" [ "$(find found -name 'case-*' | wc -l)" -eq \
     "$(jq '[.Cases[], .Requirements[].Case] | length' found/verify.json)" ]
 

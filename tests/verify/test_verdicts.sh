@@ -89,7 +89,7 @@ search 1 unknown.json stop --require 'down<=1m' --require 'down<=1h' --require '
 has "an unknown duration counts where it could change the verdict" \
     '[.Requirements[].Verdict] == ["INCONCLUSIVE", "PASS", "FAIL", "PASS"] and (.Requirements[0].Missing | test("app"))'
 ends 1 verify unknown.json --faults 1 --fault-kinds stop --require 'down<=1m'
-want "the verdict comes first" [ "$(head -c 21 out)" = 'INCONCLUSIVE down<=1m' ]
+want "the verdict comes first" [ "$(head -c 22 out)" = 'down<=1m: INCONCLUSIVE' ]
 
 jq '.measured = {} | .faults = [{kind: "disk_full", nodes: ["n0"], every: "1000d", lasts: "1m"}]' lucky.json >assumed.json
 search 1 assumed.json no_return --require 'duration<=2m' --require 'P(quorum_lost)<5%' --runs 100

@@ -1,0 +1,75 @@
+#!/bin/sh
+# What the studies' answers have in common: width, JSON, pages and no secrets; and input that could be misread.
+. tests/golden/rig.sh
+cib=$PWD/tests/cli/capture/cluster.xml
+cd "$tmp"
+unset COLUMNS
+echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "roles": [{"name": "web", "node": "node1"}],
+       "updates": [{"id": "k", "restart": true}]}' >s.json
+
+has() { # FILE TEXT
+    want "$1 must have '$2': $(head -c 600 "$1")" grep -qF -e "$2" "$1"
+}
+is() { # FILE FILTER
+    want "$1: $2" jq -e "$2" "$1" >/dev/null
+}
+
+while read -r dir command; do
+    # shellcheck disable=SC2086 # the words of a command
+    ends 1 $command s.json --require 'P(longer:1s)<50%' --out "$dir" --max-retries-per-node 1 --reason '<b>x' \
+        --notify 'command=/bin/echo hunter2' --cau-plugin-arguments Token=hunter2
+    want "$dir fits 80 columns: $(cat out)" [ "$(wc -L <out)" -le 80 ]
+    has out 'P(longer:1s)<50%: FAIL: '
+    has out "Page       $dir/index.html"
+    has "$dir/index.html" max_retries_per_node=1
+    want "$dir has no secret" [ -z "$(grep -rl --exclude='*profile.json' hunter2 out "$dir")" ]
+    want "$dir has no markup of the user's" [ "$(grep -c '<b>' "$dir/index.html")" = 0 ]
+done <<END
+forecast forecast --runs 10
+vary forecast --runs 10 --vary max_parallel_nodes=1,2
+verify verify --runs 10 --faults 1 --fault-kinds no_return
+tune tune --candidates 1 --runs 64 --held-out 100
+END
+is tune/tune.json '.Recommended == null and .Current.Requirements[0].Verdict == "FAIL"'
+replay=$(jq -r .Text forecast/forecast.json | sed -n '/^Example/,$p' | sed '1s/^Example *caucus//')
+eval "ends 0 $replay --out a"
+COLUMNS=50 ends 0 forecast s.json --runs 10 --vary max_parallel_nodes=1,2
+want "a table is split to fit: $(cat out)" [ "$(wc -L <out)" -le 50 ]
+need 2 "parts with the chosen row" "$(grep -c '^\* 1 ' out)"
+
+ends 0 verify shop.json --faults 1 --fault-kinds no_return --format json
+is out 'any(.Timeline.States[]; .Waits and .State == "Resuming")'
+ends 0 compare a a --format json
+is out '.Same and .A == .B and .A.Services[0].DownSeconds > 0'
+
+for name in DB 'db '; do
+    jq --arg name "$name" '.roles = [{name: "a", node: "node1", service: "db"}, {name: "b", node: "node2", service: $name}]' \
+        s.json >split.json
+    ends 65 scenario check --format json split.json
+    is out '.Valid == false and (.Error | contains("differ only in case or spaces"))'
+done
+ends 0 scenario check --format json s.json
+is out '.Valid and (.Notes | length) == 1'
+
+printf '%s\n' '{"campaign": 1, "scenario": "s.json", "runs": 2,
+    "factors": [{"name": "t", "path": "updates[0].title", "values": ["a\n\"b", "c"]}]}' >p.json
+ends 0 campaign p.json --out study --jobs 1
+want "a campaign writes its page" [ -s study/campaign.html ]
+ends 0 campaign report study --format json
+is out '(.Rows | length) == 2 and .Rows[0].Finishes == 1'
+
+ends 64 forecast s.json --vary soak=1,5h
+has err 'the comma is ambiguous'
+ends 65 forecast s.json --soak 1,5h
+has err 'decimal point instead of the comma'
+jq '.nodes = 65' s.json >large.json
+ends 0 forecast large.json --runs 10
+has out 'not searched, because the cluster has more than 64 nodes'
+printf 'a {\n%.0s' 1 2 3 4 5 6 7 8 9 >deep.conf
+ends 65 capture --cib "$cib" --corosync-conf deep.conf
+has err 'line 9: '
+if prlimit --as=2000000000 "$CAUCUS" --version >out 2>err; then # a sanitizer needs more
+    prlimit --as=2000000000 "$CAUCUS" tune s.json --held-out 10000000 2>err || true
+    has err 'but the limit is 2000 MB'
+fi
+finish "answers: $checks checks"
