@@ -184,7 +184,7 @@ caucus_test_long(report.accessibility report
 caucus_test_long(report.plan report "${CMAKE_CURRENT_SOURCE_DIR}/report/plan.sh")
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
-                        architectures packages upgrade role windows receivers check stack postgres services
+                        architectures packages undo upgrade role windows receivers check stack postgres services
                         tools minor_release large_cib verify margin questions databases outages crowded)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()

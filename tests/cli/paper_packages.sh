@@ -2,6 +2,7 @@
 # Read instead of paper.sh: a paper cluster with the plug-in `repo`. Like a package manager it offers each package of
 # PAPER/repo (lines "NAME VERSION") in the run's pinned version, or else in that one. Each update has the description in
 # PAPER/description. A node with a file PAPER/NODE/repo offers that instead, whatever the pins.
+# PAPER/NODE/old has the version that its updates replace.
 # What a node has installed is in PAPER/NODE/installed, as lines "NAME=VERSION".
 . tests/cli/paper.sh
 
@@ -25,10 +26,11 @@ Capabilities) echo '{"capabilities":{"verbs":["Capabilities","Scan","Install"]}}
 Scan)
     repo=$paper/repo
     [ ! -e "$here/repo" ] || repo=$here/repo request='{}'
-    ask --rawfile repo "$repo" --rawfile have "$here/installed" --rawfile description "$paper/description" '
+    ask --rawfile repo "$repo" --rawfile have "$here/installed" --rawfile description "$paper/description" \
+        --arg old "$(cat "$here/old" 2>/dev/null)" '
         .pins as $pins | ($have | split("\n") | INDEX(.)) as $have | $repo | split("\n")[] | select(. != "") | split(" ")
         | {name: .[0], version: ($pins[.[0]] // .[1]), $description} | .id = "\(.name)=\(.version)"
-        | .title = "\(.name) \(.version)" | select($have[.id] | not) | {update: .}'
+        | .title = "\(.name) \(.version)" | select($have[.id] | not) | {update: (. + {previous: $old})}'
     ;;
 Install)
     ask '.updates[].id' >>"$here/installed"

@@ -13,6 +13,8 @@ hours() {
 
 echo "a take-over, after the first coordinator died in its first installation"
 cluster_with_repo 2
+echo 1.1 >"$paper/n1/old"
+echo 1.2 >"$paper/n2/old"
 echo 'app 2' >"$paper/repo"
 dies_at n1
 echo 'app 3' >"$paper/repo"
@@ -20,6 +22,9 @@ start_repo --take-over
 exits 0
 have n1 app=2
 have n2 app=2
+ends 0 report show root@n2
+want "each node must have its own old version: $(cat "$tmp/out")" \
+    [ "$(grep -o '1[.]. -> 2' "$tmp/out" | xargs)" = '1.1 -> 2 1.2 -> 2' ]
 
 echo "a new run takes the new version; its next window has another coordinator"
 rm "$tmp/go"
@@ -57,6 +62,30 @@ rm "$paper"/n?/var/lib/caucus/runs/*/pins-*
 start_repo --as-role n1
 exits 0
 has_logged 'no node knows which versions the earlier coordinator chose'
+
+echo "approved versions bind a successor that is not given them"
+cluster_with_repo 2
+echo 'app 2' >"$paper/repo"
+ends 0 scan root@n1 --cau-plugin-name repo --format json
+jq . "$tmp/out" | sed 's/$/\r/' | iconv -t UTF-16 >"$tmp/ticket"
+echo 'lib 5' >>"$paper/repo"
+dies_at n1 --approved "$tmp/ticket"
+start_repo --take-over
+exits 0
+have n2 app=2
+has_logged 'not approved: lib=5'
+
+echo "a successor that cannot get the approved versions installs nothing"
+cluster_with_repo 2
+start_repo --as-role n2 --approved "$tmp/ticket"
+exits 5
+rm "$paper"/n?/var/lib/caucus/runs/*/pins-*
+start_repo --as-role n1 --approved /dev/null
+exits 4
+has_logged 'the unfinished run has other approved updates'
+start_repo --as-role n1
+exits 0
+have n2 ""
 
 echo "a node that installs another version is an omission"
 cluster_with_repo 2

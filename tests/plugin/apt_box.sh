@@ -157,11 +157,11 @@ END
     : >"$root/srv/asked"
 }
 
-run() { # DIRECTORY OPTION...: what caucus says is in $said
+run() { # DIRECTORY OPTION...: what caucus says is in $said; by variable: subcommand
     out=$root/srv/$1
     shift
     inside CAUCUS_RUNS=/srv/runs CAUCUS_NODE_ROOT=/srv/node HOME=/tmp \
         setpriv --bounding-set -sys_boot --inh-caps -sys_boot \
-        /srv/bin/caucus run local --backend local --force \
+        /srv/bin/caucus "${subcommand-run}" local --backend local --force \
         --reboot-timeout-minutes 4s --out "/srv/${out##*/}" "$@" >"$said" 2>&1 || true
 }

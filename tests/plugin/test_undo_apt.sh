@@ -25,9 +25,9 @@ run first --approved /srv/ticket --cau-plugin-name apt --cau-plugin-arguments Ne
 jq '.ClusterResult.NodeResults[]' "$out/report.json" >"$said"
 check "the report has the versions" '[.[0].InstallResults[] | .PackageName, .PreviousVersion, .Version] == ["other", "1-1", "2-1"]'
 check "and the approval" ".[0] | .ApprovedDigest == \"$(sha256sum <"$root/srv/ticket" | cut -c-64)\" and .LeftOut[0].Kind == \"unapproved\""
-run back --cau-plugin-name apt --cau-plugin-arguments "NeedRestart=false;Undo=$(jq -r .ClusterResult.RunId "$out/report.json")"
-holds "a run undoes it" is other 1
-run second --approved /srv/first/report.json --cau-plugin-name apt,exec --cau-plugin-arguments NeedRestart=false \
+subcommand=rollback run back "$(jq -r .ClusterResult.RunId "$out/report.json")" --nodes "$(uname -n)"
+holds "caucus rollback undoes it" is other 1
+run second --retry-suspects --approved /srv/first/report.json --cau-plugin-name apt,exec --cau-plugin-arguments NeedRestart=false \
     --cau-plugin-arguments 'Command=["/bin/touch","/srv/ran"]'
 holds "a report approves what it installed, for any plug-in" eval 'is other 2 && is web 1 && test ! -e "$root/srv/ran"'
 jq '.ClusterResult.Status = "Failed"' "$root/srv/first/report.json" >"$root/srv/ticket"

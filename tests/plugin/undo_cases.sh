@@ -121,6 +121,6 @@ cases_of_rpm_undo() {
     forward Scan ''
     says "a scan predicts that an old version is lost" flaky=3 '.undo_obstacle == "no repository has flaky 1-1"'
     forward Stage 4
-    notes "staging reports it" no-undo "not available: flaky"
+    notes "staging reports it" no-undo "obtained: flaky"
     succeeds "and succeeds"
 }

@@ -118,7 +118,8 @@ static char *record_digests(struct undo_record *record)
         }
     }
     CAU_OWNED char *names = pkg_name_some(&missing);
-    return missing.count == 0 ? NULL : xasprintf("these old packages are not available: %s", names);
+    return missing.count == 0 ? NULL
+                              : xasprintf("these old packages could not be obtained: %s", names);
 }
 
 static char *keep_files(const struct undo *undo, struct undo_record *record, uint64_t installation)
