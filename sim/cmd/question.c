@@ -1,6 +1,7 @@
 /* See question.h. The simulator cannot reach a cluster, so `caucus capture` does. */
 #include "sim/cmd/question.h"
 
+#include "core/driver/redact.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/process.h"
@@ -163,11 +164,11 @@ const char *question_engine(const struct question *question, const struct scenar
     return engine;
 }
 
+/* A live cluster's scenario is redacted already. */
 static bool has_secrets(const struct scenario *scenario)
 {
-    CAU_OWNED char *full = scenario_write(scenario);
     CAU_OWNED char *redacted = scenario_write_redacted(scenario);
-    return strcmp(full, redacted) != 0;
+    return strstr(redacted, CAU_REDACTED) != NULL;
 }
 
 struct sim_subject question_subject(const struct question *question)
