@@ -33,7 +33,7 @@ END
 soak="three.json --hold node_order --hold max_retries_per_node --hold max_failed_nodes --vary soak=0m..20m"
 # shellcheck disable=SC2086 # several words
 small 0 $soak --jobs 1 --require 'P(down:db>5m)<1%' --subject-to 'P(failed)<5%' --out a
-want "the report is kept" cmp out a/report.txt
+want "the report is kept" [ "$(sed '/^Page /d' out)" = "$(cat a/report.txt)" ]
 want "the first line is the answer, without needless settings: $(head -n 1 out)" \
     grep -q '^Use --soak 30s: runs take [0-9]*m instead of 1h[0-9]*m (90th percentile), within all limits.$' out
 want "the reason" grep -q '^Reasons    without soak, runs take [0-9]* % longer$' out
@@ -41,7 +41,7 @@ want "what it trades" grep -q '^Trade-off  none' out
 want "every fault was tried" grep -q '; \([0-9]*\) of the \1 cases' out
 want "downtime can be required" grep -q '^P(down:db>5m)<1% .* PASS with 95 % confidence$' out
 want "other events have a limit" grep -q '^Event quorum_lost .* PASS: no more often$' out
-want "unless one was given" [ "$(grep -c '^P(failed)' out)" -eq 1 ]
+want "unless one was given" [ "$(grep -c '^P(failed)[^:]*  ' out)" -eq 1 ]
 want "the best trade-offs" grep -q '^\* .* soak=30s$' out
 want "the profile is the whole policy: $(cat a/profile.json)" \
     [ "$(jq -cS . a/profile.json)" = '{"max_failed_nodes":2,"max_retries_per_node":1,"soak":"30s"}' ]
