@@ -4,11 +4,12 @@
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 export CAUCUS_RUNS=$work/runs
-repo=$work/bed/repo/main
+repo=$work/main
 jq '.nodes = 2 | .cluster.quorum.two_node = true | .roles = .roles[:1] | .updates += [{id: "extra", install: "1s"}]' \
     "$real/three.json" >"$work/staging.json"
 jq '.cluster.name = "production"' "$work/staging.json" >"$work/production.json"
 
+# Indexes the test's own copy of the repository, and gives it to the nodes.
 index_repo() {
     local file
     for file in "$repo"/*.deb; do
@@ -17,6 +18,9 @@ index_repo() {
     done >"$repo/Packages"
     sed -i "s/^Date: .*/Date: $(date -Ru)/; \$d" "$repo/Release"
     printf ' %.64s %s Packages\n' "$(sha256sum <"$repo/Packages")" "$(stat -c %s "$repo/Packages")" >>"$repo/Release"
+    for node in "${nodes[@]}"; do
+        tar -C "$work" -c main | on "$node" sh -ec 'rm -rf /opt/main; tar -C /opt -x; sed -i s,/srv/repo,/opt, /etc/apt/sources.list'
+    done
 }
 
 publish() { # PACKAGE VERSION
@@ -47,9 +51,12 @@ refused() { # MESSAGE [CLUSTER]
 }
 
 bed_up "$work/staging.json"
-mv "$repo/extra_2.0_all.deb" "$work/" && index_repo
+on node1 tar -C /srv/repo -c main | tar -C "$work" -x
+mv "$repo/extra_2.0_all.deb" "$work/"
+index_repo
 "$caucus" plan testbed --max-retries-per-node 1 --out "$work/plan"
-mv "$work/extra_2.0_all.deb" "$repo/" && publish plain 3.0
+mv "$work/extra_2.0_all.deb" "$repo/"
+publish plain 3.0
 
 say "a new constraint"
 constraint='<rsc_location id="new" rsc="web" node="node1" score="1"/>'
@@ -69,9 +76,11 @@ on node1 cibadmin --delete --xml-text "$constraint"
 check_at_rest
 
 say "a planned version is gone"
-mv "$repo/plain_2.0_all.deb" "$work/" && index_repo
+mv "$repo/plain_2.0_all.deb" "$work/"
+index_repo
 refused 'plain=2.0'
-mv "$work/plain_2.0_all.deb" "$repo/" && index_repo
+mv "$work/plain_2.0_all.deb" "$repo/"
+index_repo
 
 say "the coordinator dies, and its successor does not have the plan"
 "$caucus" run --plan "$work/plan" --force --format json >"$work/records" &
@@ -85,7 +94,7 @@ bed_down
 
 say "production follows staging"
 bed_up "$work/production.json"
-publish plain 3.0
+index_repo
 refused 'this is cluster production' testbed
 "$caucus" plan testbed --approved "$work/staged/report.json" --out "$work/followed"
 "$caucus" run --plan "$work/followed" --force --out "$work/produced"

@@ -129,7 +129,7 @@ static void output_execution(struct output *out, const struct plan *plan)
         CAU_TEXT(command);
         cau_text_say(&command, "caucus run --plan ");
         cau_text_word(&command, dir != NULL ? dir : plan->question.out);
-        cau_text_printf(&command, " --digest %.*s", PLAN_SHORT_DIGEST,
+        cau_text_printf(&command, " --digest=%.*s", PLAN_SHORT_DIGEST,
                         plan_file_digest(plan->json));
         output_command(out, "To run it", command.data);
     }
