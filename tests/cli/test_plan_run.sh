@@ -54,7 +54,9 @@ refused 4 'was replaced' --digest 0123456789abcdef
 sed -i s/app=2/app=3/ "$plan/updates.ndjson" && refused 65 'updates.ndjson: is damaged'
 
 echo "a plan that is not ready"
-make_plan 1 --window 'Sat 22:00-22:01' --turn-time 1h
+make_plan 1 --window 'Sat 22:00-22:01' --turn-time 1h --gate 'command=false hunter2' --require 'P(failed)<1%' --runs 10
+want "the check and the dry run must object" jq -e '.Obstacles | join(" ") | test("gates.*longest window")' "$plan/plan.json"
+want "advice must not repeat a secret" [ "$(grep -rl hunter2 "$plan")" = "$plan/profile.json" ]
 refused 4 'not ready'
 
 echo "a service has moved, and a requirement fails"
@@ -91,9 +93,13 @@ want "the options must be the plan's" jq -e '.policy.max_retries_per_node == 1' 
 want "the report must name the plan" jq -e ".ClusterResult.Plan.Digest == \"$digest\"" "$tmp/second/report.json"
 want "and its prediction" grep -q 'followed the plan .* predicted' "$tmp/second/report.html"
 
-echo "a plan that was partly carried out"
+echo "a plan that was partly carried out, in a run that is handed over"
 : >"$paper/n2/installed"
-coordinate --plan "$plan" --force --digest "$digest"
+coordinate --plan "$plan" --force --digest "$digest" --as-role n2
+exits 5
+refused_after 's/hunter2/hunter3/' 'differs from the plan'
+make_plan 1 --out "$tmp/other"
+coordinate root@n1 --force
 exits 0
 all_have app=2
 finish "$checks checks"

@@ -3,6 +3,7 @@
 #include "core/driver/redact.h"
 #include "core/driver/report/json_tree.h"
 #include "real-backend/run/forecast.h"
+#include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/saved_plan/state.h"
 #include "real-backend/run/trusted.h"
@@ -86,6 +87,7 @@ int saved_plan_capture(struct run_request *request)
     make_absolute(&options->post_script);
     JSON_OWNED *facts = xcheck(cJSON_CreateObject());
     json_set_string(facts, "ReachedBy", address);
+    json_set(facts, "Unfinished", cJSON_CreateBool(run_rests(&answer.snapshot, NULL)));
     put_profiles(facts, options, salt);
     json_set(facts, "Configuration", plan_list_configuration(&answer, options));
     json_set(facts, "Placement", plan_list_placement(&answer.snapshot));

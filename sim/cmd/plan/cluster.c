@@ -189,15 +189,26 @@ static bool repeats_finding(const struct plan *plan, const char *message)
     return false;
 }
 
-/* Adds a note, or only its node if another node has the same one: "node a, b: TEXT". */
-static void add_note(struct strv *notes, const char *note)
+static bool starts_with_node(const struct scenario *scenario, const char *note)
 {
-    const char *node = skip_prefix(note, "node "), *text = strstr(note, ": ");
-    bool of_node = node != NULL && text == node + strcspn(node, ": ");
-    for (uint32_t i = 0; of_node && i < notes->count; i++) {
-        const char *known = notes->list[i], *end = strstr(known, ": ");
-        if (starts_with(known, "node ") && streq(end, text)) {
-            cau_replace(&notes->list[i], xasprintf("%.*s, %s", (int)(end - known), known, node));
+    CAU_OWNED char *word = xstrndup(note, strcspn(note, ",:"));
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        if (streq(scenario->nodes[i].name, word)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds a note, or only its node if another node has the same one: "a, b: TEXT". */
+static void add_note(struct plan *plan, const char *note)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    struct strv *notes = &plan->notes;
+    for (uint32_t i = 0; i < notes->count && starts_with_node(scenario, note); i++) {
+        const char *known = notes->list[i], *text = strchr(known, ':');
+        if (text != NULL && streq(text, strchr(note, ':')) && starts_with_node(scenario, known)) {
+            cau_replace(&notes->list[i], xasprintf("%.*s, %s", (int)(text - known), known, note));
             return;
         }
     }
@@ -220,7 +231,7 @@ static int dry_run(struct plan *plan)
             continue;
         }
         if (note != NULL || reply.code == 0 || starts_with(message, "warning: ")) {
-            add_note(&plan->notes, note != NULL ? note : message);
+            add_note(plan, note != NULL ? note : message);
         } else {
             strv_add(&plan->obstacles, message + strspn(message, " "));
         }
@@ -238,6 +249,10 @@ int plan_check(struct plan *plan)
     int code;
     if ((code = check(plan)) != 0 || (code = dry_run(plan)) != 0) {
         return code;
+    }
+    if (json_get_bool(plan->captured, "Unfinished")) {
+        strv_add(&plan->obstacles,
+                 "an earlier run is unfinished; let it finish, or end it with `caucus recover`");
     }
     const char *failure = json_get_string(plan->captured, "ScanFailure", NULL);
     if (failure != NULL && plan->obstacles.count == 0) {

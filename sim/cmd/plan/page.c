@@ -62,6 +62,12 @@ static void output_decision(struct output *out, const struct plan *plan)
         output_field(out, "Obstacle", "and %u more, which the page lists",
                      plan->obstacles.count - OBSTACLES_MAX);
     }
+    JSON_FOR_EACH (finding, plan->findings) {
+        if (streq(json_get_string(finding, "Rule", ""), "marks")) {
+            output_field(out, "Marked", "%s", json_get_string(finding, "Message", ""));
+            break; /* the table of findings has the others */
+        }
+    }
     required_output(out, &plan->required, &plan->answer.assessment);
 }
 
@@ -170,11 +176,11 @@ static void output_failure_handling(struct output *out, const struct plan *plan)
     CAU_TEXT(cluster);
     cau_text_word(&cluster, json_get_string(plan->json, "ReachedBy", "CLUSTER"));
     output_heading(out, "If a node fails, and how to go back");
-    output_item(out,
-                "A node whose update fails gets at most %u attempt%s. The run stops once %u node%s "
-                "failed; until then it goes on with the others.",
-                policy->max_retries_per_node + 1, plan_plural(policy->max_retries_per_node + 1),
-                failed, failed == 1 ? " has" : "s have");
+    output_item(
+        out,
+        "A node whose update fails gets at most %u attempt%s. The run stops once %u node%s failed.",
+        policy->max_retries_per_node + 1, plan_plural(policy->max_retries_per_node + 1), failed,
+        failed == 1 ? " has" : "s have");
     if (policy->reboot_timeout_ms != CAU_NEVER) {
         output_item(out,
                     "A node that is not back %s after its restart counts as lost. The run stops "
@@ -184,11 +190,11 @@ static void output_failure_handling(struct output *out, const struct plan *plan)
     }
     output_item(out, "If an update breaks a service, the run stops and marks that node. Later runs "
                      "keep its updates away from the other nodes.");
-    output_item(
-        out,
-        "`caucus stop %s` ends the run early, and returns the nodes to service. If the machine "
-        "that drives the run dies, repeat its command on another one with `--take-over`.",
-        cluster.data);
+    output_item(out,
+                "`caucus stop %s` ends the run early, and returns the nodes to service. If the "
+                "machine that drives the run (the coordinator) dies, repeat its command on another "
+                "one with `--take-over`.",
+                cluster.data);
     output_item(out,
                 "Nothing is undone automatically. `caucus rollback %s` reinstalls the old packages "
                 "on the marked nodes, or on those given with `--nodes`, within the limits under "
@@ -229,12 +235,10 @@ static void output_details(struct output *out, const struct plan *plan)
     output_findings(out, plan);
     if (plan->worst.cases.count > 0) {
         output_heading(out, "What can go wrong");
-        output_paragraph(
-            out,
-            "These are the worst effects of one fault during the run, however unlikely it is. "
-            "\"Without a run\" is what the same fault would do on any other day, and \"Possible\" "
-            "is roughly for how much of the run it has this effect. `caucus verify` suggests "
-            "remedies.");
+        output_paragraph(out, "These are the worst effects of one fault during the run, however "
+                              "unlikely it is. \"Without a run\" is what the same fault would do "
+                              "on any other day, and \"Possible\" is roughly for how much of the "
+                              "run it has this effect. `caucus verify` suggests remedies.");
         verify_output_cases(out, &plan->worst.cases);
     }
     output_failure_handling(out, plan);

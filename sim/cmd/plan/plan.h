@@ -39,9 +39,9 @@ struct plan {
     uint32_t hidden_faults; /* of the scenario */
     struct plan_bar *bars;
     uint32_t bar_count, restarts;
-    bool removes;          /* packages, according to the dry run */
-    cau_msec begins, ends; /* the typical run */
-    cJSON *json;           /* PLAN_FILE */
+    bool removes, leaves_out; /* packages, according to the dry run */
+    cau_msec begins, ends;    /* the typical run */
+    cJSON *json;              /* PLAN_FILE */
 };
 
 /* cluster.c: captures a live cluster; checks it and makes a dry run on it. */

@@ -213,7 +213,7 @@ static void write_chart(FILE *settings, FILE *data, void *of)
     size_t size;
     FILE *later = xcheck(open_memstream(&labels, &size));
     if (chart->window != NULL) {
-        write_label(later, 0, "window");
+        write_label(later, 0, chart->window->closes > chart->to ? "window (continues)" : "window");
         write_box(data, chart, chart->from, chart->window->closes, 0, WINDOW_COLOR);
     }
     uint32_t rows = write_lanes(later, data, chart, false, chart->window != NULL);
@@ -286,9 +286,10 @@ void plan_output_timeline(struct output *out, const struct plan *plan)
         if (bar == chart.bars) {
             continue;
         }
-        if (chart.window != NULL) { /* a long window would leave no space for the run */
-            chart.to =
-                MAX(chart.to, MIN(chart.window->closes, chart.from + 8 * (chart.to - chart.from)));
+        /* A much longer window would leave no space for the run. */
+        if (chart.window != NULL &&
+            chart.window->closes - chart.from < 6 * (chart.to - chart.from)) {
+            chart.to = MAX(chart.to, chart.window->closes);
         }
         chart.end = bar;
         chart.to = MAX(chart.to + (chart.to - chart.from) / 50, chart.from + 1000);

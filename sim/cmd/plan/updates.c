@@ -39,6 +39,7 @@ void plan_collect_updates(struct plan *plan, const char *records)
     const char *line;
     for (size_t size; next_line(&records, &line, &size);) {
         JSON_OWNED *record = cJSON_ParseWithLength(line, size);
+        plan->leaves_out |= json_count(json_get(record, "LeftOut")) > 0;
         plan->removes |= json_get(record, "PlannedRemovals") != NULL;
         if (streq(json_get_string(record, "Type", ""), "UpdateInfo")) {
             if (json_get(record, "RebootExpected") == NULL) {
@@ -114,15 +115,16 @@ void plan_output_changes(struct output *out, const struct plan *plan)
         append_names(&text, &all);
     }
     cau_text_say(&text, all.count > 0               ? ")"
-                        : plan->obstacles.count > 0 ? "no updates were found"
+                        : plan->obstacles.count > 0 ? "none listed"
                                                     : "no updates");
     if (security.count > 0) {
         cau_text_printf(&text, "; %u security fix%s", security.count,
                         security.count == 1 ? "" : "es");
     }
-    output_field(out, "Changes", "%s; %u restart%s%s", text.data, plan->restarts,
+    output_field(out, "Changes", "%s; %u restart%s%s%s", text.data, plan->restarts,
                  plan_plural(plan->restarts),
-                 plan->removes ? "; packages are also removed, see the notes" : "");
+                 plan->removes ? "; packages are also removed (see the notes)" : "",
+                 plan->leaves_out ? "; some updates are left out (see the notes)" : "");
 }
 
 void plan_output_undo(struct output *out, const struct plan *plan)
