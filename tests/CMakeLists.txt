@@ -182,6 +182,7 @@ caucus_test_long(quorum.corosync quorum "${CMAKE_CURRENT_SOURCE_DIR}/quorum/run.
 caucus_test_long(report.accessibility report
                  "${CMAKE_CURRENT_SOURCE_DIR}/report/accessibility.sh")
 caucus_test_long(report.plan report "${CMAKE_CURRENT_SOURCE_DIR}/report/plan.sh")
+caucus_test_long(report.patch_night report "${CMAKE_CURRENT_SOURCE_DIR}/report/patch_night.sh")
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
                         architectures packages undo upgrade role windows receivers check stack postgres services

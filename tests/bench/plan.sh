@@ -27,3 +27,14 @@ done <<'END'
 16 1000
 64 10
 END
+
+# Eight nodes of a paper cluster. The times include Pacemaker's scheduler, the helpers, and the stand-ins for the nodes.
+cat >"$tmp/paper.sh" <<'END'
+. tests/cli/paper_packages.sh
+cluster_with_repo 8
+seq -f 'p%g 2' 100 >"$paper/repo"
+/usr/bin/time -f 'paper cluster, scan: %U + %S s' "$CAUCUS" scan root@n1 --cau-plugin-name repo >/dev/null
+/usr/bin/time -f 'paper cluster, plan: %U + %S s' "$CAUCUS" plan root@n1 --cau-plugin-name repo --out "$tmp/plan" \
+    --skip packages,sources,proxy,room,restart,versions >/dev/null
+END
+CAUCUS=$(realpath "$(command -v "$1")") env -C "$(dirname "$0")/../.." sh "$tmp/paper.sh"

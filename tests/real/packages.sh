@@ -1,6 +1,7 @@
 #!/bin/bash
 # Each way of real-backend/INSTALL.md to install Caucus, from the last commit: built in one minimal Debian 12, then
 # installed, used and removed in another. Prints a transcript of the tutorial's first section.
+# With Debian packages as arguments, it only installs, uses and removes those.
 # Needs root, mmdebstrap, Debian's mirror (or CAUCUS_TESTBED_MIRROR), and 3 GB under $TMPDIR.
 # shellcheck disable=SC2016 # the shell inside expands these
 set -euo pipefail
@@ -121,7 +122,13 @@ cp -L /etc/resolv.conf /etc/hosts "$work/builder/etc/"
 printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$work/builder/usr/sbin/policy-rc.d" # no package starts a service
 cp -a "$work/builder" "$work/user"
 
-for step in from_git build_deb build_rpm; do inside builder $step; done
-for step in use_deb first_minutes use_rpm; do inside user $step; done
+if [ $# -gt 0 ]; then
+    cp "$@" "$work/shared/"
+else
+    for step in from_git build_deb build_rpm; do inside builder $step; done
+fi
+inside user use_deb
 python3 -B "$top/tests/manual/pages.py" links --top "$work/shared/manual" || fail "the installed manual has dead links"
+[ $# = 0 ] || exit 0
+for step in first_minutes use_rpm; do inside user $step; done
 cat "$work/shared/transcript"
