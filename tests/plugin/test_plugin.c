@@ -230,7 +230,7 @@ static void test_hangs(void)
         put_mode("x", hangs[i], 0755);
         ask(&heard, "x", PLUGIN_INSTALL, 200);
         CU_ASSERT_EQUAL(heard.end.code, CAU_RC_FAILED);
-        expect_text(hangs[i], heard.end.text, "did not end within 00:00:00.200");
+        expect_text(hangs[i], heard.end.text, "did not end within 200ms");
         expect_text(hangs[i], heard.updates.data, "a:Failed:");
         CU_ASSERT_EQUAL(heard.count, 2);
         heard_done(&heard);

@@ -34,6 +34,14 @@ jq '.ClusterResult.Status = "Failed"' "$root/srv/first/report.json" >"$root/srv/
 run third --approved /srv/ticket
 holds "unless its run failed" grep 'this one is Failed' "$said"
 
+given user obsolete
+replaces=obsolete build user 2
+publish
+run removal --retry-suspects --cau-plugin-name apt --cau-plugin-arguments 'NeedRestart=false;AllowRemove=true'
+holds "the report has a removal" jq -e '.ClusterResult.NodeResults[0].RemovedPackages ==
+    [{PackageName: "obsolete", PreviousVersion: "1-1"}]' "$out/report.json"
+holds "and so has its page" grep 'obsolete</code></td><td>1-1 &rarr; none' "$out/report.html"
+
 # ---- failed installations ----
 
 given server client
