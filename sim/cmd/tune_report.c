@@ -174,6 +174,7 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
         output_paragraph(out, "With the current policy:");
         required_output(out, tune->required, &tune->trials[0].assessment);
     }
+    output_command(out, "Flags", flags);
     if (ratio.high < 1) {
         output_field(out, "Gain",
                      "%.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)",
