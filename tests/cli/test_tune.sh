@@ -123,4 +123,11 @@ ends 64 tune three.json --out x --luck 5
 ends 65 tune nowhere.json --out x
 want "nothing is created after an error" [ ! -e x ]
 
+# With two at once, the same outages hit other VMs. The spare vote allows no third.
+echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 7, "updates": [{"id": "k", "restart": true}],
+       "roles": [{"count": 2, "name": "vm%", "node": "node3", "start": "3m", "stop": "1m"}]}' >vms.json
+ends 0 tune vms.json --candidates 1 --runs 64 --held-out 400 --min-spare-votes 1 --vary max_parallel_nodes=1..7 \
+    --hold node_order --hold reboot_timeout_minutes --hold quorum_wait_minutes --format json
+want "two at once: $(cat out)" [ "$(jq -r .Flags out)" = '--min-spare-votes 1 --max-parallel-nodes 2' ]
+
 finish "tune: $checks checks"

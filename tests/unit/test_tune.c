@@ -259,16 +259,6 @@ static void test_a_fault_may_not_cost_quorum(void)
     CU_ASSERT_PTR_NULL(new_loss(seven, NULL, two));
 }
 
-/* In another order, the same outage hits another VM on another node. */
-static void test_shifted_outage_is_not_new(void)
-{
-    static const char vms[] =
-        "{\"caucus\": 1, \"cluster\": {\"name\": \"c\"}, \"nodes\": 5, \"roles\": [{\"count\": 2, "
-        "\"name\": \"vm%\", \"node\": \"node3\", \"start\": \"3m\", \"stop\": \"1m\"}], " UPDATE;
-    CAU_OWNED char *loss = new_loss(vms, NULL, "policy.node_order=node3,node5,node4,node2,node1");
-    CU_ASSERT_PTR_NULL(loss);
-}
-
 /* The present policy never touches the standby, so the primary can always fail over. */
 static void test_a_fault_may_not_cost_a_service(void)
 {
@@ -365,7 +355,6 @@ int main(void)
         {"a fault may not cost a service", test_a_fault_may_not_cost_a_service},
         {"search", test_search},
         {"other timings", test_other_timings},
-        {"a shifted outage is not new", test_shifted_outage_is_not_new},
     };
     return UNIT_MAIN("tune", tests);
 }
