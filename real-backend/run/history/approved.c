@@ -20,10 +20,10 @@ static char *approve_update(struct run *run, const cJSON *update)
     if (*id == '\0' || strlen(id) > PLUGIN_WORD_MAX || *plugin == '\0') {
         return xstrdup("an update has no valid UpdateId or Plugin");
     }
-    for (uint8_t i = 0; i < run->names.plugin_count; i++) {
+    for (uint32_t i = 0; i < run->names.plugin_count; i++) {
         if (streq(run->names.plugins[i], plugin)) {
-            real_texts_approve(run->texts, i, id);
-            return real_texts_approved(run->texts, i)->count > PLUGIN_UPDATES_MAX
+            real_texts_approve(run->texts, (uint8_t)i, id);
+            return real_texts_approved(run->texts, (uint8_t)i)->count > PLUGIN_UPDATES_MAX
                        ? xasprintf("it has more than %u updates", PLUGIN_UPDATES_MAX)
                        : NULL;
         }
