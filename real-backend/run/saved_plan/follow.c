@@ -47,7 +47,9 @@ int saved_plan_resume(struct run *run)
         return CAU_EXIT_INPUT;
     }
     saved_plan_approve(run);
-    return run_status(run).rests_until != 0 ? saved_plan_verify_again(run) : 0;
+    cau_msec until = run_status(run).rests_until; /* a later window is checked when it opens */
+    return until != 0 && (until <= run_now() || until == CAU_NEVER) ? saved_plan_verify_again(run)
+                                                                    : 0;
 }
 
 struct fetch {
@@ -160,14 +162,14 @@ void saved_plan_approve(struct run *run)
     JSON_FOR_EACH (update, json_get(run->request->plan.json, "Updates")) {
         const char *name = json_get_string(update, "PackageName", NULL);
         const char *version = json_get_string(update, "Version", NULL);
-        for (uint8_t i = 0; i < run->plan.plugin_count; i++) {
-            const char *plugin = cau_name_plugin(&run->names, i);
+        for (uint32_t i = 0; i < run->plan.plugin_count; i++) {
+            const char *plugin = cau_name_plugin(&run->names, (uint8_t)i);
             if (!streq(plugin, json_get_string(update, "Plugin", NULL))) {
                 continue;
             }
-            real_texts_approve(run->texts, i, json_get_string(update, "UpdateId", ""));
+            real_texts_approve(run->texts, (uint8_t)i, json_get_string(update, "UpdateId", ""));
             if (name != NULL && version != NULL && !wire_is_reserved(plugin)) {
-                real_texts_pin(run->texts, i, name, version);
+                real_texts_pin(run->texts, (uint8_t)i, name, version);
             }
         }
     }
