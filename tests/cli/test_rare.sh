@@ -44,7 +44,7 @@ want "votes lead to lost quorum" says '.Levels == "votes" and .Reached[0].Runs =
 printf '{"max_retries_per_node":64}\n' >many.json
 # shellcheck disable=SC2086
 call 1 many.json $twelve --require 'P(failed)<1e-3' --roots 50
-want "a profile is put over the scenario" grep -q '^Policy    many.json$' out
+want "a profile is put over the scenario" grep -q '^Policy     many.json$' out
 
 # forecast chooses: counting where a few thousand runs decide, splitting where a million would be needed.
 ends 1 forecast twelve-with-a-poor-update.json --require 'P(failed)<1e-5' --require 'P(node_failed)<90%' --format json

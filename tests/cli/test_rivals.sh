@@ -57,7 +57,7 @@ want "and leaves roles without a place" [ "$(total ansible-as-it-is role_down_ms
 want "the same weather in each row" [ "$(cut -d, -f4,5 whole/results.csv | sed 1d | awk -F, '$1 != $2' | wc -l)" = 0 ]
 if command -v gnuplot >/dev/null; then
     call 0 report whole
-    want "who breaks an invariant" grep -q '^ansible-as-it-is has a safety violation in 12 of 12 runs, first in run 0 of cell ' out
+    want "who breaks an invariant" grep -q '^- ansible-as-it-is has a safety violation in 12 of 12 runs, first in run 0 of cell ' out
     want "the choice: $(head -n 1 out)" grep -q '^Choose caucus-three: .* Safety violations rule out ' out
     want "the fastest tool is not among the best trade-offs" [ "$(grep -c '^front,.*ansible' whole/figures/risk.csv)" = 0 ]
     want "each is compared with the first" grep -q '^6,mco,caucus,12,' whole/comparison.csv
@@ -125,8 +125,8 @@ want "its settings matter" [ "$(jq -c .Events out)" != "$(jq -c .Events one.json
 counted --format json
 want "the core breaks nothing" [ "$(jq -c '[.Decider, .Violations]' out)" = '["core",0]' ]
 counted --decider ansible:serial=2
-want "said in words" grep -q '^Decider   ansible:serial=2; [0-9]* runs violated an invariant$' out
-grep '^  caucus simulate ' out | sed "s|  caucus|'$CAUCUS'|" >named.sh
+want "said in words" grep -q '^Decider    ansible:serial=2; [0-9]* runs violated an invariant$' out
+grep '^Example ' out | sed "s|^Example *caucus|'$CAUCUS'|" >named.sh
 code=0
 sh named.sh >named.txt 2>&1 || code=$?
 want "$(cat named.sh): must not go well: $code" [ "$((code >= 1 && code < 4))" = 1 ]

@@ -109,8 +109,8 @@ for more in "--out $tmp/seen" "--out $tmp/lines --progress" "--out $tmp/json --f
     code_is 0 "run on a terminal $more"
     case $more in
     *seen)
-        has "$tmp/err" "  Ended, Succeeded  0:[0-9:]*  .*failed 0 of at most 0$escape"
-        has "$tmp/err" "^$host  .*Succeeded.*  0:00:"
+        has "$tmp/err" "  Ended, Succeeded  [0-9ms]*  .*failed 0 of at most 0$escape"
+        has "$tmp/err" "^$host  .*Succeeded.*  [0-9]*s"
         has "$tmp/err" "^Status  *Succeeded$"
         want "a view, no lines" [ "$(grep -c "installs updates$" "$tmp/err")" -eq 0 ]
         ;;

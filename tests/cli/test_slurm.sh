@@ -81,7 +81,7 @@ want "again: nothing is left to do" grep -q ', 0 of them new$' out
 set -- verify "$scenarios/testbed/real-01-clean.json" --max-parallel-nodes 2 --fault-kinds crash,stop --seed 7 \
     --budget $((runs * 20)) --require 'quorum survives any one fault' --require 'down:web<=1h'
 ends 1 "$@" --out search
-cp out search.txt
+sed '/^Page/s/search/& by slurm/' out >search.txt
 ends 1 "$@" --out "search by slurm" --scheduler slurm --parts 3
 want "the same answer through Slurm" cmp search.txt out
 want "the same files through Slurm" diff -r -x parts search "search by slurm"

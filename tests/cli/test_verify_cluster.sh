@@ -26,7 +26,7 @@ jq -n --arg command "$paper/bin/update" \
     '{credential: "operator", cau_plugin_name: ["exec"], cau_plugin_arguments: [{Id: "tonight", Command: $command}]}' >profile.json
 chmod 600 profile.json
 search 0 n1 --profile profile.json --exclude n3 --out found
-cp out live.txt
+sed '/^Page/s/found/again/' out >live.txt
 said 'caucus capture: assumed: '
 want "the credential is used: $(cat ssh.log)" grep -q operator ssh.log
 want "the scenario has the plug-in's update and the run's options, but no credential" \
