@@ -31,7 +31,6 @@ struct run_votes {
 
 struct run {
     struct run_request *request;
-    struct cau_options *options; /* the request's, if run_apply_marks() may complete them */
     struct real_cluster cluster;
     struct scenario *scenario;
     struct scenario_plan made;         /* of a fresh run */

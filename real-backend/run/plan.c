@@ -396,7 +396,7 @@ int run_plan(struct run *run)
     if (code == 0 && will_update(request) && (code = saved_plan_follow(run, &answer)) == 0) {
         code = saved_plan_verify_configuration(run, &answer);
     }
-    if (code == 0 && run->options != NULL && will_update(request)) {
+    if (code == 0 && will_update(request)) {
         code = run_apply_marks(run, &answer);
     }
     if (code != 0) {
@@ -504,7 +504,7 @@ static int begin(struct run *run)
 
 int run_cmd_run(struct run_request *request)
 {
-    struct run run = {.request = request, .options = &request->options, .live = {.lock = -1}};
+    struct run run = {.request = request, .live = {.lock = -1}};
     struct cau_terminal terminal = {.fd = -1};
     if (request->options.suspend_node != NULL || request->options.resume_node != NULL) {
         return run_cmd_leave_out(request);

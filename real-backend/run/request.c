@@ -318,7 +318,10 @@ static int take_options(struct run_request *request)
             return run_say_why(request, why, CAU_EXIT_USAGE);
         }
     }
-    options->policy.rollback |= is_rollback(request);
+    if (is_rollback(request) && !request->resume &&
+        cau_option_set_text(options, cau_option_find("rollback"), "true", &why) != 0) {
+        return run_say_why(request, why, CAU_EXIT_INTERNAL);
+    }
     if (cau_options_check_sets(options, &why) != 0 || cau_options_resolve(options, &why) != 0) {
         return run_say_why(request, why, CAU_EXIT_USAGE);
     }
@@ -362,8 +365,9 @@ static int check_flags(const struct run_request *request)
         return wrong(request, "--out",
                      "cannot be combined with --resume, which uses the run's own directory");
     }
-    if (given->policy.rollback && given->policy.retry_suspects) {
-        return wrong(request, "--retry-suspects", "cannot be combined with a rollback");
+    if (given->policy.rollback && (given->policy.retry_suspects || request->approved != NULL)) {
+        return wrong(request, request->approved != NULL ? "--approved" : "--retry-suspects",
+                     "cannot be combined with a rollback");
     }
     if (request->if_any && !request->resume) {
         return wrong(request, "--if-any", "works only with --resume");

@@ -182,6 +182,11 @@ static int read_journal(struct run *run)
                                      core, CAU_CORE_VERSION));
     }
     run->plan = *cau_journal_plan(run->reader);
+    if (streq(run->request->command->name, "rollback") && !run->plan.policy.rollback) {
+        run_say(run->request, "%s: is an update; `caucus run --resume` continues it",
+                run->live.path);
+        return CAU_EXIT_INPUT;
+    }
     run->names = *cau_journal_names(run->reader);
     real_texts_attach(run->texts, &run->names);
     if (scenario_plan_init(&run->made, run->scenario, 0, 0, &why) == 0) { /* for sentences only */

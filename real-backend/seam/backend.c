@@ -409,6 +409,16 @@ static void submit(struct cau_backend *base, const struct cau_action *action)
     }
 }
 
+const struct snapshot *real_backend_snapshot(const struct real_backend *backend)
+{
+    return real_view_snapshot(backend->view);
+}
+
+const struct marks *real_backend_marks(const struct real_backend *backend)
+{
+    return real_view_marks(backend->view);
+}
+
 void real_backend_votes_at(const struct real_backend *backend, cau_msec *ret_before,
                            cau_msec *ret_after)
 {

@@ -87,6 +87,9 @@ bool real_backend_hurries(const struct real_backend *backend);
 void real_backend_votes_at(const struct real_backend *backend, cau_msec *ret_before,
                            cau_msec *ret_after);
 
+/* The snapshot behind the last view, or NULL. */
+const struct snapshot *real_backend_snapshot(const struct real_backend *backend);
+
 /* The cluster's marks, with the changes of this run. */
 const struct marks *real_backend_marks(const struct real_backend *backend);
 

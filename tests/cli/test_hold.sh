@@ -108,6 +108,7 @@ primary_after n2 sh -c "$(grep '^Note .*is held' "$tmp/log" | cut -d '`' -f 2)"
 primary_after n2 expire
 
 echo "the next run deletes an expired hold"
+rm "$tmp/lag" # or the marked node would stop it
 cp "$tmp/held" "$paper/cib"
 score db n2 1
 expire

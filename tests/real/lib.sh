@@ -110,6 +110,7 @@ remember_packages() {
     done
 }
 forget_updates() {
+    on "$(speaker)" cibadmin --delete --xml-text '<nvpair id="caucus-lock-marks"/>' # or they would count as undone
     for node in "${nodes[@]}"; do
         on "$node" sh -c 'rm -rf /var/lib/dpkg && cp -a /var/lib/dpkg.first /var/lib/dpkg &&
             rm -rf /run/reboot-required* /run/caucus/restart-required && : >/var/log/dpkg.log &&

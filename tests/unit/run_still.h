@@ -11,6 +11,7 @@
 #include "core/util/owned.h"
 #include "real-backend/run/command.h"
 #include "real-backend/seam/ask_each.h"
+#include "real-backend/seam/marks/marks.h"
 #include "tests/lib/unit.h"
 
 #include <errno.h>
@@ -545,6 +546,19 @@ cau_msec real_backend_clock_ahead(const struct real_backend *backend, const char
     (void)backend;
     (void)node;
     return 0;
+}
+
+const struct marks *real_backend_marks(const struct real_backend *backend)
+{
+    static const struct marks none;
+    (void)backend;
+    return &none;
+}
+
+const struct snapshot *real_backend_snapshot(const struct real_backend *backend)
+{
+    (void)backend;
+    return NULL;
 }
 
 bool real_backend_hurries(const struct real_backend *backend)

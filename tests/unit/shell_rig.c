@@ -118,8 +118,8 @@ uint64_t shell_rig_digest(const void *state)
 }
 
 static const struct cau_decider_ops rig_decider = {
-    "fake",      fake_size,     fake_init, fake_step,        fake_deadline,
-    fake_status, fake_progress, NULL,      shell_rig_digest, NULL};
+    "fake",        fake_size, fake_init, fake_step,        fake_deadline, fake_status,
+    fake_progress, NULL,      NULL,      shell_rig_digest, NULL};
 
 /* ---- what surrounds it ---- */
 

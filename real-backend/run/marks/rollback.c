@@ -42,7 +42,7 @@ const char *rollback_target(const struct cau_options *options)
 static int set_option(struct run *run, const char *name, struct cau_value value)
 {
     char *error = NULL;
-    int rc = cau_option_set(run->options, cau_option_find(name), &value, &error);
+    int rc = cau_option_set(&run->request->options, cau_option_find(name), &value, &error);
     return rc == 0 ? 0 : run_say_why(run->request, error, CAU_EXIT_USAGE);
 }
 
@@ -66,7 +66,7 @@ static void list_nodes(struct rollback *rollback, const char *id, const struct h
         const struct mark *mark = marks_find(&rollback->marks, node->name);
         bool updated = (past != NULL && run_has_updated(past, node->name)) ||
                        (mark != NULL && streq(mark->run, id));
-        if (updated && run_takes_part(node, rollback->run->options) &&
+        if (updated && run_takes_part(node, &rollback->run->request->options) &&
             (mark != NULL || !only_marked)) {
             strv_add(&rollback->nodes, node->name);
         }
@@ -122,7 +122,10 @@ static int choose_last_run(struct rollback *rollback)
     bool only_marked = request->options.only_node_count == 0;
     for (uint32_t i = rollback->marks.count; i-- > 0 && rollback->nodes.count == 0;) {
         const struct mark *mark = &rollback->marks.list[i];
-        if (mark_summarize(mark) != CAU_SUSPECTS_UNDONE) {
+        const struct snapshot_node *node =
+            snapshot_find_node(&rollback->answer->snapshot, mark->node);
+        if (node != NULL && run_takes_part(node, &request->options) &&
+            mark_summarize(mark) != CAU_SUSPECTS_UNDONE) {
             list_nodes(rollback, mark->run, find_run(&rollback->history, mark->run), only_marked);
         }
     }
@@ -143,7 +146,7 @@ static int choose_last_run(struct rollback *rollback)
 static int choose_run_and_nodes(struct rollback *rollback)
 {
     struct run *run = rollback->run;
-    const struct cau_options *options = run->options;
+    const struct cau_options *options = &run->request->options;
     for (uint32_t i = 0; i < options->only_node_count; i++) {
         if (snapshot_find_node(&rollback->answer->snapshot, options->only_nodes[i]) == NULL) {
             run_say(run->request, "--nodes: the cluster has no node %s", options->only_nodes[i]);
@@ -184,7 +187,7 @@ static int choose_unfinished(struct rollback *rollback)
     run_say(request, "note: the unfinished run is the rollback of run %.8s", id);
     rollback->target = id;
     strv_split(&rollback->nodes, wire_text(words), " ");
-    rollback->run->options->policy.rollback = true;
+    rollback->run->request->options.policy.rollback = true;
     return set_names(rollback->run, "nodes", &rollback->nodes);
 }
 
@@ -208,7 +211,7 @@ static void list_plugins(struct rollback *rollback, struct strv *ret)
 /* Keeps the user's arguments for that plug-in, and drops the other plug-ins of a profile. */
 static int set_plugin(struct rollback *rollback, const struct strv *plugin)
 {
-    const struct cau_options *options = rollback->run->options;
+    const struct cau_options *options = &rollback->run->request->options;
     CAU_AT_END(cau_table_done) struct cau_table table = {0};
     for (uint32_t i = 0; i < options->plugin_argument_count && table.count == 0; i++) {
         const struct cau_table *given = &options->plugin_arguments[i];
@@ -255,7 +258,7 @@ static int choose_plugin(struct rollback *rollback)
 static int include_marked(struct rollback *rollback)
 {
     const struct snapshot *snapshot = &rollback->answer->snapshot;
-    const struct cau_options *options = rollback->run->options;
+    const struct cau_options *options = &rollback->run->request->options;
     for (uint32_t i = 0; i < options->only_node_count; i++) {
         strv_add(&rollback->nodes, options->only_nodes[i]);
     }
@@ -270,13 +273,13 @@ static int include_marked(struct rollback *rollback)
 int run_apply_marks(struct run *run, const struct real_answer *answer)
 {
     const struct run_request *request = run->request;
-    const struct cau_policy *policy = &run->options->policy;
+    const struct cau_policy *policy = &run->request->options.policy;
     CAU_AT_END(rollback_clear) struct rollback rollback = {.run = run, .answer = answer};
     marks_parse(&rollback.marks, answer->snapshot.marks);
     if (rollback.marks.unreadable && !policy->retry_suspects) {
         return run_say_why(request, xstrdup(MARKS_UNREADABLE), CAU_EXIT_REFUSED);
     }
-    if (rollback_target(run->options) != NULL) {
+    if (rollback_target(&run->request->options) != NULL) {
         run_say(request,
                 "the plug-in argument " UNDO " is reserved; use `caucus rollback CLUSTER RUN`");
         return CAU_EXIT_USAGE;
@@ -284,7 +287,8 @@ int run_apply_marks(struct run *run, const struct real_answer *answer)
     bool continues = request->take_over || request->when_expired ||
                      (policy->rollback && run_rests(&answer->snapshot, NULL));
     if (!policy->rollback && !(continues && rollback.marks.rollback != NULL)) {
-        bool only_failed = cau_option_is_given(run->options, cau_option_find("only_failed_of"));
+        bool only_failed =
+            cau_option_is_given(&run->request->options, cau_option_find("only_failed_of"));
         return only_failed ? include_marked(&rollback) : 0;
     }
     if (continues && rollback.marks.rollback == NULL) {

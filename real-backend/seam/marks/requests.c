@@ -3,14 +3,9 @@
 #include "real-backend/seam/backend.h"
 #include "real-backend/seam/marks/marks.h"
 
-const struct marks *real_backend_marks(const struct real_backend *backend)
-{
-    return real_view_marks(backend->view);
-}
-
 static struct mark *mark_of(const struct real_backend *backend, uint32_t node)
 {
-    return marks_find(real_backend_marks(backend), backend->options.names->nodes[node]);
+    return marks_find(real_view_marks(backend->view), backend->options.names->nodes[node]);
 }
 
 /* ---- lock writes ---- */
@@ -129,7 +124,7 @@ void marks_on_refusal(struct real_backend *backend)
 struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_t node,
                                      struct wire_request *request)
 {
-    const struct marks *marks = real_backend_marks(backend);
+    const struct marks *marks = real_view_marks(backend->view);
     const struct mark *mark = request->verb == WIRE_SCAN ? mark_of(backend, node) : NULL;
     struct wire_pair *suspects = NULL;
     request->marked = mark != NULL;
