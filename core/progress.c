@@ -7,7 +7,6 @@
 #include <string.h>
 
 #define FLAGS_AT  6u
-#define RUN_AT    8u
 #define POLICY_AT 24u
 #define START_AT  32u
 #define NODES_AT  40u

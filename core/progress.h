@@ -4,6 +4,7 @@
 #define CAU_PROGRESS_H
 
 #define HEAD_SIZE 56u
+#define RUN_AT    8u
 
 enum {
     HEAD_PAUSED = 1u,

@@ -30,16 +30,6 @@ void cau_tally_others(const struct cau_core *core, const struct cau_node *node,
 uint32_t cau_tally_between(const struct cau_core *core, const struct cau_node *node, bool members);
 bool cau_tally_conflicts(const struct cau_core *core, const struct cau_node *node);
 
-/* ---- order.c ---- */
-void cau_make_order(struct cau_core *core);
-/* Advances order_next to the first node without a result. */
-void cau_order_skip_finished(struct cau_core *core);
-/* May a node whose drain was refused let the other one go first? */
-bool cau_order_may_yield(const struct cau_core *core, const struct cau_node *node,
-                         const struct cau_node *other);
-/* Moves the node behind all those. */
-void cau_order_defer(struct cau_core *core, const struct cau_node *node);
-
 /* ---- predicates.c ---- */
 bool cau_node_lost(const struct cau_core *core, const struct cau_node *node);
 bool cau_node_resumed_by_other(const struct cau_node *node);
@@ -66,14 +56,6 @@ bool cau_service_would_refuse(const struct cau_core *core, const struct cau_node
 /* The service that a record of this node with this reason names, or 0. */
 uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node, uint8_t why);
 bool cau_node_may_be_out(const struct cau_node *node);
-
-/* ---- canary.c ---- */
-bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
-/* Has one gone down, while not all are done? */
-bool cau_canary_lost(const struct cau_core *core);
-/* Must it wait for the canaries? */
-bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node);
-bool cau_canary_is_last(const struct cau_core *core, const struct cau_node *node);
 
 /* ---- emit.c ---- */
 struct cau_action *cau_emit(struct cau_core *core, struct cau_actions *ret, uint8_t kind,
@@ -156,12 +138,33 @@ bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *no
 /* ---- marks.c ---- */
 /* The node's mark, including a change that is not stored yet. */
 struct cau_node_mark cau_mark_of(const struct cau_node *node);
+void cau_mark_replace(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
+/* Like that, but what an existing mark demands is kept. */
 void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
-void cau_mark_clear(struct cau_core *core, struct cau_node *node);
 /* May this run have installed something on the node, or restarted it? */
 bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *node);
 /* Marks the node if an update can be the cause. `checks` is enum cau_check_kind. */
 void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                      uint32_t service, uint32_t checks);
+
+/* ---- order.c ---- */
+void cau_make_order(struct cau_core *core);
+/* Advances order_next to the first node without a result. */
+void cau_order_skip_finished(struct cau_core *core);
+/* May a node whose drain was refused let the other one go first? */
+bool cau_order_may_yield(const struct cau_core *core, const struct cau_node *node,
+                         const struct cau_node *other);
+/* Moves the node behind all those. */
+void cau_order_defer(struct cau_core *core, const struct cau_node *node);
+
+/* ---- canary.c ---- */
+bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
+/* Has one gone down, while not all are done? */
+bool cau_canary_lost(const struct cau_core *core);
+/* Must it wait for the canaries? */
+bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node);
+bool cau_canary_is_last(const struct cau_core *core, const struct cau_node *node);
+/* After the scans: puts the nodes first that will try the most services. */
+void cau_canary_choose(struct cau_core *core);
 
 #endif

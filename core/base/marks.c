@@ -1,7 +1,7 @@
 /* Sets and clears marks. The changes reach the cluster with the next lock write [SPEC 10.1]. */
 #include "core/base/base.h"
 
-static void change_mark(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
+void cau_mark_replace(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
 {
     core->mark_changes += !node->mark.changed;
     node->mark = mark;
@@ -29,13 +29,7 @@ void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_
         mark.service = old.service;
     }
     mark.checks |= old.checks;
-    change_mark(core, node, mark);
-}
-
-void cau_mark_clear(struct cau_core *core, struct cau_node *node)
-{
-    change_mark(core, node, (struct cau_node_mark){0});
-    core->notes |= CAU_NOTE_MARK_CLEARED;
+    cau_mark_replace(core, node, mark);
 }
 
 bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *node)
@@ -44,13 +38,15 @@ bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *no
     bool retryable;
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     /* A restart may put an earlier run's update into effect. */
-    return succeeded + node->restarts > 0 || node->local.installed_unseen;
+    return succeeded + node->restarts > 0 || node->local.installed_unseen ||
+           (node->stored.begun && node->status == CAU_STATUS_SUCCEEDED);
 }
 
 void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                      uint32_t service, uint32_t checks)
 {
     if (!core->plan.policy.rollback && (cau_node_was_updated(core, node) || node->local.on_trial)) {
+        core->notes |= CAU_NOTE_SUSPECT;
         cau_mark_set(core, node,
                      (struct cau_node_mark){
                          .service = service, .why = (uint8_t)why, .checks = (uint8_t)checks});

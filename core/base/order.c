@@ -12,9 +12,18 @@ static uint32_t activity(const struct cau_node *node)
     return node->facts.roles + node->facts.roles_promoted;
 }
 
+/* Marked nodes lead, and of them those whose evidence may serve the others [SPEC 10.3]. */
+static int trial_rank(const struct cau_node *node)
+{
+    return node->local.on_trial ? 1 + (node->facts.evidence == CAU_EVIDENCE_GOOD) : 0;
+}
+
 static bool before(const struct cau_core *core, uint32_t a, uint32_t b)
 {
     const struct cau_plan_node *pa = cau_plan_node_at(core, a), *pb = cau_plan_node_at(core, b);
+    if (trial_rank(cau_node_at(core, a)) != trial_rank(cau_node_at(core, b))) {
+        return trial_rank(cau_node_at(core, a)) > trial_rank(cau_node_at(core, b));
+    }
     if (pa->site_order != pb->site_order) {
         return pa->site_order < pb->site_order;
     }
@@ -69,7 +78,11 @@ static void sink(struct cau_core *core, uint32_t root, uint32_t count)
 void cau_make_order(struct cau_core *core)
 {
     uint32_t count = core->plan.node_count, *order = cau_order(core);
+    core->trial_count = 0;
     for (uint32_t i = 0; i < count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        node->local.on_trial = cau_mark_of(node).why != CAU_WHY_NONE;
+        core->trial_count += node->local.on_trial;
         order[i] = i;
     }
     for (uint32_t i = count / 2; i > 0; i--) {
@@ -91,7 +104,8 @@ bool cau_order_may_yield(const struct cau_core *core, const struct cau_node *nod
     /* A replica that only waits for another one stays ahead of the primaries [SPEC 9.14]. */
     bool stays_ahead = node->refusal == CAU_WHY_LAST_SPARE &&
                        other->facts.roles_promoted > node->facts.roles_promoted;
-    return ours->site_order == theirs->site_order && ours->order == theirs->order && !stays_ahead;
+    return ours->site_order == theirs->site_order && ours->order == theirs->order && !stays_ahead &&
+           !node->local.on_trial;
 }
 
 void cau_order_defer(struct cau_core *core, const struct cau_node *node)

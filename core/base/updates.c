@@ -198,6 +198,9 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         row->long_hint = update->long_restart_hint;
         row->feature |= update->feature_set;
         row->stack = update->cluster_stack;
+        row->suspect = update->suspect;
+        row->undone = update->undone;
+        core->suspect_offered |= update->suspect || update->undone;
         core->feature_offered |= update->feature_set;
     }
     if (result->code == CAU_RC_OK) { /* what a failed scan leaves out need not be installed */

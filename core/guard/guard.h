@@ -50,4 +50,17 @@ cau_msec cau_defer_next_try(struct cau_core *core, struct cau_node *node, cau_ms
 /* Counts a lost window, as a rest begins. */
 void cau_defer_count(struct cau_core *core);
 
+/* ---- suspects.c ---- */
+/* Do marks hold this run back? */
+bool cau_marks_enforced(const struct cau_core *core);
+/* Is the node offered a suspect of a mark that stands? */
+bool cau_suspect_is_offered(const struct cau_core *core, const struct cau_node *node);
+/* Must nothing be installed on it for that reason? */
+bool cau_suspect_blocks(const struct cau_core *core, const struct cau_node *node);
+/* For a node on trial. These assume that the run's gates and post script agree. */
+enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const struct cau_node *node);
+enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_node *node);
+/* The gates that the node's own failure would keep closed: enum cau_check_kind. */
+uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_node *node);
+
 #endif

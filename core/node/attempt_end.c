@@ -63,15 +63,17 @@ void cau_node_requeue(struct cau_core *core, struct cau_node *node, uint8_t why,
     cau_node_enter(core, node, CAU_NODE_WAITING, why, ret);
 }
 
-/* Moves the node to PostGate if gates or the canary soak are due. Returns whether it did. */
+/* Moves the node to PostGate if gates, the canary soak or its trial are due. Returns whether it
+ * did. */
 static bool enter_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (!node->stored.begun || node->error != CAU_WHY_NONE || cau_stopping(core) ||
+    bool tried = node->local.on_trial && !core->plan.policy.retry_suspects;
+    if (!(node->stored.begun || tried) || node->error != CAU_WHY_NONE || cau_stopping(core) ||
         node->state == CAU_NODE_POST_GATE) {
         return false;
     }
-    node->attempt.watched = cau_canary_is_last(core, node);
-    if (!node->attempt.watched && !core->plan.policy.gates) {
+    node->attempt.watched = node->stored.begun && cau_canary_is_last(core, node);
+    if (!node->attempt.watched && !core->plan.policy.gates && !tried) {
         return false;
     }
     cau_node_enter(core, node, CAU_NODE_POST_GATE,
@@ -119,6 +121,7 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     if (enter_post_gate(core, node, ret)) {
         return;
     }
+    cau_trial_judge(core, node, ret);
     enum cau_reason why = (enum cau_reason)node->error;
     if (why == CAU_WHY_NONE && node->stored.stopped) {
         why = (enum cau_reason)core->stop_why;
@@ -166,6 +169,7 @@ static void emit_result(struct cau_core *core, struct cau_node *node, struct cau
     record->details_missing = node->local.details_missing;
     record->boot = node->boot;
     record->soft = node->soft;
+    record->canary = node->local.was_canary;
     record->restarted = node->stored.restarted;
     cau_count_rows(core, node, &record->succeeded, &record->failed, &retryable);
     core->some_success |= record->succeeded > 0;
@@ -196,14 +200,16 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
         core->scan_count--;
     }
     core->done_count++;
+    cau_trial_conclude(core, node);
     core->succeeded_count += status == CAU_STATUS_SUCCEEDED;
     core->windows_lost =
         status == CAU_STATUS_SUCCEEDED && node->stored.begun ? 0 : core->windows_lost;
     core->some_success |= why == CAU_WHY_WHAT_IF; /* as far as can be foreseen */
     core->spoiled_count += status != CAU_STATUS_SUCCEEDED && !excluded && why != CAU_WHY_WHAT_IF;
+    node->local.was_canary = cau_canary_is(core, node);
     if (status == CAU_STATUS_FAILED || status == CAU_STATUS_PARTIALLY_FAILED) {
         core->failed_count++;
-        if (cau_canary_is(core, node)) {
+        if (node->local.was_canary) {
             cau_run_stop(core, CAU_WHY_CANARY_FAILED);
         }
         if (core->failed_count > core->plan.policy.max_failed_nodes) {

@@ -36,6 +36,7 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
         core->lost_count--;
         if (node->facts.kernel_failed) {
             cau_run_stop(core, CAU_WHY_KERNEL_FAILED);
+            cau_mark_broken(core, node, CAU_WHY_KERNEL_FAILED, 0, 0);
         }
     }
     const struct cau_node_facts *facts = &node->facts;

@@ -7,8 +7,12 @@
 static void stop_run(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                      struct cau_actions *ret)
 {
+    bool after = node->state == CAU_NODE_POST_GATE;
     cau_run_stop(core, why);
-    if (node->stored.begun) {
+    if (after) {
+        cau_mark_broken(core, node, why, 0, core->plan.policy.gate_kinds);
+    }
+    if (node->stored.begun || after) {
         cau_node_give_up(core, node, why, ret);
     } else {
         cau_node_finish(core, node, CAU_STATUS_CANCELED, why, ret);
@@ -30,7 +34,9 @@ static void answered_after(struct cau_core *core, struct cau_node *node, bool op
         node->step.limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
         node->step.phase = CAU_PHASE_PAUSE;
     } else if (open) {
-        cau_node_end_attempt(core, node, ret);
+        if (!cau_trial_waits(core, node, ret)) {
+            cau_node_end_attempt(core, node, ret);
+        }
     } else if (!cau_postpone_post_gate(core, node, ret)) {
         stop_run(core, node, CAU_WHY_GATE_TIMEOUT, ret);
     }
@@ -74,6 +80,14 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
         (node->step.phase == CAU_PHASE_PAUSE && core->now < node->step.limit)) {
         return;
     }
+    if (after && cau_trial_waits(core, node, ret)) {
+        return;
+    }
+    if (after && node->local.on_trial && node->epoch.not_now_since == CAU_NEVER &&
+        cau_trial_verdict(core, node) != CAU_WHY_NONE) {
+        cau_node_end_attempt(core, node, ret);
+        return;
+    }
     if (!core->plan.policy.gates) {
         answered_after(core, node, true, ret);
         return;
@@ -81,6 +95,7 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
     struct cau_action *action =
         cau_emit(core, ret, CAU_ACT_GATE, cau_index(core, node), core->plan.policy.script_limit_ms);
     action->mode = after;
+    action->excused = cau_trial_excused_gates(core, node);
     node->epoch.op = action->id;
     node->step.limit = CAU_NEVER;
 }

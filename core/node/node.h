@@ -6,6 +6,14 @@
 
 #include "core/guard/guard.h"
 
+/* ---- trial.c ---- */
+/* These do nothing unless the node is on trial. Does it wait for evidence, in PostGate? */
+bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Gives the node an error unless it is shown to work. */
+void cau_trial_judge(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+/* Once it has its result: clears its mark, or stops the run. */
+void cau_trial_conclude(struct cau_core *core, struct cau_node *node);
+
 /* ---- attempt_end.c ---- */
 void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       struct cau_actions *ret);

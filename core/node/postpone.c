@@ -57,7 +57,7 @@ void cau_postpone_not_now(struct cau_core *core, struct cau_node *node, enum cau
 
 bool cau_postpone_post_gate(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (cau_canary_is(core, node) || !cau_defer(core, node)) {
+    if (cau_canary_is(core, node) || node->local.on_trial || !cau_defer(core, node)) {
         return false;
     }
     node->stored.gates_owed = core->gates_owed = true;

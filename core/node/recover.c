@@ -55,6 +55,7 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
     }
     /* The record is written before the act, so an intent may be all that it shows of the work. */
     node->stored.begun |= node->intent == CAU_INTENT_INSTALL || node->intent == CAU_INTENT_RESTART;
+    node->local.installed_unseen |= node->stored.begun && node->intent != CAU_INTENT_SUSPEND;
     node->epoch.in_turn = true;
     core->turn_count++;
     if (node->intent == CAU_INTENT_RESTART) {

@@ -121,6 +121,7 @@ void cau_restart_verify(struct cau_core *core, struct cau_node *node, struct cau
     if (node->facts.kernel_failed) { /* the next node may not be so lucky [SPEC 5.10] */
         cau_node_error(core, node, CAU_WHY_KERNEL_FAILED, ret);
         cau_run_stop(core, CAU_WHY_KERNEL_FAILED);
+        cau_mark_broken(core, node, CAU_WHY_KERNEL_FAILED, 0, 0);
     }
     if (cau_stopping(core)) {
         cau_work_confirm(core, node, ret);

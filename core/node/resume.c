@@ -7,6 +7,10 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
     struct cau_action *action = cau_emit(core, ret, CAU_ACT_RESUME, cau_index(core, node),
                                          core->plan.policy.resume_limit_ms);
     action->mode = core->plan.policy.failback;
+    /* Otherwise a service stays banned from the node whatever was installed [SPEC 10.3]. */
+    action->clear_failures = (node->local.on_trial || core->plan.policy.rollback) &&
+                             node->facts.standby == CAU_STANDBY_OURS &&
+                             !node->epoch.failure_reported && cau_node_was_updated(core, node);
     /* A view that does not show the standby yet also lacks the node's note. */
     bool may_have_replica = node->facts.service_monitored != 0 ||
                             (node->stored.suspended && node->facts.standby != CAU_STANDBY_OURS);

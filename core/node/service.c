@@ -178,6 +178,7 @@ static void check_failed_start(struct cau_core *core, struct cau_node *node,
     node->epoch.failure_reported = true;
     node->service = node->facts.service_failed;
     cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, node->service);
+    cau_mark_broken(core, node, CAU_WHY_SERVICE_FAILED, node->service, 0);
     if (cau_final(node->state)) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_SERVICE_FAILED, true);
     } else {

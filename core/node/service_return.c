@@ -69,6 +69,7 @@ static void fail_recovery(struct cau_core *core, struct cau_node *node, enum cau
     node->local.unrecovered = true;
     node->service = service;
     cau_service_stop_run(core, why, service);
+    cau_mark_broken(core, node, cause, service, 0);
     cau_node_error(core, node, why, ret);
 }
 

@@ -20,6 +20,13 @@ static bool stop_at_once(struct cau_core *core, struct cau_node *node, struct ca
 {
     enum cau_reason why = (enum cau_reason)core->stop_why;
     bool waits = node->state == CAU_NODE_WAITING;
+    if (waits && core->trial_count > 0 && core->plan.mode == CAU_MODE_RUN &&
+        !node->stored.suspended && node->facts.standby == CAU_STANDBY_OURS &&
+        !cau_plan_node_at(core, cau_index(core, node))->excluded) {
+        /* An earlier run left it out, and it may be the last good node [SPEC 10.2]. */
+        node->stored.suspended = true;
+        node->suspended_at = core->now;
+    }
     if (node->stored.gates_owed) { /* as at the gates: judged by what was done */
         node->attempts++;
         cau_node_end_attempt(core, node, ret);
@@ -37,6 +44,10 @@ static bool stop_at_once(struct cau_core *core, struct cau_node *node, struct ca
 /* A stop, or the failed-node limit: what is under way is brought to a safe end [SPEC 3.5]. */
 void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (node->stored.gates_owed ||
+        (node->state == CAU_NODE_POST_GATE && node->epoch.not_now_since != CAU_NEVER)) {
+        cau_mark_broken(core, node, CAU_WHY_GATE_TIMEOUT, 0, core->plan.policy.gate_kinds);
+    }
     switch ((enum cau_node_state)node->state) {
     case CAU_NODE_RESUMING:
     case CAU_NODE_VERIFYING:

@@ -234,6 +234,10 @@ void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_acti
         }
         return;
     }
+    if (node->epoch.in_turn && !cau_stopping(core) && cau_suspect_blocks(core, node)) {
+        cau_service_stop_run(core, CAU_WHY_SUSPECT_UPDATE, 0);
+        return;
+    }
     bool work = cau_work_left(core, node);
     if (work && !cau_stopping(core) && core->plan.mode == CAU_MODE_RUN) {
         node->plugin = 0;
@@ -296,8 +300,13 @@ void cau_work_plugin_result(struct cau_core *core, struct cau_node *node, uint8_
 /* What would become of it, as far as a scan can tell. */
 void cau_work_dry_run(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (cau_work_none(core, node)) {
+        cau_trial_judge(core, node, ret);
+    }
     if (node->error != CAU_WHY_NONE) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, (enum cau_reason)node->error, ret);
+    } else if (cau_suspect_blocks(core, node)) {
+        cau_run_stop(core, CAU_WHY_SUSPECT_UPDATE);
     } else if (cau_work_none(core, node)) {
         cau_node_finish(core, node, CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, ret);
     } else if (cau_guard_never_allows(core, cau_index(core, node))) {
@@ -431,6 +440,10 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         begin_drain(core, node, ret);
         return;
     }
+    if (core->plan.policy.rollback && (!node->mark.changed || node->mark.inherited)) {
+        /* The barrier stores it before anything is undone [SPEC 10.6]. */
+        cau_mark_set(core, node, (struct cau_node_mark){.why = CAU_WHY_ROLLED_BACK});
+    }
     if (!cau_node_barrier(core, node, cau_guard_install, CAU_INTENT_INSTALL, ret)) {
         if (cau_node_wait_expired(core, node)) {
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
@@ -448,7 +461,7 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     }
     node->epoch.op = action->id;
     node->boot_before = node->facts.boot_id;
-    node->stored.begun = node->attempt.touched = true;
+    node->stored.begun = node->attempt.touched = node->local.installed_unseen = true;
 }
 
 static void installed(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
@@ -457,6 +470,7 @@ static void installed(struct cau_core *core, struct cau_node *node, const struct
     uint8_t plugin = node->plugin;
     bool unheard_live = false; /* no drain begins while the installer may still run */
     node->step.stack_stopped = false;
+    node->local.installed_unseen = node->attempt.install_unknown || result->update_count == 0;
     cau_take_outcomes(core, node, plugin, result, false, ret);
     switch ((enum cau_result_code)result->code) {
     case CAU_RC_OK:

@@ -183,7 +183,7 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
             core->more = true;
             return;
         }
-        if (cau_site_holds_back(core, node, ret)) {
+        if (cau_marks_hold_back(core, node) || cau_site_holds_back(core, node, ret)) {
             continue;
         }
         bool taken_out = !cau_work_none(core, node); /* [SPEC 2.2] */

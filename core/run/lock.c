@@ -60,6 +60,7 @@ static void write_store(struct cau_core *core, enum cau_lock_phase phase, struct
         cau_emit(core, ret, CAU_ACT_LOCK_WRITE, CAU_NO_NODE, CAU_LOCK_OP_MS);
     cau_copy_lock(&action->lock_expect, &core->lock.value);
     cau_copy_lock(&action->lock_want, &want);
+    action->mark_count = core->mark_changes;
     core->lock.op = action->id;
     core->lock.at = CAU_NEVER;
     core->lock.tell_at = CAU_NEVER;
@@ -68,7 +69,7 @@ static void write_store(struct cau_core *core, enum cau_lock_phase phase, struct
 }
 
 /* Nobody's, or nobody's any more. Who only asks what would be done leaves it so. */
-static void claim(struct cau_core *core, struct cau_actions *ret)
+static void claim(struct cau_core *core, const struct cau_result *result, struct cau_actions *ret)
 {
     if (core->plan.mode == CAU_MODE_WHAT_IF) {
         step(core, CAU_LOCKS_NONE, CAU_NEVER);
@@ -82,6 +83,9 @@ static void claim(struct cau_core *core, struct cau_actions *ret)
         cau_run_abort(core, CAU_WHY_NOT_ALL_NODES_ONLINE, ret);
         return;
     }
+    if (!core->lock.took_over && !core->touched) {
+        cau_abandon_progress(core, result->progress, result->progress_size);
+    }
     core->lock.epoch = core->lock.value.epoch + 1;
     step(core, CAU_LOCKS_CLAIMING, CAU_NEVER);
     write_store(core, CAU_LOCK_CLAIMED, ret);
@@ -93,6 +97,14 @@ static bool has_rest(const struct cau_result *result)
     return cau_progress_resting(result->progress, result->progress_size, &rest);
 }
 
+/* An update and a rollback do not continue each other [SPEC 10.6]. */
+static bool is_other_kind(const struct cau_core *core, const struct cau_result *result)
+{
+    return result->progress_size > 0 &&
+           cau_progress_is_rollback(result->progress, result->progress_size) !=
+               core->plan.policy.rollback;
+}
+
 /* Claims the lock for the run that rests in the store, if there is one; else for a new run. */
 static void claim_free(struct cau_core *core, const struct cau_result *result,
                        struct cau_actions *ret)
@@ -100,13 +112,17 @@ static void claim_free(struct cau_core *core, const struct cau_result *result,
     struct cau_rest rest;
     if (core->plan.mode == CAU_MODE_RUN && !core->touched &&
         cau_progress_resting(result->progress, result->progress_size, &rest)) {
+        if (is_other_kind(core, result)) {
+            cau_run_abort(core, CAU_WHY_OTHER_KIND_OF_RUN, ret);
+            return;
+        }
         core->lock.took_over = cau_load_progress(core, result->progress, result->progress_size);
         if (core->lock.took_over) {
             core->run = rest.run;
             core->request_stale = 0; /* it was meant for this run */
         }
     }
-    claim(core, ret);
+    claim(core, result, ret);
 }
 
 /* After a rest: is the run as we left it? A lock that somebody holds by hand meanwhile is waited
@@ -123,7 +139,7 @@ static void come_back(struct cau_core *core, const struct cau_result *result,
         core->lock.since = core->now;
         step(core, CAU_LOCKS_WATCHING, core->now + CAU_NOT_NOW_MS);
     } else {
-        claim(core, ret);
+        claim(core, result, ret);
     }
 }
 
@@ -139,7 +155,7 @@ static void meet_foreign(struct cau_core *core, const struct cau_result *result,
     }
     if (core->plan.mode == CAU_MODE_RECOVER) {
         core->notes |= CAU_NOTE_RECOVERED;
-        claim(core, ret);
+        claim(core, result, ret);
         return;
     }
     cau_msec expires = cau_msec_add(value->stamp, core->plan.lock_expiry_ms);
@@ -170,7 +186,10 @@ static void meet_foreign(struct cau_core *core, const struct cau_result *result,
     case CAU_TAKEOVER_NOW:
         core->lock.took_over = cau_load_progress(core, result->progress, result->progress_size);
         if (!core->lock.took_over) { /* held by hand, or by a run of which nothing can be read */
-            cau_run_abort(core, CAU_WHY_NOTHING_TO_TAKE_OVER, ret);
+            cau_run_abort(core,
+                          is_other_kind(core, result) ? CAU_WHY_OTHER_KIND_OF_RUN
+                                                      : CAU_WHY_NOTHING_TO_TAKE_OVER,
+                          ret);
             return;
         }
         break;
@@ -180,7 +199,7 @@ static void meet_foreign(struct cau_core *core, const struct cau_result *result,
         core->request_stale = 0; /* it was meant for this run */
         core->notes |= CAU_NOTE_TAKEN_OVER;
     }
-    claim(core, ret);
+    claim(core, result, ret);
 }
 
 /* The foreign lock is free now. Its owner's last write says so: its run came to its end, by a write

@@ -104,7 +104,8 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     put(&at,
         (core->paused ? HEAD_PAUSED : 0u) | (resting ? HEAD_RESTING : 0u) |
             (resting && core->rest_why == CAU_WHY_HAND_OVER ? HEAD_HANDED_OVER : 0u) |
-            (core->some_success ? HEAD_SOME_SUCCESS : 0u),
+            (core->some_success ? HEAD_SOME_SUCCESS : 0u) |
+            (core->plan.policy.rollback ? HEAD_ROLLBACK : 0u),
         1);
     put(&at, core->lost_window_tag, 1);
     put(&at, core->run.hi, 8);
@@ -241,11 +242,26 @@ static bool is_valid_row(const uint8_t *at)
            node.suspended_ms >= -MOMENT_MAX && node.suspended_ms <= MOMENT_MAX; /* clocks differ */
 }
 
+/* Does the record have a valid row for each of our nodes? */
+static bool has_valid_rows(const struct cau_core *core, const uint8_t *data, size_t size)
+{
+    if (size != cau_progress_max(&core->plan) ||
+        !cau_progress_fits(data, size, core->plan.node_count, core->plan.nodes_digest)) {
+        return false;
+    }
+    for (size_t i = 0; i < core->plan.node_count; i++) {
+        if (!is_valid_row(data + HEAD_SIZE + i * NODE_SIZE)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool parse_record(struct cau_core *core, const void *data, size_t size)
 {
     const uint8_t *at = data;
-    if (size != cau_progress_max(&core->plan) ||
-        !cau_progress_fits(data, size, core->plan.node_count, core->plan.nodes_digest)) {
+    if (!has_valid_rows(core, data, size) ||
+        cau_progress_is_rollback(data, size) != core->plan.policy.rollback) {
         return false;
     }
     at += 4;
@@ -263,11 +279,6 @@ static bool parse_record(struct cau_core *core, const void *data, size_t size)
     at += 4; /* the digest of the nodes */
     if (version != CAU_PROGRESS_VERSION || !is_moment(start) || !is_error(stop_why)) {
         return false;
-    }
-    for (size_t i = 0; i < core->plan.node_count; i++) {
-        if (!is_valid_row(at + i * NODE_SIZE)) {
-            return false;
-        }
     }
     core->notes |= notes;
     core->rests = rests;
@@ -305,4 +316,29 @@ bool cau_load_progress(struct cau_core *core, const void *data, size_t size)
     bool taken = parse_record(core, data, size);
     cau_recount_all(core);
     return taken;
+}
+
+void cau_abandon_progress(struct cau_core *core, const void *data, size_t size)
+{
+    /* A rollback marks its nodes before it changes them. */
+    if (!has_valid_rows(core, data, size) || cau_progress_is_rollback(data, size)) {
+        return;
+    }
+    const uint8_t *rows = (const uint8_t *)data + HEAD_SIZE, *at = (const uint8_t *)data + RUN_AT;
+    core->abandoned_run.hi = get(&at, 8);
+    core->abandoned_run.lo = get(&at, 8);
+
+    struct cau_node stored;
+    uint8_t class;
+    bool drain_unproven = false;
+    at = rows;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        parse_node(&stored, &at, &class);
+        drain_unproven |= stored.intent == CAU_INTENT_SUSPEND;
+    }
+    at = rows;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        parse_node(&stored, &at, &class);
+        cau_marks_inherit(core, i, &stored, cau_progress_stopping(data, size), drain_unproven);
+    }
 }

@@ -26,6 +26,7 @@ void cau_run_start(struct cau_core *core, struct cau_actions *ret)
     core->warn_at = cau_msec_add(core->now, policy->warn_after_ms);
     core->stop_at = cau_msec_add(core->now, policy->stop_after_ms);
     core->notes |= core->plan.mode == CAU_MODE_WHAT_IF ? CAU_NOTE_WHAT_IF : 0u;
+    core->notes |= policy->rollback ? CAU_NOTE_ROLLBACK : 0u;
     cau_run_enter(core, CAU_RUN_PREFLIGHT);
     core->phase_limit = core->now + CAU_PREFLIGHT_MS;
     cau_emit_observe(core, ret);
@@ -270,6 +271,7 @@ void cau_run_advance(struct cau_core *core, struct cau_actions *ret)
             if (core->plan.policy.os_rolling_upgrade) {
                 cau_feature_set_check_targets(core, ret);
             }
+            cau_canary_choose(core);
             cau_run_enter(core, CAU_RUN_UPDATING);
         }
         break;

@@ -12,6 +12,17 @@ void cau_level_result(struct cau_core *core, const struct cau_result *result);
 /* Before the last record: what its notes say of the level. */
 void cau_level_conclude(struct cau_core *core);
 
+/* ---- marked.c ---- */
+/* Must the node's turn wait for a marked node? Stops the run if it is offered a suspect. */
+bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node);
+/* When all nodes have their results: marks those that were lost or cut short. */
+void cau_marks_at_end(struct cau_core *core);
+/* Marks a node that an abandoned run has changed and not checked. `stored` is its progress. */
+void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_node *stored,
+                       uint8_t stop_why, bool drain_unproven);
+/* Sets the note Suspect if any node is marked. */
+void cau_marks_note(struct cau_core *core);
+
 /* ---- transitions.c ---- */
 void cau_run_abort(struct cau_core *core, enum cau_reason why, struct cau_actions *ret);
 void cau_run_conclude(struct cau_core *core);
@@ -24,6 +35,8 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret);
 
 /* ---- progress_record.c ---- */
 bool cau_load_progress(struct cau_core *core, const void *data, size_t size);
+/* For progress that is about to be replaced instead of continued: see cau_marks_inherit(). */
+void cau_abandon_progress(struct cau_core *core, const void *data, size_t size);
 
 /* ---- lock.c ---- */
 void cau_copy_lock(struct cau_lock *to, const struct cau_lock *from);

@@ -37,6 +37,7 @@ static void emit_cluster_result(struct cau_core *core, struct cau_actions *ret)
     core->why = (uint8_t)cause(core);
     core->status = (uint8_t)outcome(core, (enum cau_reason)core->why);
     cau_level_conclude(core);
+    cau_marks_note(core);
     struct cau_record *record = cau_emit_record(core, ret, CAU_REC_CLUSTER_RESULT);
     record->run = core->run;
     record->orchestrator = core->plan.orchestrator;
@@ -142,6 +143,7 @@ void cau_run_save_report(struct cau_core *core, struct cau_actions *ret)
 void cau_run_report(struct cau_core *core, struct cau_actions *ret)
 {
     cau_run_enter(core, CAU_RUN_REPORTING);
+    cau_marks_at_end(core);
     emit_cluster_result(core, ret);
     if (core->lock.step == CAU_LOCKS_LOST || core->plan.mode == CAU_MODE_WHAT_IF) {
         cau_run_enter(core, CAU_RUN_ENDED);

@@ -42,6 +42,12 @@ void scn_check_update(struct scn_reader *reader, const struct scn_at *at, void *
             scn_fail_key(reader, at, "requires", "\"%s\" cannot require itself", update->id);
         }
     }
+    for (uint32_t i = 0; i < update->replace_count; i++) {
+        if (&scenario->updates[update->replaces[i]] >= update) {
+            scn_fail_key(reader, at, "replaces",
+                         "\"%s\" can only replace updates that are listed before it", update->id);
+        }
+    }
     if (!*update->title) {
         cau_replace(&update->title, xstrdup(update->id));
     }

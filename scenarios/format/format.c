@@ -126,6 +126,7 @@ static const struct scn_table network = {ROWS("network", network_rows, scenario)
 #define NO         UNLESS("false", 0)
 #define IMPAIRMENT UNLESS("\"none\"", IMPAIRED_NONE), .words = &impairment_words
 
+static WORDS(mark_state, "state of a mark", "broken", "repaired", "undone");
 static const struct scn_row node_rows[] = {
     NEEDED(scenario_node, name, NAME),
     KEY(scenario_node, site, SITE, NULL),
@@ -155,6 +156,11 @@ static const struct scn_row node_rows[] = {
     KEY(scenario_node, impaired, WORD, IMPAIRMENT),
     SPAN(scenario_node, eligible_after, SECONDS(0)),
     KEY(scenario_node, fencing_delay, SPAN, SECONDS(0), .max = SIM_NEVER),
+    KEY(scenario_node, mark, WORD, OR_NONE(CAU_WHY_NONE), .words = &cau_words_reason,
+        .min = CAU_WHY_NONE + 1),
+    KEY(scenario_node, mark_service, TEXT, OR_EMPTY),
+    KEY(scenario_node, mark_state, WORD, UNLESS("\"broken\"", MARK_BROKEN),
+        .words = &mark_state_words),
 };
 static const struct scn_table nodes = {ROWS("node", node_rows, scenario_node), .ref = SCN_REF_NODE,
                                        .defaults = "node_defaults", .expands = true,
@@ -242,6 +248,7 @@ static const struct scn_row plugin_rows[] = {
 static const struct scn_table plugins = {ROWS("plug-in", plugin_rows, scenario_plugin),
                                          .ref = SCN_REF_PLUGIN};
 
+static WORDS(undo, "outcome of a rollback", "works", "unavailable", "stays_broken");
 static const struct scn_row update_rows[] = {
     NEEDED(scenario_update, id, NAME),
     KEY(scenario_update, title, TEXT, OR_EMPTY),
@@ -264,6 +271,12 @@ static const struct scn_row update_rows[] = {
     {"breaks", UNLESS("[]", 0), .type = SCN_SERVICES, ARRAY(scenario_update, breaks, break_count)},
     KEY(scenario_update, impairs, WORD, IMPAIRMENT),
     KEY(scenario_update, impairs_for, SPAN, UNLESS("\"never\"", SIM_NEVER), .max = SIM_NEVER),
+    KEY(scenario_update, fails_gate, BOOL, NO),
+    SPAN(scenario_update, appears, SECONDS(0)),
+    {"replaces", UNLESS("[]", 0), .type = SCN_UPDATES,
+     ARRAY(scenario_update, replaces, replace_count)},
+    KEY(scenario_update, undo, WORD, UNLESS("\"works\"", UNDO_WORKS), .words = &undo_words),
+    KEY(scenario_update, suspect, BOOL, NO),
 };
 static const struct scn_table updates = {ROWS("update", update_rows, scenario_update),
                                          .ref = SCN_REF_UPDATE, .expands = true,
@@ -307,6 +320,7 @@ static const struct scn_row coordinator_rows[] = {
     KEY(scenario_coordinator, takeover, WORD, "\"refuse\"", .words = &takeover_words),
     KEY_OF(scenario_coordinator, predecessor, resumes, COORDINATOR, OR_NONE(CAU_NO_NODE)),
     SPAN(scenario_coordinator, clock_skew, "\"0s\"", .min = -NS_MAX),
+    KEY(scenario_coordinator, cleanup, BOOL, NO),
     KEY(scenario_coordinator, plugins_outdated, BOOL, "false"),
     KEY_OF(scenario_coordinator, options, policy, POLICY, "{}"),
 };

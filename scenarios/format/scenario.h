@@ -78,6 +78,8 @@ enum scenario_impairment {
     SCENARIO_IMPAIRMENTS
 };
 
+enum scenario_mark_state { MARK_BROKEN, MARK_REPAIRED, MARK_UNDONE };
+
 struct scenario_node {
     char *name;
     uint32_t site;
@@ -103,8 +105,11 @@ struct scenario_node {
     uint8_t soft_reboot;        /* enum scenario_soft_reboot */
     double soft_reboot_failure; /* probability that it falls back to a full restart */
     uint8_t impaired;           /* enum scenario_impairment: from the start, and for good */
-    sim_nsec eligible_after;    /* each return to service: it can host nothing for so long */
-    sim_nsec fencing_delay;     /* added to the cluster's; SIM_NEVER: nothing can fence it */
+    uint8_t mark;               /* enum cau_reason: left by an earlier run */
+    uint8_t mark_state;         /* enum scenario_mark_state */
+    char *mark_service;
+    sim_nsec eligible_after; /* each return to service: it can host nothing for so long */
+    sim_nsec fencing_delay;  /* added to the cluster's; SIM_NEVER: nothing can fence it */
     struct scenario_dist shutdown, boot, soft_boot, startup;
     cau_msec turn_ms;     /* in no file: what sim_turns_estimate found last, */
     uint64_t turn_policy; /* and under the policy of which digest */
@@ -216,6 +221,8 @@ enum scenario_update_fate {
     FATE_FALLS_BACK, /* likewise, but the boot loader then starts the old kernel */
 };
 
+enum scenario_undo { UNDO_WORKS, UNDO_UNAVAILABLE, UNDO_STAYS_BROKEN };
+
 struct scenario_update {
     char *id; /* unique; its 64-bit id is scenario_update_id() */
     char *title, *description;
@@ -240,6 +247,12 @@ struct scenario_update {
     uint32_t break_count;
     uint8_t impairs;      /* enum scenario_impairment: from its installation on, */
     sim_nsec impairs_for; /* for so long; may be SIM_NEVER */
+    sim_nsec appears;     /* it is offered from then on, */
+    uint32_t *replaces;   /* and these no longer are */
+    uint32_t replace_count;
+    uint8_t undo;    /* enum scenario_undo */
+    bool fails_gate; /* an outside gate stops the run for a node that has it */
+    bool suspect;    /* of the marks that nodes have at the start */
 };
 
 struct scenario_script {
@@ -372,6 +385,7 @@ struct scenario_coordinator {
     uint32_t predecessor;
     sim_nsec clock_skew;
     bool plugins_outdated;      /* its plug-ins are older than the updates */
+    bool cleanup;               /* the records of failures are cleared when it starts */
     struct cau_options options; /* the scenario's policy with this one's changes */
 };
 

@@ -69,6 +69,7 @@ static void (*const core_checks[SIM_EVENTS])(struct sim_checker *, const struct 
     [SIM_INSTALLING] = check_installation,       [SIM_FAILBACK] = checker_note_failback,
     [SIM_ROLE_STOPPED] = checker_note_role_stop, [SIM_LEVEL_RAISED] = check_level_raised,
     [SIM_COORDINATOR_ENDED] = check_lock_freed,  [SIM_SERVICE_CHANGED] = check_primary_stays,
+    [SIM_INSTALLED] = check_bad_update,          [SIM_LOCK_CHANGED] = checker_note_marks,
 };
 
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
@@ -76,6 +77,9 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     struct sim_checker *c = ctx;
     if (c->claim_count > 0) {
         checker_report_judge(c, world);
+    }
+    if (c->failure.why != CAU_WHY_NONE) {
+        checker_note_harm(c, world);
     }
     if (c->returned_at != SIM_NEVER) {
         checker_report_returned(c, event->at);
@@ -124,6 +128,10 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         checker_turns_begin(c, coordinator, record);
     } else if (state->has_run && coordinator == c->run.holder) {
+        if ((record->transient || record->type == CAU_REC_NODE_RESULT) &&
+            record->why != CAU_WHY_NONE && c->failure.why == CAU_WHY_NONE) {
+            c->failure = *record;
+        }
         checker_turns_record(c, record);
         checker_report_record(c, record);
     }
@@ -146,6 +154,7 @@ static size_t lay_out(struct sim_checker *c, char *block)
         .ctx = block, .event = on_event, .record = on_record, .operation = on_operation};
     c->nodes = carve(block, &used, nodes, sizeof *c->nodes);
     c->turns = carve(block, &used, nodes, sizeof *c->turns);
+    c->harms = carve(block, &used, c->scenario->update_count, sizeof *c->harms);
     c->claims = carve(block, &used, nodes, sizeof *c->claims);
     c->coordinators = carve(block, &used, coordinators, sizeof *c->coordinators);
     c->results = carve(block, &used, coordinators * nodes, sizeof *c->results);

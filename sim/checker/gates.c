@@ -146,6 +146,7 @@ void check_gate_request(struct sim_checker *c, const struct sim_world *world,
     struct turn_state *turn = &c->turns[op->node];
     struct attempt_state *attempt = &turn->attempt;
     attempt->gate_must_close = false;
+    attempt->excused_gates = c->nodes[op->node].was_marked ? op->request->excused : 0;
     if (op->mode != 0) {
         sim_nsec last = attempt->gate_answered_at;
         if (last != 0 && c->turns[op->node].canary &&
@@ -221,7 +222,9 @@ void checker_evaluate_gates(struct sim_checker *c, const struct sim_world *world
     const struct cau_options *options = run_options(c);
     bool closed = false;
     for (uint32_t i = 0; !closed && i < options->gate_count; i++) {
-        closed = gate_must_close(c, world, cau_hook_of(options->gates[i]).kind);
+        enum cau_hook_kind kind = cau_hook_of(options->gates[i]).kind;
+        closed =
+            !(c->turns[node].attempt.excused_gates & 1u << kind) && gate_must_close(c, world, kind);
     }
     c->turns[node].attempt.gate_must_close = closed;
 }

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#define RANK_PROMOTED (UINT64_C(1) << 15) /* the bits below it are the activity */
+
 /* Returns the position of a name in a list, or the list's length if it is not there. */
 uint32_t checker_position(char *const *names, uint32_t count, const char *name)
 {
@@ -32,12 +34,13 @@ void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uin
         replica |=
             c->scenario->roles[i].promotable && !role.promoted && role.state == SIM_ROLE_RUNNING;
     }
+    c->turns[node].roles = actual.roles;
     uint64_t listed =
         checker_position(options->node_order, options->node_order_count, node_name(c, node));
     uint64_t age = options->policy.os_rolling_upgrade ? UINT32_MAX - actual.feature_set : 0;
     uint64_t activity = replica ? 0x7FFF : MIN(1 + actual.roles + actual.roles_promoted, 0x7FFF);
     c->turns[node].rank =
-        listed << 48 | age << 16 | (uint64_t)(actual.roles_promoted > 0) << 15 | activity;
+        listed << 48 | age << 16 | (actual.roles_promoted > 0 ? RANK_PROMOTED : 0) | activity;
 }
 
 static void check_site_order(struct sim_checker *c, uint32_t node)
@@ -67,11 +70,39 @@ static bool may_be_held_up(const struct sim_checker *c, uint32_t node, uint32_t 
            (!equal_votes && run_options(c)->policy.max_parallel_nodes > 1);
 }
 
+/* Returns whether the node is taken for a canary. */
+static bool check_canary_choice(struct sim_checker *c, uint32_t node)
+{
+    const struct turn_state *turn = &c->turns[node], *first = &c->turns[c->run.first_canary];
+    struct run_state *run = &c->run;
+    if (run_options(c)->policy.canary == 0 || !turn->plugins.has_updates) {
+        return false;
+    }
+    bool rival = run->canary_rank != 0 && first->site_rank == turn->site_rank &&
+                 !(turn->rank & RANK_PROMOTED) &&
+                 turn->rank / RANK_PROMOTED == run->canary_rank / RANK_PROMOTED;
+    if (rival && !c->any_marked &&
+        violates_unless(c, RULE_S65, turn->roles > first->roles,
+                        may_be_held_up(c, node, run->first_canary) ? EXEMPT_NODE_HELD_UP
+                                                                   : exempt_if_fault_since(c, 0))) {
+        checker_violation(c, c->now, "S65: %s was a canary although %s runs more",
+                          node_name(c, run->first_canary), node_name(c, node));
+    }
+    if (!run->any_turn) {
+        run->first_canary = node;
+        run->canary_rank = turn->rank;
+    }
+    return run->first_turns++ < run_options(c)->policy.canary;
+}
+
 /* At a node's first turn: has one begun to update that should have come later? */
 static void check_node_order(struct sim_checker *c, uint32_t node)
 {
     struct turn_state *turn = &c->turns[node];
     struct run_state *run = &c->run;
+    if (check_canary_choice(c, node)) {
+        turn->rank = (turn->rank & ~(RANK_PROMOTED - 1)) | 1; /* its roles do not order it */
+    }
     bool comparable = run->ahead_rank != 0 && c->turns[run->ahead].site_rank == turn->site_rank;
     if (comparable &&
         violates_unless(c, RULE_S34, turn->rank < run->ahead_rank,
@@ -149,6 +180,10 @@ void check_turn_begins(struct sim_checker *c, const struct cau_record *record)
 {
     uint32_t node = record->node;
     const struct turn_state *turn = &c->turns[node];
+    if (c->nodes[node].was_marked) {
+        c->run.last_turn = node;
+        return; /* [SPEC 10.3] */
+    }
     check_site_order(c, node);
     if (turn->rank != 0) {
         check_node_order(c, node);
@@ -161,4 +196,5 @@ void check_turn_begins(struct sim_checker *c, const struct cau_record *record)
         check_step(c, node);
     }
     c->run.last_turn = node;
+    c->run.any_turn = true;
 }

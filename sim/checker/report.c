@@ -7,8 +7,17 @@ static void check_updated(struct sim_checker *c, const struct sim_world *world, 
     const struct claim *claim = &c->turns[node].claim;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         const struct scenario_update *update = &c->scenario->updates[u];
-        if (checker_uses_plugin(c, claim->coordinator, update->plugin) &&
-            violates(c, RULE_S27, sim_world_update_offered(world, node, u))) {
+        if (!checker_uses_plugin(c, claim->coordinator, update->plugin)) {
+            continue;
+        }
+        if (policy_of(c, claim->coordinator)->rollback) {
+            if (violates(c, RULE_S64, sim_world_undo_offered(world, claim->coordinator, node, u))) {
+                checker_violation(c, claim->at, "S64: %s has succeeded but still has the update %s",
+                                  node_name(c, node), update->id);
+            }
+        } else if (violates(c, RULE_S27,
+                            sim_world_update_offered(world, node, u) &&
+                                update->appears <= c->run.began_at)) {
             checker_violation(c, claim->at, "S27: %s has succeeded but lacks the update %s",
                               node_name(c, node), update->id);
         }
@@ -27,6 +36,7 @@ static void check_success(struct sim_checker *c, const struct sim_world *world, 
         slack += NEXT_VIEW; /* no node can report the loss */
     }
     check_updated(c, world, node);
+    check_not_broken(c, world, node);
     if (actual->restart_needed) {
         flaw = "needs a restart";
     } else if (state->suspended && cau_guid_equal(state->suspended_in, c->run.id)) {

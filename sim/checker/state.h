@@ -23,6 +23,7 @@ struct node_history {
     struct cau_guid suspended_in; /* the run that suspended it last */
     struct cau_guid restarted_by; /* the owner whose restart was accepted */
     bool suspended;
+    bool was_marked;     /* when the lock was last taken */
     bool has_result;     /* since it was suspended */
     bool restarting;     /* by a run, and not yet back in the cluster */
     bool doubtful;       /* that restart had the benefit of the doubt [SPEC 5.8] */
@@ -33,6 +34,13 @@ struct node_history {
     sim_nsec installing_at;       /* its first installation in a run began */
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec lost_at;             /* last went down by nobody's order */
+};
+
+/* A bad update whose harm a run has reported, or that was rolled back. */
+struct known_harm {
+    struct cau_guid run;
+    uint32_t node; /* 1 + the node, or 0: nothing is known */
+    bool undone;
 };
 
 /* What one coordinator has reported of one node. */
@@ -90,6 +98,7 @@ struct attempt_state {
     bool failed_before_failback, failback_incomplete;
     bool restart_due; /* by the result of an installation */
     bool restarted;   /* since the last scan */
+    uint8_t excused_gates;
     bool gate_must_close, script_failed;
 };
 
@@ -116,6 +125,7 @@ struct turn_state {
     bool prepared;                 /* scanned without an error before its turn */
     bool return_unsaved;           /* a predecessor undid its drain, but did not save that */
     bool had_turn;
+    uint32_t roles;      /* before the run */
     bool had_all_clones; /* they ran there at its latest drain */
     uint8_t must_work;   /* a bit for each impairment that it did not have before a drain */
 
@@ -159,13 +169,16 @@ struct run_state {
     uint32_t lockings; /* one, and one more for each takeover or rest */
     uint32_t overdue_restarts;
     uint32_t last_turn, last_drained; /* nodes */
-    uint32_t ahead;      /* the node of the highest rank that has begun in the current site, */
-    uint64_t ahead_rank; /* and that rank */
-    uint32_t moved_back; /* 1 + a role that should have stayed where it was, or 0 */
-    uint32_t unretried;  /* 1 + a node that failed with retries left, or 0 */
+    uint32_t ahead;       /* the node of the highest rank that has begun in the current site, */
+    uint64_t ahead_rank;  /* and that rank */
+    uint32_t first_turns; /* of nodes with updates */
+    uint32_t first_canary;
+    uint64_t canary_rank; /* its rank, or 0 */
+    uint32_t moved_back;  /* 1 + a role that should have stayed where it was, or 0 */
+    uint32_t unretried;   /* 1 + a node that failed with retries left, or 0 */
     sim_nsec last_drain_at, paused_at, warned_at, moved_back_at; /* or 0 */
     bool scanning_began, needed_retries, recovery_expired;
-    bool targets_differ;
+    bool targets_differ, any_turn;
 
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */
@@ -181,7 +194,9 @@ struct sim_checker {
     struct run_state run;
     struct node_history *nodes;
     struct turn_state *turns;
-    uint32_t *claims; /* nodes whose results are still to be judged */
+    struct known_harm *harms;  /* by update */
+    struct cau_record failure; /* reported since the last event; `why` is NONE otherwise */
+    uint32_t *claims;          /* nodes whose results are still to be judged */
     struct coordinator_state *coordinators;
     struct node_report *results;  /* by coordinator, then by node */
     struct cau_quorum_node *copy; /* scratch space, */
@@ -209,7 +224,7 @@ struct sim_checker {
     uint32_t cuts;       /* routes that are cut, */
     uint32_t splits;     /* and those of them that are between nodes */
     uint32_t partitions; /* those that are between sites */
-    bool saw_two, quorum_was_lost;
+    bool any_marked, saw_two, quorum_was_lost;
 
     bool lossy;    /* messages get lost, or a node may refuse the coordinator */
     bool is_rival; /* another tool decides, not the core */
@@ -334,6 +349,14 @@ uint32_t checker_position(char *const *names, uint32_t count, const char *name);
 void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 void check_site_wait(struct sim_checker *c, const struct cau_record *record);
 void check_turn_begins(struct sim_checker *c, const struct cau_record *record);
+
+/* bad_updates.c */
+void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event);
+void checker_note_harm(struct sim_checker *c, const struct sim_world *world);
+void check_bad_update(struct sim_checker *c, const struct sim_world *world,
+                      const struct sim_event *event);
+void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 
 /* failback.c */
 void checker_note_failback(struct sim_checker *c, const struct sim_world *world,

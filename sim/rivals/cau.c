@@ -4,7 +4,7 @@
  * From its documents (Invoke-CauRun, Windows Server 2025; core/SPEC.md has the rules one by one):
  * one node at a time, fewest roles first; three retries a node; a run stops after more failed nodes
  * than a third; 15 minutes for a restart; drain, quorum guard, failback, a lock.
- * It guards no services, and never stops the cluster software for an installation.
+ * It guards no services, keeps no marks, and never stops the cluster software for an installation.
  * Assumed: nothing. What the policy says besides, node order and sites included, is not looked at,
  * only which nodes are left out of the run. */
 #include "core/caucus.h"
@@ -22,6 +22,7 @@ static int usual_policy(uint32_t node_count, struct cau_policy *ret)
     int rc = cau_options_fit(&options, node_count, &why);
     *ret = options.policy;
     ret->recover_limit_ms = 0;
+    ret->retry_suspects = true;
     ret->stop_stack = CAU_STOP_STACK_NEVER;
     ret->restart = (uint8_t)cau_options_restart(&options, false);
     cau_options_done(&options);

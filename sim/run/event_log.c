@@ -33,6 +33,7 @@ static const struct {
                                "nobody has asked Pacemaker where roles go now"},
     [SIM_ROLE_STARTED] = {"role_started", "it runs here"},
     [SIM_ROLE_STOPPED] = {"role_stopped", "it no longer runs here"},
+    [SIM_CLEANED_UP] = {"cleaned_up", "its failures were cleaned up"},
     [SIM_START_FAILED] = {"start_failed", "a role failed to start here"},
     [SIM_STACK_STOPPED] = {"stack_stopped", "the run has stopped its Pacemaker and Corosync"},
     [SIM_STACK_STARTED] = {"stack_started", "its Corosync and Pacemaker run again"},

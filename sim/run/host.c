@@ -60,6 +60,11 @@ static void on_action(void *ctx, const struct cau_action *action)
     if (watch != NULL && watch->record != NULL) {
         watch->record(watch->ctx, h->index, &action->record);
     }
+    if (action->record.canary && action->record.status == CAU_STATUS_SUCCEEDED &&
+        !h->play->options.quiet) {
+        sim_service_log_canary(&h->play->event_log.services, h->play->stage.world,
+                               action->record.node);
+    }
     if (action->record.type == CAU_REC_NODE_STATUS && action->record.node != CAU_NO_NODE) {
         sim_world_state_seen(h->play->stage.world, action->record.node, action->record.state);
     }

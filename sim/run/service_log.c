@@ -40,6 +40,22 @@ void sim_service_log_add(struct sim_service_log *log, const struct sim_world *wo
     *ARRAY_APPEND(log->entries, log->count) = *last = now;
 }
 
+void sim_service_log_canary(struct sim_service_log *log, const struct sim_world *world,
+                            uint32_t node)
+{
+    const struct scenario *s = sim_world_scenario(world);
+
+    log->has_canary = true;
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        struct sim_role_truth role;
+
+        sim_world_role(world, i, &role);
+        if (role.node == node && role.state == SIM_ROLE_RUNNING) {
+            strv_add_once(&log->on_canary, s->services[s->roles[i].service].name);
+        }
+    }
+}
+
 static bool may_stop(const struct scenario *scenario, uint32_t service)
 {
     const struct cau_options *options = &scenario->options;
@@ -79,6 +95,9 @@ int sim_service_log_write(const struct sim_service_log *log, const struct scenar
 {
     int rc = write_risks(scenario, sink);
 
+    if (rc == 0 && log->has_canary) {
+        rc = cau_service_canary_write(sink, scenario->start_ms, &log->on_canary);
+    }
     for (size_t i = 0; rc == 0 && i < log->count; i++) {
         const struct sim_service_entry *entry = &log->entries[i];
         const struct cau_service_change change = {
@@ -98,5 +117,6 @@ void sim_service_log_clear(struct sim_service_log *log)
 {
     free(log->entries);
     free(log->last);
+    strv_clear(&log->on_canary);
     *log = (struct sim_service_log){0};
 }

@@ -4,6 +4,7 @@
 #define SIM_SERVICE_LOG_H
 
 #include "core/driver/sink.h"
+#include "core/util/strv.h"
 #include "sim/world/world.h"
 
 struct sim_service_entry {
@@ -18,12 +19,18 @@ struct sim_service_log {
     struct sim_service_entry *entries;
     size_t count;
     struct sim_service_entry *last; /* by service */
+    struct strv on_canary;          /* services that a canary ran */
+    bool has_canary;
 };
 
 /* Notes the state of all services at the start, and then of one that may have changed. */
 void sim_service_log_begin(struct sim_service_log *log, const struct sim_world *world);
 void sim_service_log_add(struct sim_service_log *log, const struct sim_world *world,
                          uint32_t service);
+
+/* Notes the services on a canary that has succeeded. */
+void sim_service_log_canary(struct sim_service_log *log, const struct sim_world *world,
+                            uint32_t node);
 
 /* Returns 0, or what the sink returned. */
 int sim_service_log_write(const struct sim_service_log *log, const struct scenario *scenario,

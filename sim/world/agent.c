@@ -109,7 +109,8 @@ static bool script_says_not_now(const struct sim_world *w, const struct op *o)
 /* Does the state of the world make this kind of work fail? */
 static bool is_hindered(const struct sim_world *w, const struct op *o)
 {
-    bool full = nodes(w)[o->node].full > 0, broken = w->repository_broken > 0;
+    bool full = nodes(w)[o->node].full > 0;
+    bool broken = w->repository_broken > 0 && !sim_rolls_back(w, o->coordinator);
 
     return (o->kind == CAU_ACT_SCAN && broken) || (o->kind == CAU_ACT_STAGE && (broken || full)) ||
            (o->kind == CAU_ACT_INSTALL && full);
@@ -244,6 +245,10 @@ static void begin_script(struct sim_world *w, uint32_t op)
 
     if (o->kind == CAU_ACT_GATE && sim_gates_closed(w, o)) {
         finish(w, op, CAU_RC_REFUSED);
+        return;
+    }
+    if (o->kind == CAU_ACT_GATE && sim_gates_reject(w, o)) {
+        fail(w, op);
         return;
     }
     if (o->kind == CAU_ACT_GATE ? !sim_gates_ask_outside(w, o) : !s->present) {
@@ -433,8 +438,9 @@ void sim_agent_step(struct sim_world *w, uint32_t op)
     } else if (o->kind == CAU_ACT_SCAN) {
         double failure = w->scenario->plugins[o->plugin].scan_failure;
 
-        if (o->hindered || sim_chance_happens(&w->chance, failure, o->node, SIM_FOR_SCAN_FAILURE,
-                                              o->plugin, o->ticket)) {
+        if (o->hindered || sim_undo_is_refused(w, o) ||
+            sim_chance_happens(&w->chance, failure, o->node, SIM_FOR_SCAN_FAILURE, o->plugin,
+                               o->ticket)) {
             code = CAU_RC_FAILED;
         } else {
             sim_updates_scan(w, op);

@@ -22,6 +22,7 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .feature_set = n->feature_set,
                                    .power = n->power,
                                    .standby = n->standby,
+                                   .mark = n->mark.why,
                                    .impaired = n->impaired,
                                    .maintenance = n->maintenance,
                                    .running = n->running,

@@ -75,7 +75,7 @@ static bool has_gate(const struct sim_world *w, const struct op *o, enum cau_hoo
 
     for (uint32_t i = 0; i < options->gate_count; i++) {
         if (cau_hook_of(options->gates[i]).kind == kind) {
-            return true;
+            return (o->excused & 1u << kind) == 0;
         }
     }
     return false;
@@ -93,6 +93,19 @@ bool sim_gates_closed(const struct sim_world *w, const struct op *o)
            (has_gate(w, o, CAU_HOOK_HEALTHY) && !is_healthy(w)) ||
            (has_gate(w, o, CAU_HOOK_STORAGE) && !is_storage_whole(w)) ||
            (sim_gates_ask_outside(w, o) && w->now < w->alerts_until);
+}
+
+bool sim_gates_reject(const struct sim_world *w, const struct op *o)
+{
+    bool asked =
+        o->mode != 0 && (has_gate(w, o, CAU_HOOK_PROMETHEUS) || has_gate(w, o, CAU_HOOK_COMMAND));
+
+    for (uint32_t u = 0; asked && u < w->scenario->update_count; u++) {
+        if (w->scenario->updates[u].fails_gate && sim_world_update_harms(w, o->node, u)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void sim_gates_node_back(struct sim_world *w, uint32_t node)

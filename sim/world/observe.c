@@ -208,6 +208,9 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
         if (!coords(w)[coordinator].is_rival) {
             sim_baseline_facts(w, coordinator, ret);
         }
+        if (n->mark.why != CAU_WHY_NONE && !coords(w)[coordinator].is_rival) {
+            sim_marks_facts(w, coordinator, ret);
+        }
     }
     if (reachable) {
         ret->boot_id = n->boot_id;

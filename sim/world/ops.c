@@ -134,6 +134,9 @@ static uint32_t op_new(struct sim_world *w, uint32_t coordinator, const struct c
                      .mode = a->mode,
                      .hold = a->hold,
                      .others_out = a->others_out,
+                     .clear_failures = a->clear_failures,
+                     .has_marks = a->mark_count > 0 && !coords(w)[coordinator].is_rival,
+                     .excused = a->excused,
                      .state = OP_TRAVEL};
     *first = op;
     memset(sim_op_outcomes(w, op), LEFT_OUT, w->scenario->update_count);
@@ -214,6 +217,7 @@ void sim_world_submit(struct sim_world *w, uint32_t coordinator, const struct ca
     }
     if (a->kind == CAU_ACT_LOCK_WRITE) {
         o->slot = sim_store_keep(w, coordinator, a);
+        sim_marks_submit(w, coordinator, a);
     }
     o->answered = silent;
     if (!silent) {
@@ -308,6 +312,9 @@ static uint32_t list_updates(struct sim_world *w, uint32_t op)
             .long_restart_hint = s->long_restart_hint,
             .feature_set = s->feature_set != 0,
             .cluster_stack = s->cluster_stack};
+        if (w->marked_nodes > 0 && how == OFFERED) {
+            sim_marks_flag(w, o->node, u, &updates(w)[count - 1]);
+        }
     }
     return count;
 }

@@ -183,6 +183,7 @@ bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, ui
 /* At the end of a start. A failure bans the service from the node until sim_failures_clear. */
 bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);
 void sim_failures_clear(struct sim_world *w, uint32_t node);
+void sim_failures_clean_up(struct sim_world *w, uint32_t node); /* likewise, while it runs */
 
 /* promotion.c */
 void sim_promotion_init(struct sim_world *w);
@@ -210,6 +211,8 @@ bool sim_primary_is_held(const struct sim_world *w, uint32_t primary);
 /* capabilities.c */
 void sim_impair(struct sim_world *w, uint32_t node, enum scenario_impairment kind, sim_nsec length);
 void sim_impairment_ended(struct sim_world *w, uint32_t node);
+void sim_impairment_lift(struct sim_world *w, uint32_t node, enum scenario_impairment kind);
+void sim_capability_evidence(const struct sim_world *w, struct cau_node_facts *facts);
 /* Adds what a node with a note lacks. */
 void sim_capability_facts(const struct sim_world *w, struct cau_node_facts *facts);
 
@@ -234,6 +237,8 @@ void sim_baseline_touch_all(struct sim_world *w); /* a node has left service, or
 /* Fills the guard's row of a service, except for `planned`. */
 void sim_baseline_describe(struct sim_world *w, uint32_t coordinator, uint32_t service,
                            struct cau_service *ret);
+/* The node's enum cau_instance of a service that has just been described. */
+uint8_t sim_baseline_instance(const struct sim_world *w, uint32_t service, uint32_t node);
 /* The node's note on a service in the coordinator's run, or NULL. */
 const struct cau_service_note *sim_baseline_note(const struct sim_world *w, uint32_t coordinator,
                                                  uint32_t service, uint32_t node);
@@ -262,6 +267,39 @@ sim_nsec sim_updates_next(struct sim_world *w, uint32_t op);
 void sim_updates_installed(struct sim_world *w, uint32_t op); /* the current one ended */
 /* Has an installation failed there that is not made good yet? */
 bool sim_updates_half_done(const struct sim_world *w, uint32_t node);
+
+/* versions.c */
+static inline bool sim_rolls_back(const struct sim_world *w, uint32_t coordinator)
+{
+    return w->scenario->coordinators[coordinator].options.policy.rollback;
+}
+/* A short name for a run; never 0. */
+static inline uint32_t sim_run_tag(struct cau_guid run)
+{
+    return (uint32_t)run.lo | 1;
+}
+static inline uint8_t *sim_have_of(const struct sim_world *w, uint32_t node)
+{
+    return have(w) + (size_t)node * w->scenario->update_count;
+}
+static inline uint32_t *sim_installed_in(const struct sim_world *w, uint32_t node)
+{
+    return installed_in(w) + (size_t)node * w->scenario->update_count;
+}
+/* The operation has installed the update, or undone it. */
+void sim_version_change(struct sim_world *w, const struct op *o, uint32_t update);
+/* Is it the scan of a rollback that cannot undo everything? */
+bool sim_undo_is_refused(const struct sim_world *w, const struct op *o);
+
+/* marks.c */
+void sim_marks_init(struct sim_world *w);
+/* Keeps the changes of a lock write until sim_marks_apply(), when the store accepts it. */
+void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
+void sim_marks_apply(struct sim_world *w, uint32_t coordinator);
+/* Sets `suspect` and `undone` of an update that the node is offered. */
+void sim_marks_flag(const struct sim_world *w, uint32_t node, uint32_t update,
+                    struct cau_update *ret);
+void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret);
 
 /* agent.c */
 void sim_agent_arrives(struct sim_world *w, uint32_t op);
@@ -326,6 +364,7 @@ void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_
 /* gates.c */
 bool sim_gates_ask_outside(const struct sim_world *w, const struct op *o);
 bool sim_gates_closed(const struct sim_world *w, const struct op *o);
+bool sim_gates_reject(const struct sim_world *w, const struct op *o); /* for a bad update */
 void sim_gates_node_back(struct sim_world *w, uint32_t node);
 
 /* ---- wish.c: roles that wait for a node ---- */

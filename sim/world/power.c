@@ -120,6 +120,7 @@ void sim_power_boot(struct sim_world *w, uint32_t node)
         sim_fault_bites(w, FAULT_SLOW_BOOT, node);
     }
     n->kernel_failed = n->bad_kernel;
+    n->fell_back |= n->bad_kernel;
     n->bad_kernel = false;
     takes = sim_later(takes, n->kernel_failed ? takes : 0);
     takes = sim_later(takes, n->slow);

@@ -256,6 +256,9 @@ static void lock_write(struct sim_world *w, uint32_t op)
                                      .code = o->kind});
     write_all(w, o->contact, &value);
     sim_baseline_lock_written(w, o);
+    if (o->has_marks) {
+        sim_marks_apply(w, o->coordinator);
+    }
     sim_op_finish(w, op, CAU_RC_OK);
     tell(w);
 }

@@ -89,6 +89,13 @@ struct role_queue { /* see wish.c */
     uint32_t first, last, count;
 };
 
+/* A node's mark, or a coordinator's change of it. Runs are named by sim_run_tag(). */
+struct mark {
+    uint32_t run, service;
+    uint8_t why, checks;
+    bool changed;
+};
+
 struct node {
     struct role_queue queues[2];
     uint32_t last_role; /* if it has a first one */
@@ -112,7 +119,11 @@ struct node {
     uint32_t feature_next; /* installed: as it will run after the next start */
     uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
         timer_repair, timer_impaired;
-    uint32_t holds; /* its replicas for which a primary is held */
+    uint32_t holds;    /* its replicas for which a primary is held */
+    uint32_t last_run; /* that installed something on it */
+    struct mark mark;
+    bool as_given;  /* the scenario's mark_state still holds */
+    bool fell_back; /* its newest kernel has failed to boot */
     uint32_t draws[SIM_PURPOSES];
     struct sim_answer answers[SIM_QUESTIONS];
     uint8_t power, standby;
@@ -259,6 +270,8 @@ struct op {
     uint8_t boot, soft; /* RESTART: what it began */
     uint8_t hold;       /* these two as in cau_action */
     bool others_out;
+    bool clear_failures, has_marks;
+    uint8_t excused;
     bool cancel, answered;
     bool stack_stopped; /* INSTALL: by this operation, which starts it again */
     bool hindered;      /* a full disk or a broken repository: this piece of work fails */
@@ -268,6 +281,7 @@ struct op {
 enum { LEFT_OUT, TO_DO, DONE_OK, DONE_FAILED, DONE_CANCELED, OFFERED };
 
 struct coord {
+    uint32_t run;         /* of its latest lock write */
     cau_msec clock_start; /* its clock at the world's moment 0 */
     uint64_t looked;      /* stamp of the last sample; 0: take all facts anew */
     uint64_t asked_of;    /* the state of the membership that the observers were chosen in, or 0 */
@@ -330,10 +344,11 @@ struct sim_world {
         at_outside, at_offers, at_least_offers, at_replicas, at_slots, at_blobs, at_roles,
         at_restless, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
-        at_fault_nodes, at_asked, at_sites, at_have, at_tries, at_scans, at_updates, at_scratch,
-        at_left, at_ids, at_services, at_promotable, at_affected, at_compared, at_stranded,
-        at_supposed, at_noted_services, at_noted_nodes, at_noted_counts, at_noted_hosts,
-        at_described, at_hosts, at_instances, at_planned_hosts, at_failures, at_summary;
+        at_fault_nodes, at_asked, at_sites, at_mark_changes, at_installed_in, at_withdrawn_at,
+        at_have, at_tries, at_scans, at_updates, at_scratch, at_left, at_ids, at_services,
+        at_promotable, at_affected, at_compared, at_stranded, at_supposed, at_noted_services,
+        at_noted_nodes, at_noted_counts, at_noted_hosts, at_described, at_hosts, at_instances,
+        at_planned_hosts, at_failures, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -363,6 +378,7 @@ struct sim_world {
     uint32_t counted_services; /* rows of noted_counts */
     uint32_t roles_nowhere;    /* OFF or LOST */
     uint32_t roles_queued;
+    uint32_t marked_nodes;
     bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
 };
 
@@ -424,11 +440,14 @@ TABLE(touched, uint64_t)  /* per coordinator, a set of nodes: facts to be taken 
 TABLE(taken, uint64_t)    /* taken, and not yet compared with what it knows; */
 TABLE(unmarked, uint64_t) /* lock_mark to be taken at the next look at the whole */
 TABLE(faults, struct fault_truth)
-TABLE(fault_nodes, uint32_t) /* one count per (fault, node): occurrences drawn */
-TABLE(sites, uint32_t)       /* lowest site that each is connected with */
-TABLE(have, uint8_t)         /* per (node, update): HAVE_* */
-TABLE(tries, uint32_t)       /* per (node, update): installations; then stagings */
-TABLE(scans, uint32_t)       /* per (node, plug-in) */
+TABLE(fault_nodes, uint32_t)     /* one count per (fault, node): occurrences drawn */
+TABLE(sites, uint32_t)           /* lowest site that each is connected with */
+TABLE(mark_changes, struct mark) /* per (coordinator, node): of its latest lock write */
+TABLE(installed_in, uint32_t)    /* per (node, update): the run */
+TABLE(withdrawn_at, sim_nsec)    /* per update: when a later version appears, or SIM_NEVER */
+TABLE(have, uint8_t)             /* per (node, update): HAVE_* */
+TABLE(tries, uint32_t)           /* per (node, update): installations; then stagings */
+TABLE(scans, uint32_t)           /* per (node, plug-in) */
 TABLE(updates, struct cau_update)
 TABLE(scratch, uint32_t) /* six numbers per node, one per site */
 TABLE(left, uint32_t)
@@ -487,7 +506,16 @@ static inline uint32_t sim_role_followed(const struct sim_world *w, uint32_t rol
                : NONE;
 }
 
-enum { HAVE_STAGED = 1, HAVE_INSTALLED = 2, HAVE_WANTED = 4, HAVE_HALF = 8 /* installed */ };
+enum {
+    HAVE_STAGED = 1,
+    HAVE_INSTALLED = 2,
+    HAVE_WANTED = 4,
+    HAVE_HALF = 8,          /* installed */
+    HAVE_SUSPECT = 16,      /* of the node's mark */
+    HAVE_REPLACED = 32,     /* a later version is installed */
+    HAVE_DAMAGE = 64,       /* it was rolled back, and its harm stays */
+    HAVE_NO_WAY_BACK = 128, /* it cannot be rolled back */
+};
 
 #include "sim/world/parts.h"
 

@@ -30,6 +30,12 @@ void sim_updates_init(struct sim_world *w)
         const struct scenario_update *up = &s->updates[u];
 
         ids(w)[u] = scenario_update_id(up->id);
+        withdrawn_at(w)[u] = SIM_NEVER;
+        for (uint32_t i = 0; i < up->replace_count; i++) {
+            sim_nsec *at = &withdrawn_at(w)[up->replaces[i]];
+
+            *at = up->appears < *at ? up->appears : *at;
+        }
         for (uint32_t n = 0; up->node_count == 0 && n < s->node_count; n++) {
             have(w)[row(w, n) + u] |= HAVE_WANTED;
         }
@@ -44,14 +50,14 @@ bool sim_update_offered(const struct sim_world *w, uint32_t node, uint32_t updat
     const struct scenario_update *s = &w->scenario->updates[update];
     const uint8_t *mine = have(w) + row(w, node);
 
-    if (!(mine[update] & HAVE_WANTED)) {
+    if (!(mine[update] & HAVE_WANTED) || w->now < s->appears || w->now >= withdrawn_at(w)[update]) {
         return false;
     }
     if ((mine[update] & HAVE_INSTALLED) && s->fate != FATE_LOOPS) {
         return false;
     }
     for (uint32_t i = 0; i < s->requires_count; i++) {
-        if (!(mine[s->requires[i]] & HAVE_INSTALLED)) {
+        if (!(mine[s->requires[i]] & (HAVE_INSTALLED | HAVE_REPLACED))) {
             return false;
         }
     }
@@ -61,7 +67,9 @@ bool sim_update_offered(const struct sim_world *w, uint32_t node, uint32_t updat
 static bool mine(const struct sim_world *w, const struct op *o, uint32_t update)
 {
     return w->scenario->updates[update].plugin == o->plugin &&
-           sim_update_offered(w, o->node, update);
+           (sim_rolls_back(w, o->coordinator)
+                ? sim_world_undo_offered(w, o->coordinator, o->node, update)
+                : sim_update_offered(w, o->node, update));
 }
 
 void sim_updates_scan(struct sim_world *w, uint32_t op)
@@ -165,14 +173,10 @@ void sim_updates_installed(struct sim_world *w, uint32_t op)
     o->current = NONE;
     *flags = (uint8_t)(well ? *flags & ~HAVE_HALF : *flags | HAVE_HALF);
     if (well) {
-        *flags |= HAVE_INSTALLED;
-        sim_impair(w, o->node, w->scenario->updates[u].impairs,
-                   w->scenario->updates[u].impairs_for);
+        sim_version_change(w, o, u);
         if (w->scenario->updates[u].feature_set > nodes(w)[o->node].feature_next) {
             nodes(w)[o->node].feature_next = w->scenario->updates[u].feature_set;
         }
-        nodes(w)[o->node].killed |= w->scenario->updates[u].fate == FATE_KILLS;
-        nodes(w)[o->node].bad_kernel |= w->scenario->updates[u].fate == FATE_FALLS_BACK;
         if (w->scenario->updates[u].restart) {
             nodes(w)[o->node].restart_needed = true;
             nodes(w)[o->node].firmware_needed |= w->scenario->updates[u].firmware;

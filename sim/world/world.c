@@ -13,6 +13,17 @@ static size_t reserve(size_t *size, size_t count, size_t each)
     return at;
 }
 
+static void lay_out_updates(struct sim_world *w, const struct scenario *s, size_t *size)
+{
+    size_t n = s->node_count, u = s->update_count;
+
+    w->at_have = reserve(size, n * u, sizeof(uint8_t));
+    w->at_tries = reserve(size, 2 * n * u, sizeof(uint32_t));
+    w->at_installed_in = reserve(size, n * u, sizeof(uint32_t));
+    w->at_withdrawn_at = reserve(size, u, sizeof(sim_nsec));
+    w->at_mark_changes = reserve(size, s->coordinator_count * n, sizeof(struct mark));
+}
+
 static void lay_out_services(struct sim_world *w, const struct scenario *s, size_t *size)
 {
     size_t n = s->node_count, all = s->service_count, counted = 0;
@@ -89,8 +100,7 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_fault_nodes = reserve(&size, f * (n + 1), sizeof(uint32_t));
     w->at_asked = reserve(&size, s->request_count, sizeof(bool));
     w->at_sites = reserve(&size, s->site_count, sizeof(uint32_t));
-    w->at_have = reserve(&size, n * u, sizeof(uint8_t));
-    w->at_tries = reserve(&size, 2 * n * u, sizeof(uint32_t));
+    lay_out_updates(w, s, &size);
     w->at_scans = reserve(&size, n * s->plugin_count, sizeof(uint32_t));
     w->at_updates = reserve(&size, u, sizeof(struct cau_update));
     w->at_scratch = reserve(&size, 6 * n + s->site_count, sizeof(uint32_t));
@@ -186,6 +196,7 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     sim_faults_init(w);
     sim_member_start_all(w);
     sim_updates_init(w);
+    sim_marks_init(w);
     sim_placement_init(w);
     sim_baseline_init(w);
     sim_roles_init(w);
@@ -531,6 +542,10 @@ void sim_world_started(struct sim_world *w, uint32_t coordinator)
     sim_happen(w, (struct sim_event){.kind = SIM_COORDINATOR_STARTED,
                                      .node = w->scenario->coordinators[coordinator].node,
                                      .coordinator = coordinator});
+    for (uint32_t n = 0;
+         w->scenario->coordinators[coordinator].cleanup && n < w->scenario->node_count; n++) {
+        sim_failures_clean_up(w, n);
+    }
     sim_observe_whole(w, coordinator);
 }
 

@@ -57,6 +57,7 @@ enum sim_event_kind {
     SIM_STACK_STOPPED,        /* for an installation; owner, epoch */
     SIM_STACK_STARTED,        /* after it, with its result as code; it may yet be shut out */
     SIM_FAILBACK,   /* roles that are away are drawn to `node`; value = enum cau_failback */
+    SIM_CLEANED_UP, /* the failures on `node` are no longer on record */
     SIM_EVENTS = 64 /* no number reaches it */
 };
 
@@ -194,6 +195,7 @@ struct sim_node_truth {
     uint32_t feature_set; /* of the cluster software as it runs, or would run next */
     uint8_t power;        /* enum sim_power */
     uint8_t standby;      /* enum cau_standby */
+    uint8_t mark;         /* enum cau_reason */
     uint8_t impaired;     /* a bit per enum scenario_impairment */
     bool maintenance;
     bool running; /* the cluster stack runs and answers */
@@ -251,6 +253,11 @@ bool sim_world_survives(const struct sim_world *world, uint32_t node, const bool
 /* The lock in the best partition; false when none is quorate. */
 bool sim_world_lock(const struct sim_world *world, struct cau_lock *ret);
 bool sim_world_update_installed(const struct sim_world *world, uint32_t node, uint32_t update);
+/* Does the node suffer from whatever is wrong with the update? */
+bool sim_world_update_harms(const struct sim_world *world, uint32_t node, uint32_t update);
+/* Would this coordinator's rollback undo it there? */
+bool sim_world_undo_offered(const struct sim_world *world, uint32_t coordinator, uint32_t node,
+                            uint32_t update);
 /* Would a scan find it now? */
 bool sim_world_update_offered(const struct sim_world *world, uint32_t node, uint32_t update);
 /* The last answer that the gates or the pre script gave on a node, whether or not it arrived. */

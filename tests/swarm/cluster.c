@@ -181,6 +181,7 @@ static const struct row policy_rows[] = {
     {12, "stop_cluster_stack", "'Auto'|'Always'|'Always'|'Never'"},
     {50, "not_now_windows", "<0-3>"},
     {40, "min_spare_votes", "1|1|2|#"},
+    {5, "keep_old_packages", "false"},
     {0},
 };
 
@@ -230,6 +231,7 @@ struct draft {
     unsigned
         density; /* percent of the rows' chances: some clusters are plain, some full of quirks */
     bool services, elects_late, tolerant;
+    bool nights;       /* a bad update, and the runs that follow it */
     char earlier[256]; /* the directory of a made-up earlier run, or "" */
 };
 
@@ -404,6 +406,15 @@ static void put_updates(struct draft *d)
             put_rows(d, update_rows, false);
         }
     }
+    if (d->nights) {
+        put(d, "},{'id':'app2',");
+        put(d, d->services && chance(&d->dice, 70)
+                   ? "'breaks':['db']|'breaks':['web']|'breaks':['pair']|'breaks':['r1']"
+                   : "'fails_gate':true|'fate':'falls_back','restart':true|"
+                     "'fate':'kills','restart':true|'impairs':'units'");
+        put(d, "||||,'undo':'unavailable'|,'undo':'stays_broken'");
+        put(d, "|},{'id':'app3','replaces':['app2'],'restart':true,'appears':'<10-40>h'");
+    }
     put(d, "}]");
 }
 
@@ -490,7 +501,14 @@ static void put_coordinators(struct draft *d)
     put_rows(d, d->theme->coordinator, false);
     put(d, ",");
     put(d,
-        on_node ? "'node':'@'},{'name':'c2','start':'30s','takeover':'expired'}]" : "'site':'$'}]");
+        on_node ? "'node':'@'},{'name':'c2','start':'30s','takeover':'expired'}" : "'site':'$'}");
+    for (unsigned i = 1; d->nights && i <= SWARM_LATER_RUNS; i++) {
+        fprintf(d->file, ",{\"name\":\"night%u\",\"start\":\"%uh\"", i, 12 * i);
+        put(d, "|,'cleanup':true");
+        put(d, "}|}|}|}|}|,'policy':{'rollback':true}}|,'policy':{'rollback':true}}|"
+               ",'policy':{'retry_suspects':true}}");
+    }
+    put(d, "]");
 }
 
 static char *draft(struct draft *d, uint64_t number)
@@ -535,6 +553,7 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
     char *why = NULL;
     d.nodes = sizes[roll(&d.dice) % (sizeof sizes / sizeof sizes[0])];
     d.tolerant = d.nodes >= 7 && chance(&d.dice, 30);
+    d.nights = number % 8 == 7;
     d.theme = !d.tolerant && chance(&d.dice, 25)
                   ? &themes[roll(&d.dice) % (sizeof themes / sizeof themes[0])]
                   : &no_theme;

@@ -4,7 +4,8 @@
 
 #include "scenarios/format/scenario.h"
 
-#define SWARM_NODES_MAX 8u
+#define SWARM_LATER_RUNS 3 /* after a bad update, in some clusters */
+#define SWARM_NODES_MAX  8u
 
 /* The same one for the same number. It has no requests or faults but what its policy needs. */
 struct scenario *swarm_cluster(uint64_t number);

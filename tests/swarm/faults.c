@@ -197,7 +197,8 @@ static void add_fault(struct scenario *s, struct placed *p, uint32_t coordinator
 static struct scenario_coordinator *add_coordinator(struct scenario *s, const struct placed *p,
                                                     sim_nsec start)
 {
-    static char names[][3] = {"c1", "c2", "c3", "c4", "c5", "c6", "c7", "c8"};
+    static char names[SWARM_COORDINATORS_MAX][4] = {"c1", "c2", "c3", "c4",  "c5", "c6",
+                                                    "c7", "c8", "c9", "c10", "c11"};
     struct scenario_coordinator *c = &s->coordinators[s->coordinator_count];
     *c = (struct scenario_coordinator){.name = names[s->coordinator_count++],
                                        .node = CAU_NO_NODE,
@@ -219,6 +220,7 @@ static uint32_t add_successor(struct scenario *s, const struct placed *p, uint32
         return before;
     }
     struct scenario_coordinator *c = add_coordinator(s, p, start);
+    c->options = old->options;
     if (p->successor == SUCCESSOR_JOURNAL && old->node == CAU_NO_NODE && old->start < p->at) {
         c->resumes = true;
         c->predecessor = before;
@@ -228,6 +230,7 @@ static uint32_t add_successor(struct scenario *s, const struct placed *p, uint32
     } else if (p->successor == SUCCESSOR_AFTER_EXPIRY) {
         c->takeover = CAU_TAKEOVER_EXPIRED;
     } else if (p->successor == SUCCESSOR_RECOVERY) {
+        c->options = s->options;
         c->options.force_recovery = true;
         c->options.policy.clear_corrupt_reports = p->node_count == 1 && p->nodes[0] % 2 == 0;
         add_coordinator(s, p, start + MINUTE);
@@ -254,6 +257,12 @@ void placement_apply(struct placement *placement, const struct scenario *cluster
     }
     for (uint32_t i = 0; i < placement->count; i++) {
         struct placed *p = &placement->list[i];
+        for (uint32_t c = 1; c < cluster->coordinator_count; c++) { /* a later night's run */
+            sim_nsec start = s->coordinators[c].start;
+            if (start > MINUTE && start <= p->at && start > s->coordinators[coordinator].start) {
+                coordinator = c;
+            }
+        }
         if (p->kind == PLACED_STOP) {
             add_request(s, p->at, CAU_REQUEST_STOP);
         } else if (p->kind == PLACED_PAUSE) {

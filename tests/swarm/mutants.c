@@ -55,6 +55,7 @@ WITH_PLAN(always_live, plan.plugins[0].live = plan.plugins[1].live = true)
 WITH_PLAN(one_plugin, plan.plugin_count = 1)
 WITH_PLAN(no_site_order, nodes[0].site_order = CAU_UNORDERED)
 WITH_PLAN(first_node_first, nodes[0].order = 0)
+WITH_PLAN(retries_suspects, plan.policy.retry_suspects = true)
 WITH_PLAN(no_step, plan.policy.step = false)
 WITH_PLAN(other_failback, plan.policy.failback = CAU_FAILBACK_IMMEDIATE)
 WITH_PLAN(parallel_plugins, plan.policy.run_plugins_serially = false)
@@ -381,6 +382,7 @@ const struct mutant mutants[] = {
     {"takes the last spare", "S59", init, step_no_spare, false},
     {"blind to SBD disks", "S60", init, step_no_sbd_lost, false},
     {"passes every dry run", "S61", init, step_no_refusal, false},
+    {"forgets what broke a node", "S63", init_retries_suspects, step, false},
     {"does not poll for lost results", "L7", init, step_never_polls, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];
@@ -395,5 +397,6 @@ struct cau_decider_ops mutant_decider(const struct mutant *mutant)
                                     .deadline = deadline,
                                     .status = status,
                                     .progress = progress,
+                                    .marks = cau_decider_core.marks,
                                     .digest = digest};
 }

@@ -61,14 +61,15 @@ int cau_service_note_write(struct cau_sink *sink, cau_msec at, const char *messa
     return sink->write(sink, line.data, line.size);
 }
 
-int cau_service_holds_write(struct cau_sink *sink, cau_msec at, const struct strv *messages)
+static int write_list(struct cau_sink *sink, cau_msec at, const char *key,
+                      const struct strv *messages)
 {
     char time[32];
     CAU_TEXT(line);
     struct json_writer json = {.out = &line, .layout = JSON_COMPACT};
     json_begin_object(&json, NULL);
     json_put_string(&json, "Timestamp", cau_word_time(at, time));
-    json_begin_array(&json, CAU_PRIMARY_HELD);
+    json_begin_array(&json, key);
     for (uint32_t i = 0; i < messages->count; i++) {
         json_put_string(&json, NULL, messages->list[i]);
     }
@@ -76,6 +77,27 @@ int cau_service_holds_write(struct cau_sink *sink, cau_msec at, const struct str
     json_end(&json);
     cau_text_say(&line, "\n");
     return sink->write(sink, line.data, line.size);
+}
+
+int cau_service_holds_write(struct cau_sink *sink, cau_msec at, const struct strv *messages)
+{
+    return write_list(sink, at, CAU_PRIMARY_HELD, messages);
+}
+
+int cau_service_canary_write(struct cau_sink *sink, cau_msec at, const struct strv *services)
+{
+    return write_list(sink, at, "CanaryRuns", services);
+}
+
+static void parse_canary(struct cau_service_log *log, const cJSON *line)
+{
+    const cJSON *services = json_get_array(line, "CanaryRuns");
+    log->has_canary |= services != NULL;
+    JSON_FOR_EACH (service, services) {
+        if (cJSON_IsString(service)) {
+            strv_add_once(&log->on_canary, service->valuestring);
+        }
+    }
 }
 
 static void parse_holds(struct cau_service_log *log, const cJSON *line)
@@ -145,6 +167,7 @@ void cau_service_log_parse(struct cau_service_log *ret, const char *text)
             strv_add_once(&ret->notes, note);
         }
         parse_holds(ret, line);
+        parse_canary(ret, line);
         if (!parse_change(line, &change)) {
             continue;
         }
@@ -166,6 +189,7 @@ void cau_service_log_clear(struct cau_service_log *log)
 {
     free(log->changes);
     strv_clear(&log->notes);
+    strv_clear(&log->on_canary);
     strv_clear(&log->holds);
     cJSON_Delete(log->lines);
     *log = (struct cau_service_log){0};

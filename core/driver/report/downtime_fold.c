@@ -362,6 +362,23 @@ static void add_notes(cJSON *result, const char *id, const struct strv *messages
     }
 }
 
+static void add_canary_note(cJSON *result, const struct cau_service_log *log)
+{
+    STRV untried = {0}, messages = {0};
+    for (size_t i = 0; log->has_canary && i < log->count; i++) {
+        const struct cau_service_change *change = &log->changes[i];
+        if (change->operation == NULL && change->state >= CAU_SERVICE_UP &&
+            !strv_contains(&log->on_canary, change->service)) {
+            strv_add_once(&untried, change->service);
+        }
+    }
+    if (untried.count > 0) {
+        CAU_OWNED char *names = strv_join(&untried, ", ");
+        strv_addf(&messages, "no canary ran these services with the updates: %s", names);
+        add_notes(result, CAU_NOT_ON_CANARY, &messages);
+    }
+}
+
 void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
                        const char *forecast)
 {
@@ -372,6 +389,7 @@ void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *ser
     }
     add_notes(result, CAU_SERVICE_MOVED, &log.notes);
     add_notes(result, CAU_PRIMARY_HELD, &log.holds);
+    add_canary_note(result, &log);
     cau_msec latest = NONE;
     for (size_t i = 0; i < log.count; i++) {
         latest = cau_msec_max(latest, log.changes[i].at);

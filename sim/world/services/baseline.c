@@ -204,6 +204,16 @@ void sim_baseline_describe(struct sim_world *w, uint32_t coordinator, uint32_t s
     }
 }
 
+uint8_t sim_baseline_instance(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    const struct role *role = &roles(w)[w->scenario->services[service].roles[0]];
+
+    if (services(w)[service].row != NONE) {
+        return instances_of(w, service)[node];
+    }
+    return services(w)[service].now.running > 0 && role->node == node ? CAU_INSTANCE_RUNNING : 0;
+}
+
 /* A node in maintenance keeps its instances. */
 static bool is_in_service(const struct sim_world *w, uint32_t node)
 {
@@ -309,6 +319,11 @@ void sim_baseline_touch(struct sim_world *w, uint32_t service)
         sim_set_add(compared(w), service);
     } else {
         sim_set_drop(compared(w), service);
+    }
+    for (uint32_t n = 0; w->marked_nodes > 0 && n < all; n++) {
+        if (nodes(w)[n].mark.why != CAU_WHY_NONE) {
+            sim_touch(w, n);
+        }
     }
     for (uint32_t n = 0; services(w)[service].noted > 0 && (n = sim_set_next(set, all, n)) < all;
          n++) {

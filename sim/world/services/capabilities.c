@@ -2,6 +2,8 @@
  * [SPEC 9.11]. */
 #include "sim/world/truth.h"
 
+#include "core/services/evidence.h"
+
 static void update_impairments(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
@@ -41,6 +43,14 @@ void sim_impair(struct sim_world *w, uint32_t node, enum scenario_impairment kin
     }
 }
 
+void sim_impairment_lift(struct sim_world *w, uint32_t node, enum scenario_impairment kind)
+{
+    if (kind != IMPAIRED_NONE && kind != w->scenario->nodes[node].impaired) {
+        nodes(w)[node].impaired_until[kind] = 0;
+        update_impairments(w, node);
+    }
+}
+
 /* The id of the first service that the node's constraints allow, or 0. */
 static uint32_t first_hosted_service(const struct scenario *s, uint32_t node)
 {
@@ -56,6 +66,12 @@ static uint32_t first_hosted_service(const struct scenario *s, uint32_t node)
     return 0;
 }
 
+static const enum scenario_impairment causes[CAU_CAPABILITIES] = {
+    [CAU_CAN_RUN_ALONE] = IMPAIRED_SECOND_COPY, [CAU_CAN_READ_SBD] = IMPAIRED_SBD_DISK,
+    [CAU_CAN_FENCE] = IMPAIRED_FENCING,         [CAU_CAN_USE_QDEVICE] = IMPAIRED_QDEVICE,
+    [CAU_CAN_RUN_UNITS] = IMPAIRED_UNITS,       [CAU_CAN_HOST] = IMPAIRED_HOSTING,
+};
+
 static enum cau_fact fact_of(uint8_t impaired, enum scenario_impairment kind)
 {
     return impaired & 1u << kind ? CAU_FACT_BAD : CAU_FACT_GOOD;
@@ -63,11 +79,6 @@ static enum cau_fact fact_of(uint8_t impaired, enum scenario_impairment kind)
 
 void sim_capability_facts(const struct sim_world *w, struct cau_node_facts *facts)
 {
-    static const enum scenario_impairment causes[CAU_CAPABILITIES] = {
-        [CAU_CAN_RUN_ALONE] = IMPAIRED_SECOND_COPY, [CAU_CAN_READ_SBD] = IMPAIRED_SBD_DISK,
-        [CAU_CAN_FENCE] = IMPAIRED_FENCING,         [CAU_CAN_USE_QDEVICE] = IMPAIRED_QDEVICE,
-        [CAU_CAN_RUN_UNITS] = IMPAIRED_UNITS,       [CAU_CAN_HOST] = IMPAIRED_HOSTING,
-    };
     const struct node *n = &nodes(w)[facts->node];
     uint32_t service = first_hosted_service(w->scenario, facts->node);
 
@@ -79,5 +90,12 @@ void sim_capability_facts(const struct sim_world *w, struct cau_node_facts *fact
             cau_facts_add_capability(facts, i, names_service ? service : 0,
                                      fact_of(n->noted_impaired, causes[i]), now);
         }
+    }
+}
+
+void sim_capability_evidence(const struct sim_world *w, struct cau_node_facts *facts)
+{
+    for (enum cau_capability i = 0; i < CAU_CAPABILITIES; i++) {
+        cau_evidence_add_capability(facts, i, fact_of(nodes(w)[facts->node].impaired, causes[i]));
     }
 }

@@ -151,7 +151,7 @@ static bool is_broken_on(const struct sim_world *w, uint32_t service, uint32_t n
         const struct scenario_update *update = &w->scenario->updates[u];
 
         for (uint32_t i = 0; i < update->break_count; i++) {
-            if (update->breaks[i] == service && sim_world_update_installed(w, node, u)) {
+            if (update->breaks[i] == service && sim_world_update_harms(w, node, u)) {
                 return true;
             }
         }
@@ -184,4 +184,15 @@ void sim_failures_clear(struct sim_world *w, uint32_t node)
         sim_failures_of(w, node)[i] &= (uint8_t)~START_FAILED;
     }
     nodes(w)[node].has_failures = false;
+}
+
+void sim_failures_clean_up(struct sim_world *w, uint32_t node)
+{
+    if (nodes(w)[node].has_failures) {
+        sim_failures_clear(w, node);
+        w->membership++; /* roles may go elsewhere now */
+        sim_roles_disturb(w, node);
+        sim_touch(w, node);
+        sim_happen_node(w, SIM_CLEANED_UP, node, 0);
+    }
 }

@@ -1,0 +1,123 @@
+/* What marks forbid, and whether a marked node is shown to work [SPEC 10.2 to 10.4]. Nothing here
+ * changes the state. */
+#include "core/guard/guard.h"
+
+bool cau_marks_enforced(const struct cau_core *core)
+{
+    return !core->plan.policy.retry_suspects && !core->plan.policy.rollback;
+}
+
+/* Does another node have a mark with a reason other than `ignored`? */
+static bool other_is_marked(const struct cau_core *core, const struct cau_node *node,
+                            enum cau_reason ignored)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        uint8_t why = cau_mark_of(other).why;
+        if (other != node && why != CAU_WHY_NONE && why != ignored) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_offered(const struct cau_core *core, const struct cau_node *node,
+                       enum cau_reason ignored)
+{
+    bool suspect = false, undone = false;
+    if (!core->suspect_offered || !cau_marks_enforced(core)) {
+        return false;
+    }
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        suspect |= row->offered && row->suspect;
+        undone |= row->offered && row->undone;
+    }
+    /* The scans of a dry run do not know which marks it would clear. */
+    bool by_scan =
+        ignored == CAU_WHY_NONE && !(core->plan.mode == CAU_MODE_WHAT_IF && node->local.rescan_due);
+    return undone || (suspect && (by_scan || other_is_marked(core, node, ignored)));
+}
+
+bool cau_suspect_is_offered(const struct cau_core *core, const struct cau_node *node)
+{
+    return is_offered(core, node, CAU_WHY_NONE);
+}
+
+bool cau_suspect_blocks(const struct cau_core *core, const struct cau_node *node)
+{
+    /* Nodes whose installations were interrupted together would wait for each other. */
+    bool interrupted = cau_mark_of(node).why == CAU_WHY_UNCHECKED;
+    return is_offered(core, node, interrupted ? CAU_WHY_UNCHECKED : CAU_WHY_NONE);
+}
+
+static uint32_t checks_applied(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    if (core->plan.mode != CAU_MODE_RUN || cau_stopping(core) || !node->epoch.in_turn) {
+        return 0;
+    }
+    return policy->gate_kinds | (policy->post_script ? (uint32_t)CAU_CHECK_POST_SCRIPT : 0u);
+}
+
+enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    struct cau_node_mark mark = cau_mark_of(node);
+    if (facts->kernel_failed && facts->suspects != CAU_SUSPECTS_UNDONE) {
+        return CAU_EVIDENCE_FAILED;
+    }
+    if (!cau_is_up(node) || !cau_in_sight(core, node) || facts->mark == CAU_WHY_NONE) {
+        return CAU_EVIDENCE_PENDING;
+    }
+    if (facts->evidence < CAU_EVIDENCE_UNTRIED) {
+        return (enum cau_mark_evidence)facts->evidence;
+    }
+    /* A failure may be seconds away while services start. */
+    if (!core->idle || !core->quorate || !core->settled) {
+        return CAU_EVIDENCE_PENDING;
+    }
+    bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0;
+    bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere;
+    /* In standby it runs nothing, so nothing can fail there. */
+    tried &= facts->standby == CAU_STANDBY_NO || mark.why != CAU_WHY_UNCHECKED;
+    return tried && (mark.checks & ~checks_applied(core, node)) == 0 ? CAU_EVIDENCE_GOOD
+                                                                     : CAU_EVIDENCE_UNTRIED;
+}
+
+enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_node *node)
+{
+    enum cau_mark_evidence evidence = cau_trial_evidence(core, node);
+    if (evidence == CAU_EVIDENCE_FAILED) {
+        return CAU_WHY_STILL_BROKEN;
+    }
+    if (evidence == CAU_EVIDENCE_GOOD || core->plan.policy.retry_suspects) {
+        return CAU_WHY_NONE;
+    }
+    if (evidence == CAU_EVIDENCE_PENDING) {
+        bool waited = node->state == CAU_NODE_POST_GATE && !cau_stopping(core);
+        return waited ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN;
+    }
+    return node->facts.suspects == CAU_SUSPECTS_INSTALLED ? CAU_WHY_REPAIR_UNPROVEN : CAU_WHY_NONE;
+}
+
+uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_node *node)
+{
+    const uint8_t cluster_health = CAU_CHECK_HEALTHY | CAU_CHECK_FAIL_COUNTS;
+    if (!node->local.on_trial) {
+        return 0;
+    }
+    if (node->state == CAU_NODE_PRE_GATE) {
+        uint8_t why = cau_mark_of(node).why;
+        bool broken = why != CAU_WHY_UNCHECKED && why != CAU_WHY_ROLLED_BACK &&
+                      node->facts.suspects != CAU_SUSPECTS_UNDONE;
+        return broken ? cluster_health | cau_mark_of(node).checks : 0;
+    }
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        if (other != node && !cau_final(other->state)) {
+            return cluster_health; /* the last marked node answers for the cluster */
+        }
+    }
+    return 0;
+}

@@ -1,0 +1,97 @@
+/* The end of a marked node's turn: it waits for evidence, and its result decides what becomes of
+ * the mark [SPEC 10.4, 10.5]. */
+#include "core/node/node.h"
+
+bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    bool worked_on = node->stored.begun || node->suspended_ms > 0;
+    cau_msec limit = worked_on ? core->plan.policy.recover_limit_ms : 0;
+    cau_msec end = cau_msec_add(node->since, cau_msec_max(limit, CAU_PROOF_MS));
+    if (!node->local.on_trial || core->now >= end ||
+        cau_trial_evidence(core, node) != CAU_EVIDENCE_PENDING) {
+        return false;
+    }
+    cau_node_set_reason(core, node, CAU_WHY_MARKED, ret);
+    node->step.phase = CAU_PHASE_READY;
+    node->step.limit = end;
+    return true;
+}
+
+void cau_trial_judge(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if (!node->local.on_trial || node->error != CAU_WHY_NONE || node->stored.stopped) {
+        return;
+    }
+    enum cau_reason why = cau_trial_verdict(core, node);
+    if (why == CAU_WHY_NONE) {
+        return;
+    }
+    node->service = node->facts.evidence_service;
+    node->stored.no_retry = true;
+    cau_node_error(core, node, why, ret);
+    /* Now that the cause is known, a cleanup must not hide it. */
+    if (cau_marks_enforced(core) && cau_mark_of(node).why == CAU_WHY_UNCHECKED &&
+        node->facts.evidence == CAU_EVIDENCE_FAILED && node->service != 0) {
+        cau_mark_broken(core, node, CAU_WHY_SERVICE_FAILED, node->service, 0);
+    }
+}
+
+/* A service with one instance cannot run on all the nodes where it has failed. Once it runs on one,
+ * the others only have to be free of failures. */
+static void share_evidence(struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        struct cau_node_mark mark = cau_mark_of(other);
+        if (!cau_final(other->state) && mark.why == CAU_WHY_SERVICE_FAILED &&
+            mark.service == cau_mark_of(node).service &&
+            other->facts.suspects == CAU_SUSPECTS_INSTALLED &&
+            (!node->stored.begun || cau_work_left(core, other))) {
+            mark.service = 0;
+            cau_mark_replace(core, other, mark);
+        }
+    }
+}
+
+static void clear_mark(struct cau_core *core, struct cau_node *node)
+{
+    cau_mark_replace(core, node, (struct cau_node_mark){0});
+    core->notes |= core->plan.mode == CAU_MODE_RUN ? CAU_NOTE_MARK_CLEARED : 0u;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        cau_node_at(core, i)->local.rescan_due = true;
+    }
+}
+
+static void fail_trial(struct cau_core *core, struct cau_node *node)
+{
+    bool broken = node->why == CAU_WHY_STILL_BROKEN || !cau_is_there(node);
+    if (cau_node_was_updated(core, node)) { /* the newer versions are suspect too */
+        cau_mark_broken(core, node, (enum cau_reason)cau_mark_of(node).why, 0, 0);
+    }
+    cau_service_stop_run(core, broken ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN,
+                         node->facts.evidence_service);
+}
+
+void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
+{
+    /* A dry run assumes that what it would install cures the node. */
+    bool would_update = node->why == CAU_WHY_WHAT_IF;
+    if (!node->local.on_trial || core->plan.policy.rollback) {
+        return;
+    }
+    if (core->plan.policy.retry_suspects) {
+        if (!cau_stopping(core)) {
+            clear_mark(core, node);
+        }
+    } else if (node->status != CAU_STATUS_SUCCEEDED && !would_update) {
+        if (node->why != CAU_WHY_EXCLUDED) {
+            fail_trial(core, node);
+        }
+    } else if (!cau_stopping(core) && node->facts.suspects != CAU_SUSPECTS_UNDONE) {
+        if (node->facts.evidence == CAU_EVIDENCE_GOOD &&
+            cau_mark_of(node).why == CAU_WHY_SERVICE_FAILED) {
+            share_evidence(core, node);
+        }
+        clear_mark(core, node);
+    }
+}

@@ -1,0 +1,120 @@
+/* Marks in the course of a run: marked nodes go first, and nodes that a run leaves in doubt are
+ * marked when it ends [SPEC 10.1 to 10.3]. */
+#include "core/run/run.h"
+
+/* Lower goes first: a node that is still broken stops the run before another one is changed. */
+static int turn_rank(const struct cau_core *core, const struct cau_node *node)
+{
+    if (node->epoch.in_turn || node->stored.begun) {
+        return 0;
+    }
+    if (!node->local.on_trial) {
+        return 4;
+    }
+    return cau_suspect_is_offered(core, node) ? 3 : cau_work_none(core, node) ? 1 : 2;
+}
+
+static bool waits_for_trial(const struct cau_core *core, const struct cau_node *node)
+{
+    int rank = turn_rank(core, node);
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        if (!cau_final(other->state) && turn_rank(core, other) < rank) {
+            return true;
+        }
+    }
+    /* A successor must find the mark cleared before it finds a suspect on another node. */
+    const struct cau_lock_state *lock = &core->lock;
+    return core->mark_changes > 0 && (lock->tell || lock->op != 0 || lock->at != CAU_NEVER);
+}
+
+bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
+{
+    if (node->stored.begun || node->stored.suspended) {
+        return false; /* its next scan is checked */
+    }
+    if (core->trial_count > 0 && waits_for_trial(core, node)) {
+        return true;
+    }
+    if (!cau_suspect_blocks(core, node)) {
+        return false;
+    }
+    if (node->local.rescan_due) {
+        node->epoch.scanned = false;
+        return false;
+    }
+    if (core->turn_count == 0) {
+        cau_service_stop_run(core, CAU_WHY_SUSPECT_UPDATE, 0);
+    }
+    return true;
+}
+
+static struct cau_node_mark mark_for_result(const struct cau_node *node, uint8_t stop_why)
+{
+    struct cau_node_mark mark = {.why = CAU_WHY_UNCHECKED};
+    if (node->stored.lost) {
+        mark.why = CAU_WHY_REBOOT_TIMEOUT;
+    } else if (stop_why == CAU_WHY_CANARY_FAILED) {
+        mark.why = CAU_WHY_CANARY_FAILED;
+        mark.checks = node->error == CAU_WHY_POST_SCRIPT_FAILED ? CAU_CHECK_POST_SCRIPT : 0;
+    }
+    return mark;
+}
+
+static bool any_updated_well(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        if (node->stored.begun && node->status == CAU_STATUS_SUCCEEDED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void cau_marks_at_end(struct cau_core *core)
+{
+    if (core->plan.mode != CAU_MODE_RUN || core->plan.policy.rollback || !cau_lock_held(core)) {
+        return;
+    }
+    bool canary_failed = core->stop_why == CAU_WHY_CANARY_FAILED;
+    bool any_broke = (core->notes & CAU_NOTE_SUSPECT) != 0 || canary_failed ||
+                     core->stop_why == CAU_WHY_MAX_LOST_NODES_EXCEEDED;
+    /* A loss within the limits is an accident if other nodes have survived the update. */
+    bool losses_count = cau_stopping(core) || !any_updated_well(core);
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        bool in_doubt = node->status == CAU_STATUS_SUCCEEDED
+                            ? canary_failed && cau_node_lost(core, node)
+                            : any_broke || (losses_count && !cau_is_up(node));
+        if (in_doubt && cau_node_was_updated(core, node)) {
+            cau_mark_set(core, node, mark_for_result(node, core->stop_why));
+        }
+    }
+}
+
+void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_node *stored,
+                       uint8_t stop_why, bool drain_unproven)
+{
+    bool working = stored->intent == CAU_INTENT_INSTALL || stored->intent == CAU_INTENT_RESTART;
+    bool updated = working || stored->taken_succeeded + stored->restarts > 0 ||
+                   (stored->attempt.begun_before && stored->intent != CAU_INTENT_SUSPEND);
+    /* An unproven drain may have moved a service to a node that had its result. */
+    bool checked = stored->status == CAU_STATUS_SUCCEEDED && !drain_unproven &&
+                   stop_why != CAU_WHY_CANARY_FAILED;
+    if (updated && !checked) {
+        struct cau_node_mark mark = mark_for_result(stored, stop_why);
+        mark.inherited = true;
+        cau_mark_set(core, cau_node_at(core, index), mark);
+    }
+}
+
+void cau_marks_note(struct cau_core *core)
+{
+    core->notes &= ~(uint32_t)CAU_NOTE_SUSPECT;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        uint8_t why = cau_lock_held(core) ? cau_mark_of(node).why : node->facts.mark;
+        core->notes |= why != CAU_WHY_NONE ? CAU_NOTE_SUSPECT : 0u;
+    }
+}

@@ -1,0 +1,89 @@
+/* Rules that span runs: S62 and S63. What is bad comes from the scenario, not from the marks. */
+#include "sim/checker/state.h"
+
+/* For the rules about order and gates, which marked nodes are exempt from. */
+void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event)
+{
+    if (event->code != CAU_LOCK_CLAIMED) {
+        return;
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        c->nodes[n].was_marked = actual_node(world, n).mark != CAU_WHY_NONE;
+        c->any_marked |= c->nodes[n].was_marked;
+    }
+}
+
+static bool explains(const struct sim_checker *c, const struct scenario_update *update,
+                     const struct cau_record *failure)
+{
+    for (uint32_t i = 0; failure->why == CAU_WHY_SERVICE_FAILED && i < update->break_count; i++) {
+        if (c->scenario->services[update->breaks[i]].id == failure->service) {
+            return true;
+        }
+    }
+    return (failure->why == CAU_WHY_KERNEL_FAILED && update->fate == FATE_FALLS_BACK) ||
+           (failure->why == CAU_WHY_REBOOT_TIMEOUT && update->fate == FATE_KILLS &&
+            checker_fitted_policy(c).max_lost_nodes == 0) ||
+           (failure->why == CAU_WHY_GATE_STOPPED && update->fails_gate);
+}
+
+static bool any_run_retries(const struct sim_checker *c)
+{
+    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
+        if (c->coordinators[i].has_run && policy_of(c, i)->retry_suspects) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void checker_note_harm(struct sim_checker *c, const struct sim_world *world)
+{
+    uint32_t node = c->failure.node;
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        if (c->harms[u].node == 0 && explains(c, &c->scenario->updates[u], &c->failure) &&
+            sim_world_update_harms(world, node, u) &&
+            c->nodes[node].installed_at >= c->run.began_at && !run_options(c)->policy.rollback) {
+            c->harms[u] = (struct known_harm){.run = c->run.id, .node = 1 + node};
+        }
+    }
+    c->failure.why = CAU_WHY_NONE;
+}
+
+static bool is_known_to(const struct sim_checker *c, uint32_t coordinator, uint32_t update)
+{
+    return c->harms[update].node != 0 && !any_run_retries(c) &&
+           !cau_guid_equal(c->harms[update].run, c->coordinators[coordinator].run);
+}
+
+void check_bad_update(struct sim_checker *c, const struct sim_world *world,
+                      const struct sim_event *event)
+{
+    (void)world;
+    if (event->code != CAU_UPDATE_SUCCEEDED) {
+        return;
+    }
+    if (policy_of(c, event->coordinator)->rollback) {
+        c->harms[event->value] =
+            (struct known_harm){.run = c->run.id, .node = 1 + event->node, .undone = true};
+    } else if (violates(c, RULE_S62,
+                        is_known_to(c, event->coordinator, event->value) &&
+                            c->coordinators[event->coordinator].epoch >= c->epoch)) {
+        checker_violation(c, event->at, "S62: %s gets the update %s, which is known to be bad",
+                          node_name(c, event->node), c->scenario->updates[event->value].id);
+    }
+}
+
+void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint32_t node)
+{
+    const struct claim *claim = &c->turns[node].claim;
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
+            is_known_to(c, claim->coordinator, u) &&
+            violates(c, RULE_S63, sim_world_update_harms(world, node, u))) {
+            checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",
+                              node_name(c, node), c->scenario->updates[u].id);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+/* Stores the marks that lock writes carry, and supplies the facts about them [SPEC 10].
+ *
+ * Like a standby, a mark is the same in all partitions. */
+#include "sim/world/truth.h"
+
+#include "core/services/evidence.h"
+
+static uint32_t service_id(const struct scenario *s, const char *name)
+{
+    for (uint32_t i = 0; name != NULL && i < s->service_count; i++) {
+        if (strcmp(s->services[i].name, name) == 0) {
+            return s->services[i].id;
+        }
+    }
+    return 0;
+}
+
+void sim_marks_init(struct sim_world *w)
+{
+    const struct scenario *s = w->scenario;
+
+    for (uint32_t n = 0; n < s->node_count; n++) {
+        const struct scenario_node *given = &s->nodes[n];
+
+        if (given->mark == CAU_WHY_NONE) {
+            continue;
+        }
+        w->marked_nodes++;
+        nodes(w)[n].mark =
+            (struct mark){.why = given->mark, .service = service_id(s, given->mark_service)};
+        nodes(w)[n].as_given = true;
+        for (uint32_t u = 0; u < s->update_count; u++) {
+            if (s->updates[u].suspect) {
+                sim_have_of(w, n)[u] |=
+                    HAVE_SUSPECT |
+                    (given->mark_state == MARK_UNDONE ? 0 : HAVE_INSTALLED | HAVE_STAGED);
+            }
+        }
+    }
+}
+
+static struct mark *changes_of(const struct sim_world *w, uint32_t coordinator)
+{
+    return mark_changes(w) + (size_t)coordinator * w->scenario->node_count;
+}
+
+void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct cau_action *a)
+{
+    coords(w)[coordinator].run = sim_run_tag(a->lock_want.run);
+    for (uint32_t i = 0; i < a->mark_count; i++) {
+        const struct cau_mark_change *change = &a->marks[i];
+
+        changes_of(w, coordinator)[change->node] = (struct mark){.run = sim_run_tag(change->run),
+                                                                 .service = change->service,
+                                                                 .why = change->why,
+                                                                 .checks = change->checks,
+                                                                 .changed = true};
+    }
+}
+
+static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node, struct mark mark)
+{
+    struct node *n = &nodes(w)[node];
+    uint8_t *flags = sim_have_of(w, node);
+    bool was_marked = n->mark.why != CAU_WHY_NONE, marked = mark.why != CAU_WHY_NONE;
+    /* If the run has only restarted the node, an earlier one has installed the cause. */
+    bool adds = mark.run == n->last_run || !was_marked || sim_rolls_back(w, coordinator);
+
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        if (!marked) {
+            flags[u] &= (uint8_t)~HAVE_SUSPECT;
+        } else if (adds && (flags[u] & HAVE_INSTALLED) &&
+                   sim_installed_in(w, node)[u] == n->last_run) {
+            flags[u] |= HAVE_SUSPECT;
+        }
+    }
+    if (mark.why != n->mark.why || mark.service != n->mark.service ||
+        mark.checks != n->mark.checks) {
+        sim_touch(w, node);
+    }
+    w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
+    n->mark = mark;
+}
+
+void sim_marks_apply(struct sim_world *w, uint32_t coordinator)
+{
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        if (changes_of(w, coordinator)[n].changed) {
+            store_mark(w, coordinator, n, changes_of(w, coordinator)[n]);
+        }
+    }
+}
+
+void sim_marks_flag(const struct sim_world *w, uint32_t node, uint32_t update,
+                    struct cau_update *ret)
+{
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        if (sim_have_of(w, n)[update] & HAVE_SUSPECT) {
+            ret->undone |= n == node;
+            ret->suspect |= n != node;
+        }
+    }
+}
+
+static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t node)
+{
+    const uint8_t *flags = sim_have_of(w, node);
+    bool installed = false, replaced = false;
+
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        if (!(flags[u] & HAVE_SUSPECT)) {
+            continue;
+        }
+        if (!(flags[u] & (HAVE_INSTALLED | HAVE_REPLACED))) {
+            return CAU_SUSPECTS_UNDONE;
+        }
+        replaced |= (flags[u] & HAVE_REPLACED) != 0;
+        installed |= (flags[u] & HAVE_REPLACED) == 0;
+    }
+    return replaced && !installed ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
+}
+
+void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret)
+{
+    const struct node *n = &nodes(w)[ret->node];
+
+    ret->mark = n->mark.why;
+    ret->mark_service = n->mark.service;
+    ret->mark_checks = n->mark.checks;
+    ret->suspects = (uint8_t)state_of_suspects(w, ret->node);
+    if (n->as_given) {
+        bool broken = w->scenario->nodes[ret->node].mark_state == MARK_BROKEN;
+
+        ret->evidence = broken ? CAU_EVIDENCE_FAILED : CAU_EVIDENCE_GOOD;
+        ret->evidence_service = broken ? n->mark.service : 0;
+        return;
+    }
+    cau_evidence_begin(ret, true);
+    for (uint32_t i = 0; i < w->scenario->service_count; i++) {
+        bool failed = n->has_failures && (sim_failures_of(w, ret->node)[i] & START_FAILED);
+        struct cau_service row;
+
+        sim_baseline_describe(w, coordinator, i, &row);
+        cau_evidence_add_service(ret, &row,
+                                 &(struct cau_service_evidence){
+                                     .own = sim_baseline_instance(w, i, ret->node),
+                                     .failure = failed ? CAU_FAILURE_START : CAU_FAILURE_NONE});
+    }
+    sim_capability_evidence(w, ret);
+    cau_evidence_add_kernel(ret, n->fell_back ? CAU_FACT_BAD : CAU_FACT_GOOD);
+}
