@@ -22,7 +22,8 @@ enum cau_check_kind {
 enum cau_suspects {
     CAU_SUSPECTS_INSTALLED, /* also if they are not known */
     CAU_SUSPECTS_REPLACED,  /* each of them by a later version */
-    CAU_SUSPECTS_UNDONE,    /* the node has lost one, and has no later version of it */
+    CAU_SUSPECTS_UNDONE,    /* none is installed, and for one there is no later version either */
+    CAU_SUSPECTS_MIXED,     /* one is undone like that, but another is still installed */
 };
 
 /* The evidence about what broke on a marked node, from worst to best. */

@@ -98,7 +98,9 @@ enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_
         bool waited = node->state == CAU_NODE_POST_GATE && !cau_stopping(core);
         return waited ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN;
     }
-    return node->facts.suspects == CAU_SUSPECTS_INSTALLED ? CAU_WHY_REPAIR_UNPROVEN : CAU_WHY_NONE;
+    uint8_t suspects = node->facts.suspects;
+    bool all_gone = suspects == CAU_SUSPECTS_REPLACED || suspects == CAU_SUSPECTS_UNDONE;
+    return all_gone ? CAU_WHY_NONE : CAU_WHY_REPAIR_UNPROVEN;
 }
 
 uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_node *node)

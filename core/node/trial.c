@@ -87,7 +87,8 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
         if (node->why != CAU_WHY_EXCLUDED) {
             fail_trial(core, node);
         }
-    } else if (!cau_stopping(core) && node->facts.suspects != CAU_SUSPECTS_UNDONE) {
+    } else if (!cau_stopping(core) && node->facts.suspects != CAU_SUSPECTS_UNDONE &&
+               node->facts.suspects != CAU_SUSPECTS_MIXED) {
         if (node->facts.evidence == CAU_EVIDENCE_GOOD &&
             cau_mark_of(node).why == CAU_WHY_SERVICE_FAILED) {
             share_evidence(core, node);

@@ -23,6 +23,8 @@ void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uin
     struct sim_node_truth actual = actual_node(world, node);
     struct sim_role_truth role;
     bool replica = false;
+    c->run.roles_may_move |=
+        actual.standby != CAU_STANDBY_NO || !actual.running || actual.impaired != 0;
     if (actual.standby != CAU_STANDBY_NO && actual.roles > 0) {
         return; /* its roles are just leaving */
     }
@@ -81,7 +83,7 @@ static bool check_canary_choice(struct sim_checker *c, uint32_t node)
     bool rival = run->canary_rank != 0 && first->site_rank == turn->site_rank &&
                  !(turn->rank & RANK_PROMOTED) &&
                  turn->rank / RANK_PROMOTED == run->canary_rank / RANK_PROMOTED;
-    if (rival && !c->any_marked &&
+    if (rival && !c->any_marked && !run->roles_may_move && run->holder == 0 &&
         violates_unless(c, RULE_S65, turn->roles > first->roles,
                         may_be_held_up(c, node, run->first_canary) ? EXEMPT_NODE_HELD_UP
                                                                    : exempt_if_fault_since(c, 0))) {

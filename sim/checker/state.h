@@ -179,6 +179,7 @@ struct run_state {
     sim_nsec last_drain_at, paused_at, warned_at, moved_back_at; /* or 0 */
     bool scanning_began, needed_retries, recovery_expired;
     bool targets_differ, any_turn;
+    bool roles_may_move; /* during the first scans */
 
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */

@@ -85,6 +85,9 @@ static const char *const ours[] = {
     "stop_cluster_stack",
     "drain_limit",
     "resume_limit",
+    "retry_suspects",
+    "keep_old_packages",
+    "rollback",
 };
 
 /* MaxFailedNodes -> max_failed_nodes */

@@ -105,17 +105,18 @@ void sim_marks_flag(const struct sim_world *w, uint32_t node, uint32_t update,
 static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t node)
 {
     const uint8_t *flags = sim_have_of(w, node);
-    bool installed = false, replaced = false;
+    bool installed = false, replaced = false, undone = false;
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         if (!(flags[u] & HAVE_SUSPECT)) {
             continue;
         }
-        if (!(flags[u] & (HAVE_INSTALLED | HAVE_REPLACED))) {
-            return CAU_SUSPECTS_UNDONE;
-        }
+        undone |= !(flags[u] & (HAVE_INSTALLED | HAVE_REPLACED));
         replaced |= (flags[u] & HAVE_REPLACED) != 0;
-        installed |= (flags[u] & HAVE_REPLACED) == 0;
+        installed |= (flags[u] & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED;
+    }
+    if (undone) {
+        return installed ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
     }
     return replaced && !installed ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
 }
