@@ -186,7 +186,7 @@ caucus_test_long(report.patch_night report "${CMAKE_CURRENT_SOURCE_DIR}/report/p
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
                         architectures packages undo upgrade role windows receivers check stack postgres services
-                        tools minor_release large_cib verify margin questions databases outages crowded)
+                        tools minor_release large_cib verify margin questions databases outages crowded bad_update)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
 caucus_test_long(verify.audit verify $<TARGET_FILE:audit>)
@@ -208,7 +208,8 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       plugin.effect_zypper swarm.mutants cli.stop_waiting cli.replication cli.capture_questions
                       cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt cli.campaign cli.wrong_inputs
                       cli.tune released.waiting_run real.verdicts cli.replication_local cli.capabilities_lost
-                      cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts plugin.undo_apt)
+                      cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts
+                      cli.marks plugin.undo_apt)
     math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})

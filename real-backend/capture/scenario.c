@@ -4,6 +4,7 @@
 #include "real-backend/capture/scenario.h"
 
 #include "real-backend/capture/names.h"
+#include "real-backend/seam/marks/marks.h"
 #include "real-backend/seam/snapshot_xml.h"
 
 #include <inttypes.h>
@@ -284,6 +285,32 @@ static void say_bits(struct json_writer *json, const char *key, uint32_t bits)
     json_end(json);
 }
 
+/* A mark that needs a gate or script counts as broken, because only a run calls those. */
+static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
+                     const struct snapshot_node *node)
+{
+    MARKS marks = {0};
+    marks_parse(&marks, snapshot->marks);
+    const struct mark *mark = marks_find(&marks, node->name);
+    if (mark == NULL) {
+        return;
+    }
+    const struct guard_rules rules = {.marks = &marks};
+    CAU_AT_END(guard_clear) struct guard guard;
+    struct cau_node_facts facts = {0};
+    guard_init(&guard, &rules, snapshot);
+    marks_fill_facts(&guard, node, CAU_FACT_UNKNOWN, &facts);
+    bool repaired = facts.evidence == CAU_EVIDENCE_GOOD && mark->checks == 0;
+    json_put_string(json, "mark", cau_word_reason(mark->why));
+    if (*mark->service != '\0') {
+        json_put_string(json, "mark_service", mark->service);
+    }
+    json_put_string(json, "mark_state",
+                    facts.suspects == CAU_SUSPECTS_UNDONE ? "undone"
+                    : repaired                            ? "repaired"
+                                                          : "broken");
+}
+
 static void say_node(struct cau_text *text, const struct snapshot *snapshot,
                      const struct snapshot_node *node, const struct capture_more *more)
 {
@@ -316,6 +343,7 @@ static void say_node(struct cau_text *text, const struct snapshot *snapshot,
     }
     if (more != NULL && !remote) {
         capture_fencing_put_node(&json, more->fencing, node->name);
+        put_mark(&json, snapshot, node);
     }
     if (more != NULL && more->members[facts->node].sbd_lost) {
         json_put_string(&json, "impaired", "sbd_disk");

@@ -3,6 +3,7 @@
 
 #include "real-backend/capture/scenario.h"
 #include "real-backend/seam/ask_each.h"
+#include "real-backend/seam/marks/marks.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +17,7 @@ struct update {
     uint64_t size;
     bool restart, cluster_stack;
     bool *nodes; /* by node of the snapshot */
+    bool suspect;
 };
 
 struct asking {
@@ -26,6 +28,7 @@ struct asking {
 };
 
 struct asking_all {
+    struct marks marks;
     const struct snapshot *snapshot;
     struct capture_members *members;
     const char *plugin, *first; /* that is asked, and that was asked first */
@@ -87,9 +90,12 @@ static struct update *update_of(struct asking_all *all, const struct wire_update
         }
     }
     bool *nodes = xcalloc(all->snapshot->node_count, sizeof *nodes);
+    struct cau_update judged = {0};
+    marks_on_offer(&all->marks, NULL, all->plugin, update, &judged);
     struct update *added = ARRAY_APPEND(all->updates, all->count);
-    *added = (struct update){
-        id, all->plugin, update->size, update->restart, update->cluster_stack, nodes};
+    *added =
+        (struct update){id,    all->plugin,   update->size, update->restart, update->cluster_stack,
+                        nodes, judged.suspect};
     return added;
 }
 
@@ -136,6 +142,9 @@ static void say_update(struct cau_text *text, const struct asking_all *all, uint
     }
     if (update->cluster_stack) {
         json_put_bool(&json, "cluster_stack", true);
+    }
+    if (update->suspect) {
+        json_put_bool(&json, "suspect", true);
     }
     if (update->restart) {
         json_put_bool(&json, "restart", true);
@@ -220,6 +229,7 @@ char *capture_updates(const struct capture_subject *subject, struct capture_memb
                              .members = members,
                              .approved = subject->approved,
                              .first = subject->scans[0].plugin};
+    marks_parse(&all.marks, all.snapshot->marks);
     for (uint32_t i = 0; i < subject->scan_count; i++) {
         ask(&all, subject, &subject->scans[i], notes);
     }
@@ -234,6 +244,7 @@ char *capture_updates(const struct capture_subject *subject, struct capture_memb
         free(all.updates[i].nodes);
     }
     free(all.updates);
+    marks_clear(&all.marks);
     cau_text_say(&text, "]");
     return cau_text_take(&text);
 }

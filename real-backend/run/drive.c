@@ -244,6 +244,9 @@ static void on_record(struct run *run, const struct cau_record *record)
         break;
     case CAU_REC_NODE_RESULT:
         note_state(run, record->node, cau_result_state(record->status, record->why));
+        if (record->canary && record->status == CAU_STATUS_SUCCEEDED) {
+            run_downtime_record_canary(run, run->names.nodes[record->node]);
+        }
         run->report_due = run->records_due = true;
         break;
     case CAU_REC_CLUSTER_RESULT:

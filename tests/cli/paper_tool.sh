@@ -56,6 +56,12 @@ cibadmin)
     ;;
 crm_mon | crm_resource | crm_attribute)
     [ -n "${CIB_file:-}" ] || locked
+    if [ "${1:-} ${2:-}" = '--cleanup --node' ]; then # the real one needs a controller
+        state="//node_state[@uname='$3']"
+        real cibadmin --delete-all --force --xpath "$state//lrm_resource[*/@rc-code='1'] | $state//nvpair[contains(@name,'fail')]"
+        converge
+        exit
+    fi
     real "$(basename "$0")" "$@"
     ;;
 converge) # for tests: the cluster reacts to what they changed

@@ -62,6 +62,14 @@ echo "touch $paper/n1/inactive-dlm" >"$paper/installer"
 stops_with UnitInactive
 has_logged 'n1 no longer runs the unit dlm'
 
+echo "later runs compare the marked node with what it could do before"
+rm "$paper/installer"
+set -- --cau-plugin-name exec --cau-plugin-arguments 'Id=update;Command=/bin/false;Check=/bin/true'
+ends 1 run root@n1 --force --recover-limit 2s "$@"
+want "the node must still be broken: $(cat "$tmp/out")" grep -q StillBroken "$tmp/out"
+rm "$paper/n1/inactive-dlm"
+ends 0 run root@n1 --force "$@"
+
 echo "a fence device fails to start on a node whose turn is over"
 cluster 3 "$(primitive web)" "$(location power n2 20)$(location power n1 10)"
 fails_to_start power n1

@@ -109,6 +109,25 @@ void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, ca
     run->records_due |= first && downtime->unsaved; /* a successor needs the state at the start */
 }
 
+void run_downtime_record_canary(struct run *run, const char *node)
+{
+    const struct snapshot *snapshot = real_backend_snapshot(run->backend);
+    STRV names = {0};
+    for (uint32_t i = 0; snapshot != NULL && i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        const struct service_instance *instance = service_instance_on(service, node);
+        if (instance != NULL && instance->role != SERVICE_INACTIVE) {
+            strv_add(&names, service->name);
+        }
+    }
+    if (cau_service_canary_write(&run->live.services.sink, run_now(), &names) != 0) {
+        run_say(run->request,
+                "note: %s: cannot be written, so the report lacks the canary's services",
+                run->live.path);
+    }
+    run->downtime.unsaved = true;
+}
+
 void run_downtime_save(struct run *run)
 {
     CAU_OWNED char *text = run->downtime.unsaved ? read_log(run) : NULL;

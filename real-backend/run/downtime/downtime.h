@@ -20,6 +20,9 @@ struct run_downtime {
 /* For each new snapshot; `ctx` is the run. */
 void run_downtime_look(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at);
 
+/* Records the services that run on a canary which has succeeded. */
+void run_downtime_record_canary(struct run *run, const char *node);
+
 /* Sends the file to the nodes, if it has changed. */
 void run_downtime_save(struct run *run);
 

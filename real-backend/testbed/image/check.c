@@ -195,6 +195,25 @@ static char *check_cut(const struct scenario *s, uint32_t i)
     return NULL;
 }
 
+static char *check_marks(const struct scenario *s)
+{
+    for (uint32_t i = 0; i < s->node_count; i++) {
+        if (s->nodes[i].mark != 0) {
+            return xasprintf("nodes[%u].mark: a testbed starts without marks", i);
+        }
+    }
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        const struct scenario_update *update = &s->updates[i];
+        if (update->appears > 0 || update->replace_count > 0 || update->undo != UNDO_WORKS ||
+            update->fails_gate || update->suspect) {
+            return xasprintf("updates[%u]: appears, replaces, undo, fails_gate and suspect work "
+                             "only in a simulation",
+                             i);
+        }
+    }
+    return NULL;
+}
+
 static char *check_play(const struct scenario *s)
 {
     if (s->message_loss > 0) {
@@ -263,5 +282,6 @@ char *tb_check(const struct scenario *s)
     why = why == NULL ? check_each(s, s->update_count, check_update) : why;
     why = why == NULL ? check_scripts(s) : why;
     why = why == NULL ? check_each(s, s->fault_count, check_cut) : why;
+    why = why == NULL ? check_marks(s) : why;
     return why == NULL ? check_play(s) : why;
 }

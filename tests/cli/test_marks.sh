@@ -1,0 +1,122 @@
+#!/bin/sh
+# Repeated runs after a bad update, with Pacemaker's scheduler [SPEC 10].
+. tests/cli/paper_packages.sh
+mkdir "$tmp/bin" # without forecasts and pictures, which only take time
+cp "$CAUCUS" "$CAUCUS-run" "$CAUCUS-node" "$tmp/bin/"
+CAUCUS=$tmp/bin/caucus
+. tests/cli/paper_role.sh
+
+# has_version VERSION NODES: exactly these nodes have installed it.
+has_version() {
+    having=$(cd "$paper" && grep -lx "app=$1" n?/installed | cut -d/ -f1 | xargs)
+    want "version $1 must be on '$2', is on '$having': $(cat "$tmp/log")" [ "$having" = "$2" ]
+}
+
+# marks_are FILTER: of the list in `caucus status`.
+marks_are() {
+    ends 0 status root@n2 --format json
+    want "the marks must satisfy $1: $(jq -c .Marks "$tmp/out")" [ "$(jq ".Marks | $1" "$tmp/out")" = true ]
+}
+
+has_printed() {
+    want "'$1' is wanted in: $(cat "$tmp/out" "$tmp/err")" grep -q -e "$1" "$tmp/out" "$tmp/err"
+}
+
+# night CODE [OPTION]...
+night() {
+    night_code=$1
+    shift
+    coordinate root@n2 --force --progress --no-forecast --cau-plugin-name repo "$@"
+    exits "$night_code"
+}
+
+echo "version 2 breaks a primitive: the canary runs it, and is marked"
+cluster_with_repo 2
+cibadmin --create --scope constraints --xml-text "$(location web n2 1000)"
+echo 'app 2' >"$paper/repo"
+fails_to_start web n2
+night 1 --canary 1 --canary-soak 1ms --out "$tmp/first"
+has_version 2 n2
+has_logged '^Next  *.caucus run root@n2. after a repair'
+first=$(jq -r .ClusterResult.RunId "$tmp/first/report.json")
+marks_are "map([.Node, .Service, .RunId, .Suspects]) == [[\"n2\", \"web\", \"$first\", [\"app=2\"]]]"
+
+echo "the mark survives a cleanup, a recovery and pruning, and everything shows it"
+crm_resource --cleanup --node n2
+ends 0 report keep root@n1 1
+ends 0 recover root@n1 --force
+night 1 --only-failed-of "$tmp/first" --notify "metrics=$tmp" --notify "command=cat >>$tmp/notices"
+has_logged StillBroken
+want "no outage may be advised" [ "$(grep -c may-stop "$tmp/log")" = 0 ]
+want "the marking run must be kept" [ -e "$paper/n1/var/lib/caucus/runs/$first/report.json" ]
+await grep -qx 'caucus_run_nodes_marked{cluster="paper"} 1' "$tmp/caucus-paper.prom"
+await grep -q 'n2 was marked .* ago .*app=2.*--retry-suspects' "$tmp/notices"
+night 1 --nodes n1 --what-if
+has_logged SuspectUpdate
+has_logged '^Marked  *n2 was marked'
+"$CAUCUS" check root@n1 >"$tmp/out" || :
+has_printed 'n2 was marked'
+ends 0 capture --for-run root@n1 --cau-plugin-name repo
+has_printed '"mark_service": "web"$'
+has_printed '"suspect": true'
+ends 4 rollback root@n1 --force
+has_printed 'cannot be undone: it used repo'
+
+echo "the role obeys the mark, and does not store the way around it"
+echo '{"retry_suspects": true}' >"$tmp/profile.json"
+ends 64 role add root@n1 --schedule 'Sat 22:00' --profile "$tmp/profile.json"
+has_printed 'does not store'
+role add --schedule "$(($(date +%Y) + 2))-01-01 03:00 UTC" --cau-plugin-name repo
+role run-now
+role_exits 1
+role remove
+has_version 2 n2
+
+echo "version 3 cures the marked node, and then reaches the other"
+echo 'app 3' >"$paper/repo"
+echo ": >$paper/broken" >"$paper/installer"
+night 0 --canary 1 --canary-soak 1ms
+want "the canary's services must be recorded" grep -q 'CanaryRuns.*"web"' "$tmp"/runs/*/services.ndjson
+updated 'n2 n2 n1'
+marks_are '. == []'
+
+echo "only the check that failed clears its mark"
+echo 'app 4' >"$paper/repo"
+gate="command=[ -e $tmp/repaired ] || ! grep -qx app=4 $paper/\$CAUCUS_NODE/installed"
+night 1 --canary 1 --canary-soak 1ms --gate "$gate" --node-order n1,n2
+night 1 --canary 1 --canary-soak 1ms --gate "$gate"
+touch "$tmp/repaired"
+night 1
+has_logged RepairUnproven
+has_version 4 n1
+night 0 --gate "$gate" --nodes n1
+marks_are '. == []'
+
+echo "coordinator and node die in an installation: the suspects are known without them"
+cluster_with_repo 3
+dies_at n1
+ends 65 rollback --resume
+has_printed 'is an update'
+dies n1
+ends 0 recover root@n2 --force
+marks_are 'map([.Node, .Reason, .Suspects]) == [["n1", "Unchecked", ["app=4"]]]'
+
+echo "a node that fell back to its old kernel keeps its mark"
+: >"$paper/repo"
+mark='{"version": 1, "marks": [{"node": "n2", "reason": "KernelFailed", "unknown": true}]}'
+cibadmin --modify --xml-text "<nvpair id='caucus-lock-marks' value='$(echo "$mark" | base64 -w0)'/>"
+old=$(uname -r)
+mkdir "$paper/n2/boot"
+touch "$paper/n2/boot/vmlinuz-$old" "$paper/n2/boot/vmlinuz-99.${old#*.}"
+printf '%s\n' "99.${old#*.}" earlier-boot told >"$paper/n2/var/lib/caucus/kernel"
+ends 1 run root@n2 --force --cau-plugin-name repo --nodes n2
+has_printed RepairUnproven
+
+echo "unreadable marks refuse a run, until a person decides"
+cibadmin --modify --xml-text '<nvpair id="caucus-lock-marks" value="damaged"/>'
+ends 4 run root@n2 --force --cau-plugin-name repo --nodes n2
+has_printed 'caucus-marks is damaged'
+ends 0 run root@n2 --force --cau-plugin-name repo --nodes n2 --retry-suspects
+cib_lacks damaged
+
+finish "$checks checks"

@@ -1,0 +1,60 @@
+#!/bin/sh
+# `caucus rollback` and marks on a single machine, with real apt and dpkg.
+set -eu
+# shellcheck source=tests/plugin/apt_box.sh
+. "$(dirname "$0")/apt_box.sh"
+[ -n "${CAUCUS_BOX-}" ] || enter_namespaces "$0"
+make_root
+prepare_runs
+rm -f "$root/srv/bin/caucus-report"
+
+# expect CODE PATTERN COMMAND [ARGUMENT]...
+expect() {
+    wanted=$1 pattern=$2 command=$3 code=0
+    shift 3
+    inside CAUCUS_RUNS=/srv/runs CAUCUS_NODE_ROOT=/srv/node HOME=/tmp \
+        setpriv --bounding-set -sys_boot --inh-caps -sys_boot \
+        /srv/bin/caucus "$command" local --backend local --force "$@" >"$said" 2>&1 || code=$?
+    if [ "$code" != "$wanted" ] || ! grep -q -e "$pattern" "$said"; then
+        echo "FAILED  $command $*: expected exit code $wanted and '$pattern', got $code"
+        cat "$said"
+        exit 1
+    fi
+}
+
+publish() { # VERSION: the only one in the repository
+    rm -rf "$root/srv/main" "$root"/var/lib/apt/lists/_*
+    package main app "$1"
+    index main Test stable
+}
+
+gate='command=grep -qvx 2 /usr/share/app/version'
+source_add main
+package old app 1
+inside dpkg -i /srv/old/app_1_all.deb >/dev/null
+publish 2
+
+expect 4 'no selected node is marked' rollback
+expect 65 'no RunId starts with this' rollback 1234
+expect 64 'has no node nowhere' rollback --nodes nowhere
+expect 64 'cannot be combined' rollback --retry-suspects
+expect 64 force_recovery rollback --force-recovery
+expect 64 'Undo is reserved' run --cau-plugin-arguments Undo=1234
+
+expect 1 'Next  *.caucus rollback local --backend local' run --gate "$gate"
+expect 0 'app=1' rollback --what-if
+holds "a dry run changes nothing" has app 2 installed
+expect 0 'undone and held back: app=2' rollback
+expect 1 SuspectUpdate run --gate "$gate"
+holds "the update is undone, and does not return" has app 1 installed
+
+expect 1 '; held back: app=2' run --gate "$gate" --retry-suspects
+inside dpkg -i /srv/old/app_1_all.deb >/dev/null 2>&1
+expect 0 'undone and held back: app=2' run --gate "$gate" --cau-plugin-arguments Exclude=app
+
+publish 3
+expect 0 Succeeded run --gate "$gate"
+holds "a fixed version clears the mark" [ ! -s "$root/srv/node/var/lib/caucus/marks" ]
+expect 0 'RolledBack.*undone and held back: app=3' rollback "$(sed -n 's/^Run  *\(........\).*/\1/p' "$said")"
+holds "a run that succeeded is undone by its RunId" has app 1 installed
+exit "$failed"
