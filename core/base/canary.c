@@ -67,6 +67,13 @@ static bool is_candidate(const struct cau_core *core, const struct cau_node *nod
     return !cau_final(node->state) && !node->stored.begun && !cau_work_none(core, node);
 }
 
+/* The self-updating role does not count: the choice would follow it from node to node forever. */
+static uint32_t count_roles(const struct cau_core *core, uint32_t index)
+{
+    uint32_t roles = cau_node_at(core, index)->facts.roles;
+    return roles - (roles > 0 && cau_plan_node_at(core, index)->coordinates);
+}
+
 /* Moves the candidate with the most roles to that place in the order. */
 static void advance_busiest(struct cau_core *core, uint32_t place)
 {
@@ -75,7 +82,7 @@ static void advance_busiest(struct cau_core *core, uint32_t place)
          i < core->plan.node_count && may_overtake(core, order[place], order[i]); i++) {
         const struct cau_node *node = cau_node_at(core, order[i]);
         if (is_candidate(core, node) &&
-            node->facts.roles > cau_node_at(core, order[best])->facts.roles) {
+            count_roles(core, order[i]) > count_roles(core, order[best])) {
             best = i;
         }
     }
