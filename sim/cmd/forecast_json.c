@@ -97,6 +97,7 @@ static void put_services(struct json_writer *json, const struct forecast_answer 
             json_put_bool(json, "Unknown", own->at_most > own->down);
             json_put_uint(json, "Outages", own->outages);
             json_put_bool(json, "RestartsInPlace", own->restarts_in_place);
+            json_put_bool(json, "NotOnCanary", own->not_on_canary);
             json_end(json);
         }
     }

@@ -130,6 +130,26 @@ static void say_order(const struct answer *answer)
     cau_text_say(text, unknown ? "; a health check that does not pass adds to the time\n" : "\n");
 }
 
+/* Lists up to `limit` services, and counts the others. */
+static void output_not_on_canary(const struct answer *answer, enum output_target target,
+                                 uint32_t limit)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < answer->scenario->service_count; i++) {
+        if (answer->forecast->services[i].not_on_canary && count++ < limit) {
+            cau_text_printf(answer->text, "%s%s",
+                            count == 1 ? "no canary runs these services with the updates: " : ", ",
+                            answer->scenario->services[i].name);
+        }
+    }
+    if (count > limit) {
+        cau_text_printf(answer->text, " and %" PRIu32 " more", count - limit);
+    }
+    enum output_target previous = output_select(answer->out, target);
+    end_field(answer, "Untested");
+    output_select(answer->out, previous);
+}
+
 static void say_windows(const struct answer *answer, sim_nsec most)
 {
     const struct forecast *forecast = answer->forecast;
@@ -246,7 +266,8 @@ static void say_reason(const struct answer *answer, uint32_t node, bool several,
     const char *general = cau_sentence_reason(why);
     const char *sentence =
         cau_sentence_node(answer->names, node, why, answer->forecast->error_services[node], own);
-    if (several && sentence != general) {
+    bool stops_run = answer->forecast->skipped[node] && why == answer->forecast->why;
+    if (several && sentence != general && !stops_run) {
         cau_text_printf(answer->text, "; %s for example", answer->scenario->nodes[node].name);
     }
     cau_text_printf(answer->text, ": %s", sentence);
@@ -363,6 +384,8 @@ void forecast_output_run(struct output *out, const struct forecast_answer *answe
                                   &answer->plan.names};
     say_order(&fields);
     end_field(&fields, "Order");
+    output_not_on_canary(&fields, OUTPUT_TEXT, NAMES_MAX);
+    output_not_on_canary(&fields, OUTPUT_PAGE, UINT32_MAX);
     say_length(&fields);
     append_slower(&fields);
     end_field(&fields, "Duration");

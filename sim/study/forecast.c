@@ -1,6 +1,7 @@
 /* See forecast.h. */
 #include "sim/study/forecast.h"
 
+#include "core/driver/report/downtime.h"
 #include "core/util/owned.h"
 #include "sim/run/run.h"
 #include "sim/study/forecast_services.h"
@@ -241,6 +242,17 @@ static void list_order(struct forecast *ret, const struct sim_outcome *outcome, 
     }
 }
 
+static void find_not_on_canary(struct forecast *ret, const struct scenario *scenario,
+                               const struct sim_service_log *log)
+{
+    for (size_t i = 0; log->has_canary && i < log->count; i++) {
+        uint32_t service = log->entries[i].service;
+        ret->services[service].not_on_canary |=
+            log->entries[i].state != CAU_SERVICE_DOWN &&
+            !strv_contains(&log->on_canary, scenario->services[service].name);
+    }
+}
+
 /* The typical run, which ended at `end`, again with timeouts in place of unknown durations. */
 static int find_bounds(struct forecast *ret, const struct sim_estimate_options *options,
                        sim_nsec end, char **reterr_why)
@@ -284,6 +296,7 @@ static int look_closely(struct forecast *ret, const struct sim_estimate_options 
     forecast_watch_clear(&watcher.services);
     if (rc == 0) {
         find_tightest(ret, &outcome.event_log);
+        find_not_on_canary(ret, scenario, &outcome.event_log.services);
         list_order(ret, &outcome, scenario->node_count);
         if (ret->at_once > scenario->options.policy.max_parallel_nodes) {
             ret->at_once = scenario->options.policy.max_parallel_nodes; /* the others were lost */

@@ -17,6 +17,7 @@ struct forecast_service {
     uint32_t outages;
     uint32_t most_stopped; /* instances, at the same time */
     bool migrates, restarts_in_place;
+    bool not_on_canary; /* a canary succeeds, but none runs this service */
 };
 
 /* How long the service guard holds a node up in all, and the main cause. */

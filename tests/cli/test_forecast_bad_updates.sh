@@ -1,0 +1,52 @@
+#!/bin/sh
+# Studies name the services that no canary runs, and pass no requirement for a run that a mark stops.
+. tests/golden/rig.sh
+cd "$tmp"
+export COLUMNS=500
+echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": [{"name": "a"}, {"name": "b"}, {"name": "c"}],
+       "roles": [{"name": "web", "node": "a"}, {"name": "wiki", "node": "b"}],
+       "updates": [{"id": "k"}]}' >s.json
+
+has() { # FILE PATTERN
+    want "$1 must have '$2': $(head -c 900 "$1")" grep -q -e "$2" "$1"
+}
+equal() { # EXPECTED WHAT ACTUAL
+    want "$2: expected '$1', got '$3'" [ "$1" = "$3" ]
+}
+
+while read -r canaries order untested; do
+    set -- s.json --canary "$canaries" --node-order "$order"
+    ends 0 forecast "$@" --runs 10 --out forecast
+    equal "$untested" "text, $*" "$(sed -n 's/^Untested .*: //p' out)"
+    equal "$untested" "page, $*" "$(sed -n 's/.*no canary runs[^:]*: \([^<]*\).*/\1/p' forecast/index.html)"
+    equal "$untested" "JSON, $*" "$(jq -r '[.Services[] | select(.NotOnCanary).Name] | join(", ")' forecast/forecast.json)"
+    ends 0 simulate "$@" --engine heap --out run --force
+    equal "$untested" "report, $*" \
+        "$(jq -r '.. | objects | select(.Id == "NotOnCanary").Message | sub(".*: "; "")' run/report.json)"
+done <<END
+0 a,b,c
+1 a,b,c wiki
+1 c,a,b web, wiki
+2 a,b,c
+END
+ends 0 plan s.json --canary 1 --node-order b,a,c --runs 10
+has out '^Untested .*: web$'
+
+while read -r state reason; do
+    jq --arg state "$state" '.updates[0].suspect = true |
+        .nodes[2] += {mark: "ServiceFailed", mark_service: "web", mark_state: $state}' s.json >marked.json
+    for command in forecast verify plan; do
+        set -- "$command" marked.json
+        [ "$command" != verify ] || set -- "$@" --faults 1
+        ends 1 "$@" --runs 100 --require quorum --require 'out<=1' --require 'duration<1h' \
+            --require 'down:web<1h' --require 'P(quorum_lost)<10%' --require 'P(longer:1h)<10%'
+        has out "$reason"
+        equal "" "$command, $state" "$(grep -e PASS -e 'for example' out || true)"
+    done
+    ends 1 plan marked.json --runs 10
+    has out '^Not ready'
+done <<END
+broken still does not work
+undone is still offered
+END
+finish "forecasts of bad updates: $checks checks"
