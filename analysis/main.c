@@ -11,6 +11,8 @@
 #include "analysis/tune/cmd.h"
 #include "analysis/verify/cmd.h"
 #include "core/cli/command.h"
+#include "core/util/file.h"
+#include "core/util/owned.h"
 
 #include <string.h>
 
@@ -23,9 +25,10 @@ struct request {
 
 static const struct cau_flag flag_list[] = {
     CAU_OPTIONAL_OPERAND("DIR", "run directory", request, dir),
-    {"--format", "html|text|csv|junit",
+    {"--format", "html|text|json|csv|junit",
      "html (the default) regenerates report.html, timeline.svg and quorum.svg in DIR. The other "
-     "formats are printed: text is the result and the steps of each node; csv is one table (see "
+     "formats are printed: text is the result and the steps of each node; json is report.json; csv "
+     "is one table (see "
      "--table and --dictionary); junit is JUnit XML with a test case for the run, each node and "
      "each service",
      CAU_FLAG_WORD, AT(format)},
@@ -47,6 +50,19 @@ static int render(const char *dir)
     return cau_say_why("report", why, result < 0 ? CAU_EXIT_INPUT : 0);
 }
 
+static int print_json(const char *dir)
+{
+    char *why = NULL;
+    size_t size;
+    CAU_OWNED char *path = xasprintf("%s/report.json", dir);
+    CAU_OWNED char *text = cau_read_file(path, &size, &why);
+    if (!text) {
+        return cau_say_why("report", why, CAU_EXIT_INPUT);
+    }
+    fputs(text, stdout);
+    return 0;
+}
+
 static int print(const struct request *request)
 {
     char *why = NULL;
@@ -54,7 +70,10 @@ static int print(const struct request *request)
     if (!run) {
         return cau_say_why("report", why, CAU_EXIT_INPUT);
     }
-    if (strcmp(request->format, "text") == 0) {
+    int code = 0;
+    if (strcmp(request->format, "json") == 0) {
+        code = print_json(request->dir);
+    } else if (strcmp(request->format, "text") == 0) {
         text_write(stdout, run);
     } else if (strcmp(request->format, "junit") == 0) {
         junit_write(stdout, run);
@@ -62,7 +81,7 @@ static int print(const struct request *request)
         tables_write(stdout, run, request->table ? request->table : "nodes");
     }
     run_free(run);
-    return 0;
+    return code;
 }
 
 /* A sentence about words that do not go together, or NULL. */
@@ -96,7 +115,7 @@ static int report(void *arguments)
 
 static const struct cau_command command = {
     .name = "report",
-    .usage = "report DIR [--format html|text|csv|junit] [--table NAME]\n"
+    .usage = "report DIR [--format html|text|json|csv|junit] [--table NAME]\n"
              "report --dictionary\n"
              "report list CLUSTER\n"
              "report show CLUSTER [RUN]\n"

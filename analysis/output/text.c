@@ -1,48 +1,17 @@
 /* Lays out paragraphs and tables for a terminal. Text is wrapped between words, and never cut. */
 #include "analysis/output/internal.h"
 #include "core/cli/columns.h"
+#include "core/cli/wrap.h"
 
 #include <sys/param.h>
 
 #define GAP 2u /* between columns */
 
-static uint32_t width_of(const char *text, size_t size)
-{
-    CAU_OWNED char *part = xstrndup(text, size);
-    return cau_columns(part);
-}
-
-/* The size of the first word. "5 %" is one word, and so is a `command` that fits into `width`. */
-static size_t word_size(const char *text, uint32_t width)
-{
-    const char *end = *text == '`' ? strchr(text + 1, '`') : NULL;
-    size_t size = end != NULL ? (size_t)(end - text) + strcspn(end, " ") : 0;
-    if (size == 0 || size > width) {
-        size = strcspn(text, " ");
-    }
-    return starts_with(text + size, " %") ? size + 1 + strcspn(text + size + 1, " ") : size;
-}
-
-/* Removes the words that fit into `width` from the text, but at least one. Returns a copy. */
-static char *split_line(const char **text, uint32_t width)
-{
-    const char *start = *text, *end = start;
-    while (**text != '\0') {
-        const char *next = *text + word_size(*text, width);
-        if (end > start && width_of(start, (size_t)(next - start)) > width) {
-            break;
-        }
-        end = next;
-        *text = next + strspn(next, " ");
-    }
-    return xstrndup(start, (size_t)(end - start));
-}
-
 void output_wrap(struct cau_text *to, uint32_t width, const char *prefix, uint32_t indent,
                  const char *text)
 {
     for (uint32_t used = cau_columns(prefix); *text != '\0'; prefix = "", used = indent) {
-        CAU_OWNED char *line = split_line(&text, width - MIN(used, width));
+        CAU_OWNED char *line = cau_wrap_line(&text, width - MIN(used, width));
         cau_text_printf(to, "%*s%s\n", (int)used, prefix, line);
     }
 }
@@ -69,12 +38,12 @@ void output_wrap_command(struct cau_text *to, uint32_t width, const char *prefix
     cau_text_say(to, prefix);
     while (*text != '\0') {
         size_t size = argument_size(text);
-        if (used > indent && used + 1 + width_of(text, size) + strlen(" \\") > width) {
+        if (used > indent && used + 1 + cau_columns_n(text, size) + strlen(" \\") > width) {
             cau_text_printf(to, " \\\n%*s", (int)indent, "");
             used = indent;
         }
         cau_text_printf(to, "%s%.*s", used > indent ? " " : "", (int)size, text);
-        used += (used > indent) + width_of(text, size);
+        used += (used > indent) + cau_columns_n(text, size);
         text += size + strspn(text + size, " ");
     }
     cau_text_say(to, "\n");
@@ -94,7 +63,7 @@ static void measure_cell(struct column *column, const char *text)
 {
     column->most = MAX(column->most, cau_columns(text));
     while (*text != '\0') {
-        CAU_OWNED char *word = split_line(&text, 0);
+        CAU_OWNED char *word = cau_wrap_line(&text, 0);
         column->least = MAX(column->least, cau_columns(word));
     }
 }
@@ -138,7 +107,7 @@ static void append_row(struct cau_text *to, struct column *columns, uint32_t cou
             if (one->width == 0) {
                 continue;
             }
-            CAU_OWNED char *line = split_line(&one->rest, one->width);
+            CAU_OWNED char *line = cau_wrap_line(&one->rest, one->width);
             uint32_t spare = one->width - cau_columns(line);
             blanks += one->right ? spare : 0;
             if (*line != '\0') {

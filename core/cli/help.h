@@ -7,6 +7,11 @@
 /* `caucus help options`: every option of a run, by topic. */
 void cau_help_options(FILE *file);
 
+struct cau_option;
+
+/* `caucus policy explain --format json`: an object for one option, or an array of all if NULL. */
+void cau_help_options_json(FILE *file, const struct cau_option *option);
+
 /* What each exit code means, in one paragraph. */
 void cau_help_exit_codes(FILE *file);
 const char *cau_help_exit_meaning(int code);

@@ -3,6 +3,7 @@
 #include "core/cli/help.h"
 #include "core/cli/options.h"
 #include "core/driver/exit.h"
+#include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
 
@@ -32,47 +33,55 @@ static const char *said_default(const struct cau_option *option)
 }
 
 /* The values an option takes, in words. */
-static void print_range(FILE *file, const struct cau_option *option)
+static void append_range(struct cau_text *text, const struct cau_option *option)
 {
     char low[CAU_UNIT_MAX], high[CAU_UNIT_MAX];
 
     switch ((enum cau_option_type)option->type) {
     case CAU_OPTION_SWITCH:
     case CAU_OPTION_PAUSE:
-        fprintf(file, "true or false");
+        cau_text_printf(text, "true or false");
         break;
     case CAU_OPTION_COUNT:
-        fprintf(file, "a whole number, %" PRId64 " to %" PRId64, option->min, option->max);
+        cau_text_printf(text, "a whole number, %" PRId64 " to %" PRId64, option->min, option->max);
         break;
     case CAU_OPTION_DURATION:
         cau_duration_write(option->min * 1000000, low);
         if (option->max == CAU_NEVER) {
-            fprintf(file, "a duration (a plain number is minutes) of at least %s, or never", low);
+            cau_text_printf(text, "a duration (a plain number is minutes) of at least %s, or never",
+                            low);
         } else {
-            fprintf(file, "a duration (a plain number is minutes), %s to %s", low,
-                    cau_duration_write(option->max * 1000000, high));
+            cau_text_printf(text, "a duration (a plain number is minutes), %s to %s", low,
+                            cau_duration_write(option->max * 1000000, high));
         }
         break;
     case CAU_OPTION_TEXT:
-        fprintf(file, "a string of at most %" PRId64 " bytes", option->max);
+        cau_text_printf(text, "a string of at most %" PRId64 " bytes", option->max);
         break;
     case CAU_OPTION_NAMES:
-        fputs(option->check ? "a list of rules; repeat the flag for each, or give \"none\""
-                            : "a list of names; separate them by commas, or repeat the flag",
-              file);
+        cau_text_say(text, option->check
+                               ? "a list of rules; repeat the flag for each, or give \"none\""
+                               : "a list of names; separate them by commas, or repeat the flag");
         break;
     case CAU_OPTION_PROBABILITY:
-        fprintf(file, "a probability, 0 to %g", CAU_PROBABILITY_MAX);
+        cau_text_printf(text, "a probability, 0 to %g", CAU_PROBABILITY_MAX);
         break;
     case CAU_OPTION_CHOICE:
         for (int i = 0; option->choices[i]; i++) {
-            fprintf(file, "%s%s", i ? ", " : "", option->choices[i]);
+            cau_text_printf(text, "%s%s", i ? ", " : "", option->choices[i]);
         }
         break;
     case CAU_OPTION_TABLES:
-        fprintf(file, "one table of names and values for each plug-in");
+        cau_text_printf(text, "one table of names and values for each plug-in");
         break;
     }
+}
+
+static void print_range(FILE *file, const struct cau_option *option)
+{
+    CAU_TEXT(range);
+    append_range(&range, option);
+    fputs(range.data, file);
 }
 
 static const char *set_words(const struct cau_option *option)
@@ -126,6 +135,41 @@ void cau_options_explain(FILE *file, const struct cau_option *option)
         }
         explain_one(file, &cau_option_table[i]);
     }
+}
+
+static void put_option(struct json_writer *json, const struct cau_option *option)
+{
+    char flag[CAU_OPTION_FLAG_MAX];
+    CAU_TEXT(range);
+
+    append_range(&range, option);
+    json_begin_object(json, NULL);
+    json_put_string(json, "Name", option->name);
+    json_put_string(json, "Flag", cau_option_flag(option, flag));
+    json_put_string(json, "CauName", option->cau);
+    json_put_string(json, "Description", option->explain);
+    json_put_string(json, "Value", range.data);
+    json_put_string(json, "Default", said_default(option));
+    json_put_string(json, "For", set_words(option));
+    json_put_string(json, "Rule", option->cite);
+    json_end(json);
+}
+
+void cau_help_options_json(FILE *file, const struct cau_option *option)
+{
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text, .layout = JSON_INDENTED};
+
+    if (option) {
+        put_option(&json, option);
+    } else {
+        json_begin_array(&json, NULL);
+        for (size_t i = 0; i < cau_option_count; i++) {
+            put_option(&json, &cau_option_table[i]);
+        }
+        json_end(&json);
+    }
+    fprintf(file, "%s\n", text.data);
 }
 
 /* ---- --help ------------------------------------------------------------------------------ */

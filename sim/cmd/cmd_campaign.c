@@ -1,4 +1,5 @@
 /* caucus campaign: many runs of many cells, and what is needed to trust the table of them. */
+#include "core/cli/wrap.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
@@ -14,13 +15,11 @@
 #include <unistd.h>
 
 /* Reads a plan and checks all its cells; campaign_close is due in any case. */
-static int open_plan(struct open_campaign *c, const char *plan)
+static bool open_plan(struct open_campaign *c, const char *plan, char **reterr_why)
 {
-    char *why = NULL;
-    c->campaign = campaign_read_file(plan, &why);
-    bool good = c->campaign != NULL && design_init(&c->design, c->campaign, &why) == 0 &&
-                design_check(&c->design, &why) == 0;
-    return good ? 0 : campaign_fail(why);
+    c->campaign = campaign_read_file(plan, reterr_why);
+    return c->campaign != NULL && design_init(&c->design, c->campaign, reterr_why) == 0 &&
+           design_check(&c->design, reterr_why) == 0;
 }
 
 /* ---- the work ---- */
@@ -29,6 +28,7 @@ struct request {
     const char *plan, *out;
     struct sim_parts parts;
     uint32_t jobs;
+    bool json;
 };
 
 static void show_progress(void *ctx, uint64_t in, uint64_t most)
@@ -159,7 +159,7 @@ static int run(const struct request *request)
 {
     char *why = NULL;
     struct open_campaign plan = {0}, c = {0};
-    int code = open_plan(&plan, request->plan);
+    int code = open_plan(&plan, request->plan, &why) ? 0 : campaign_fail(why);
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
     if (code == 0 && !request->parts.sharded &&
         (why = cau_output_check_files(request->out, CAU_OUTPUT_CAMPAIGN_REPORT, NULL)) != NULL) {
@@ -184,7 +184,7 @@ static int run(const struct request *request)
 /* ---- the others ---- */
 
 /* Options that have less or more effect than the plan's author may expect. */
-static void print_notes(const char *plan, const struct design *design)
+static void find_notes(struct strv *notes, const struct design *design)
 {
     CAU_OWNED bool *noted = xcalloc(design->campaign->policy_count, sizeof *noted);
     uint32_t least = UINT32_MAX, most = 0; /* max_lost_nodes, where it is not given */
@@ -198,7 +198,7 @@ static void print_notes(const char *plan, const struct design *design)
         CAU_OWNED char *note = noted[design_policy(design, cell)] ? NULL : sim_room_note(scenario);
         if (note != NULL) {
             CAU_OWNED char *name = design_name(design, cell);
-            printf("%s: note: %s: %s\n", plan, name, note);
+            strv_addf(notes, "%s: %s", name, note);
             noted[design_policy(design, cell)] = true;
         }
         if (!scenario->options.max_lost_nodes_given) {
@@ -209,26 +209,73 @@ static void print_notes(const char *plan, const struct design *design)
         scenario_free(scenario);
     }
     if (least < most) {
-        printf("%s: note: max_failed_nodes also sets max_lost_nodes, the number of nodes that may "
-               "stay out of service, which therefore varies from %" PRIu32 " to %" PRIu32
-               ". To vary only max_failed_nodes, set max_lost_nodes in the policy\n",
-               plan, least, most);
+        strv_addf(notes,
+                  "max_failed_nodes also sets max_lost_nodes, the number of nodes that may "
+                  "stay out of service, which therefore varies from %" PRIu32 " to %" PRIu32
+                  ". To vary only max_failed_nodes, set max_lost_nodes in the policy",
+                  least, most);
     }
+}
+
+/* `error` is NULL if the plan is valid. */
+static void print_check_json(const char *plan, const char *error, const struct open_campaign *c,
+                             const struct strv *notes)
+{
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "File", plan);
+    json_put_bool(&json, "Valid", error == NULL);
+    json_put_string(&json, "Error", error);
+    if (error == NULL) {
+        json_put_uint(&json, "Cells", c->design.cells);
+        json_put_uint(&json, "RunsPerCell", c->campaign->runs);
+        json_put_bool(&json, "MayStopEarly", c->campaign->until.given);
+    }
+    json_begin_array(&json, "Notes");
+    for (uint32_t i = 0; i < notes->count; i++) {
+        json_put_string(&json, NULL, notes->list[i]);
+    }
+    json_end(&json);
+    json_end(&json);
+    puts(text.data);
+}
+
+static int check_plan(void *arguments)
+{
+    const struct request *request = arguments;
+    CAU_AT_END(campaign_close) struct open_campaign c = {0};
+    STRV notes = {0};
+    char *why = NULL;
+    bool valid = open_plan(&c, request->plan, &why);
+    if (valid) {
+        find_notes(&notes, &c.design);
+    }
+    if (request->json) {
+        print_check_json(request->plan, why, &c, &notes);
+    } else if (valid) {
+        printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", request->plan,
+               c.design.cells, c.design.cells == 1 ? "" : "s",
+               c.campaign->until.given ? "at most " : "", c.campaign->runs);
+        for (uint32_t i = 0; i < notes.count; i++) {
+            cau_print_wrapped("%s: note: %s\n", request->plan, notes.list[i]);
+        }
+    }
+    return valid ? 0 : campaign_fail(why);
 }
 
 static int do_check(char **words)
 {
-    const char *plan = words[0];
-    struct open_campaign c = {0};
-    int code = open_plan(&c, plan);
-    if (code == 0) {
-        printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", plan, c.design.cells,
-               c.design.cells == 1 ? "" : "s", c.campaign->until.given ? "at most " : "",
-               c.campaign->runs);
-        print_notes(plan, &c.design);
+    static const struct cau_flag flags[] = {
+        CAU_OPERAND("PLAN", "plan", request, plan),
+        {"--format", "text|json", NULL, CAU_FLAG_SECOND, CAU_FLAG_AT(request, json)},
+    };
+    static const struct cau_command check = {
+        .name = "campaign", CAU_FLAGS(flags), .run = check_plan};
+    if (words[1] == NULL) {
+        return check_plan(&(struct request){.plan = words[0]}); /* its name may start with a dash */
     }
-    campaign_close(&c);
-    return code;
+    return cau_command_run(&check, &(struct request){0}, words);
 }
 
 /* The first part also creates the directory and opens `c`. */
@@ -316,7 +363,7 @@ static const struct cau_command command = {
     .name = "campaign",
     .usage = "campaign PLAN --out DIR [--jobs N] [--shard I/N]\n"
              "campaign PLAN --out DIR --scheduler slurm [--parts N]\n"
-             "campaign check PLAN\n"
+             "campaign check PLAN [--format text|json]\n"
              "campaign schema\n"
              "campaign merge DIR PART...\n"
              "campaign cell DIR CELL\n"
@@ -403,7 +450,7 @@ static const struct {
     int least, most; /* words that follow */
     int (*run)(char **words);
 } parts[] = {
-    {"check", 1, 1, do_check},
+    {"check", 1, 3, do_check},
     {"merge", 2, SIM_PARTS_MAX, do_merge},
     {"cell", 2, 2, campaign_cmd_cell},
     {"repeat", 3, 6, campaign_cmd_repeat},

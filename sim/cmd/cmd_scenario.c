@@ -1,5 +1,6 @@
 /* caucus scenario check|expand|test FILE... */
 #include "core/cli/command.h"
+#include "core/cli/wrap.h"
 #include "core/util/json_write.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
@@ -63,9 +64,10 @@ static void check(const struct scenario *scenario, const char *path, bool json)
         print_json(path, NULL, &notes);
         return;
     }
-    printf("%s: valid%s%s\n", path, contended ? "; " : "", contended ? notes.list[0] : "");
+    cau_print_wrapped("%s: valid%s%s\n", path, contended ? "; " : "",
+                      contended ? notes.list[0] : "");
     for (uint32_t i = contended; i < notes.count; i++) {
-        printf("%s: note: %s\n", path, notes.list[i]);
+        cau_print_wrapped("%s: note: %s\n", path, notes.list[i]);
     }
 }
 

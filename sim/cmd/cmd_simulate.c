@@ -2,6 +2,7 @@
 #include "core/caucus.h"
 #include "core/cli/help.h"
 #include "core/cli/options_notes.h"
+#include "core/cli/wrap.h"
 #include "core/driver/report/downtime.h"
 #include "core/driver/report/summary.h"
 #include "core/driver/rundir.h"
@@ -276,26 +277,34 @@ static void print_coordinators(const struct scenario *scenario, const struct sim
         const char *because = other->ended && other->status.why != CAU_WHY_NONE
                                   ? cau_sentence_reason(other->status.why)
                                   : "";
-        printf("Coordinator %s: %s%s%s\n", scenario->coordinators[i].name,
-               !other->started ? "never started"
-               : other->died   ? "died"
-               : other->ended  ? cau_word_status(other->status.status)
-                               : "did not end",
-               *because != '\0' ? ", " : "", because);
+        cau_print_wrapped("Coordinator %s: %s%s%s\n", scenario->coordinators[i].name,
+                          !other->started ? "never started"
+                          : other->died   ? "died"
+                          : other->ended  ? cau_word_status(other->status.status)
+                                          : "did not end",
+                          *because != '\0' ? ", " : "", because);
     }
+}
+
+static void print_last_line(const char *report)
+{
+    CAU_OWNED char *line = NULL;
+    size_t size = 0;
+    FILE *file = xcheck(open_memstream(&line, &size));
+    cau_summary_short(file, report);
+    cau_print_wrapped("\n%s", (char *)xcheck(fclose(file) == 0 ? line : NULL));
 }
 
 static void print_end(const struct sim_outcome *outcome, const char *records, const char *report)
 {
     const struct sim_outcome_coordinator *o = &outcome->coordinators[sim_principal(outcome)];
     if (*records != '\0' && o->ended) {
-        cau_summary_print(stdout, report);
+        cau_print_run_summary(report);
         if (o->status.notes & CAU_NOTE_WHAT_IF) {
             cau_summary_what_if(stdout, records);
         }
         if (isatty(STDOUT_FILENO) == 1) {
-            putchar('\n');
-            cau_summary_short(stdout, report);
+            print_last_line(report);
         }
     } else if (sim_paused(outcome)) {
         puts("The run is paused, and no request in the scenario continues or stops it.");

@@ -6,8 +6,14 @@
 
 #include <errno.h>
 #include <inttypes.h>
+#include <sys/param.h>
 
 #define OMISSIONS_LISTED 20
+#define TABLE_COLUMNS    79 /* of the usual header, without the names of the nodes */
+
+struct widths {
+    int name, status, suspended;
+};
 
 static const char *or_dash(const char *text)
 {
@@ -19,19 +25,19 @@ static bool would_be_updated(const struct cau_node_result *node)
     return streq(node->error.id, cau_word_reason(CAU_WHY_WHAT_IF));
 }
 
-static void print_node(FILE *file, const struct cau_node_result *node, int width)
+static void print_node(FILE *file, const struct cau_node_result *node, struct widths widths)
 {
     const char *error = node->error.id;
     if (would_be_updated(node)) {
-        fprintf(file, "%-*s  " CAU_WOULD_BE_UPDATED "\n", width, node->name);
+        fprintf(file, "%-*s  " CAU_WOULD_BE_UPDATED "\n", widths.name, node->name);
         return;
     }
     if (*error == '\0' && node->service_failure != NULL) {
         error = cau_word_reason(CAU_WHY_SERVICE_FAILED);
     }
-    fprintf(file, "%-*s  %-15s  %8" PRIu32 "  %8" PRIu32 "  %9" PRIu32 "  %6" PRIu32 "  %14s",
-            width, node->name, or_dash(node->status), node->attempts, node->restarts,
-            node->succeeded, node->failed,
+    fprintf(file, "%-*s  %-*s  %8" PRIu32 "  %8" PRIu32 "  %9" PRIu32 "  %6" PRIu32 "  %*s",
+            widths.name, node->name, widths.status, or_dash(node->status), node->attempts,
+            node->restarts, node->succeeded, node->failed, widths.suspended,
             cau_format_stored_duration(node->suspended, (char[32]){0}));
     fprintf(file, "%s%s%s%s%s%s\n", *error != '\0' ? "  " : "", error,
             node->restart_pending ? "  (still has to restart)" : "",
@@ -49,23 +55,42 @@ static const char *particulars_of(const struct cau_report_message *error)
     return error->detail != NULL ? error->detail : names_roles ? error->text : NULL;
 }
 
-static void print_nodes(FILE *file, const struct cau_report *report)
+static struct widths print_header(FILE *file, const struct cau_report *report, uint32_t columns)
 {
-    size_t width = strlen("Node");
+    static const char counts[] = "Attempts  Restarts  Installed  Failed";
+    struct widths widths = {strlen("Node"), strlen("Status"), strlen("service")};
+    for (size_t i = 0; i < report->node_count; i++) {
+        const struct cau_node_result *node = &report->nodes[i];
+        char span[32];
+        int length = (int)strlen(cau_format_stored_duration(node->suspended, span));
+        widths.name = MAX(widths.name, (int)strlen(node->name));
+        widths.status = MAX(widths.status, (int)strlen(node->status));
+        widths.suspended = MAX(widths.suspended, length);
+    }
+    bool narrow = (uint32_t)widths.name + TABLE_COLUMNS > columns;
+    if (narrow) {
+        fprintf(file, "\n%*s  %*s  %*s  %*s", widths.name, "", widths.status, "",
+                (int)strlen(counts), "", widths.suspended, "Out of");
+    } else {
+        widths.status = strlen("PartiallyFailed");
+        widths.suspended = strlen("Out of service");
+    }
+    fprintf(file, "\n%-*s  %-*s  %s  %*s\n", widths.name, "Node", widths.status, "Status", counts,
+            widths.suspended, narrow ? "service" : "Out of service  Error");
+    return widths;
+}
+
+static void print_nodes(FILE *file, const struct cau_report *report, uint32_t columns)
+{
     CAU_TEXT(details);
     STRV explained = {0};
     strv_add(&explained, report->error.id); /* in the line "Because" */
-    for (size_t i = 0; i < report->node_count; i++) {
-        size_t length = strlen(report->nodes[i].name);
-        width = length > width ? length : width;
-    }
-    fprintf(file, "\n%-*s  %-15s  %8s  %8s  %9s  %6s  %14s  %s\n", (int)width, "Node", "Status",
-            "Attempts", "Restarts", "Installed", "Failed", "Out of service", "Error");
+    struct widths widths = print_header(file, report, columns);
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         const char *more = particulars_of(&node->error);
         int why = cau_word_value(&cau_words_reason, node->error.id);
-        print_node(file, node, (int)width);
+        print_node(file, node, widths);
         if (would_be_updated(node)) {
             continue;
         }
@@ -94,6 +119,11 @@ static void print_notes(FILE *file, const struct cau_report *report, bool quorum
 }
 
 int cau_summary_print(FILE *file, const char *text)
+{
+    return cau_summary_print_within(file, text, UINT32_MAX);
+}
+
+int cau_summary_print_within(FILE *file, const char *text, uint32_t columns)
 {
     CAU_REPORT report;
     if (!cau_report_parse(&report, text)) {
@@ -125,7 +155,7 @@ int cau_summary_print(FILE *file, const char *text)
     }
     print_notes(file, &report, false);
     if (report.node_count > 0) {
-        print_nodes(file, &report);
+        print_nodes(file, &report, columns);
     }
     cau_downtime_print(file, downtime);
     return 0;
