@@ -56,6 +56,7 @@ void puppet_default(struct puppet *puppet, uint32_t n)
                                                    .boot_id = 100 + i,
                                                    .roles = 2,
                                                    .votes = 1,
+                                                   .evidence = CAU_EVIDENCE_GOOD,
                                                    .reachable = true,
                                                    .member = true,
                                                    .clean = true,
@@ -142,6 +143,16 @@ static void show_busy(struct puppet *puppet, struct cau_node_facts *facts)
     }
 }
 
+static void hide_unmarked_evidence(const struct puppet *puppet, struct cau_node_facts *facts)
+{
+    for (uint32_t i = 0; i < puppet->plan.node_count; i++) {
+        if (facts[i].mark == CAU_WHY_NONE) {
+            facts[i].evidence = facts[i].suspects = 0;
+            facts[i].evidence_service = 0;
+        }
+    }
+}
+
 void puppet_view(struct puppet *puppet)
 {
     struct cau_event event = {.kind = CAU_EV_VIEW, .at = puppet->now};
@@ -152,6 +163,7 @@ void puppet_view(struct puppet *puppet)
     }
     struct cau_node_facts facts[sizeof puppet->facts / sizeof *puppet->facts];
     show_busy(puppet, memcpy(facts, puppet->facts, sizeof facts));
+    hide_unmarked_evidence(puppet, facts);
     event.view = (struct cau_view){.seen_at = puppet->now - puppet->view_age_ms,
                                    .votes = puppet->votes,
                                    .request = puppet->request,
@@ -192,6 +204,29 @@ static bool lock_equal(const struct cau_lock *a, const struct cau_lock *b)
            a->stamp == b->stamp && a->phase == b->phase;
 }
 
+/* Everything that is installed on a marked node becomes suspect. */
+static void store_marks(struct puppet *puppet, cau_msec delay)
+{
+    struct cau_mark_change changes[PUPPET_NODES];
+    uint32_t count = cau_mark_changes(puppet->core, changes);
+    for (const struct cau_mark_change *change = changes; change < changes + count; change++) {
+        struct cau_node_facts *facts = &puppet->facts[change->node];
+        if (facts->mark != change->why) {
+            puppet_later(puppet, delay, PUPPET_TELL, 0);
+        }
+        facts->mark = change->why;
+        facts->mark_service = change->service;
+        facts->mark_checks = change->checks;
+        for (uint32_t i = 0; i < PUPPET_UPDATES; i++) {
+            struct puppet_update *update = &puppet->updates[change->node][i];
+            update->suspect = change->why != CAU_WHY_NONE && (update->suspect || update->installed);
+        }
+        if (puppet->on_mark != NULL) {
+            puppet->on_mark(change);
+        }
+    }
+}
+
 static void write_lock(struct puppet *puppet, const struct cau_action *action, uint8_t code,
                        cau_msec delay)
 {
@@ -203,6 +238,9 @@ static void write_lock(struct puppet *puppet, const struct cau_action *action, u
         puppet->lock = action->lock_want;
         puppet->progress_size =
             cau_progress(puppet->core, puppet->progress, sizeof puppet->progress);
+        if (action->mark_count > 0) {
+            store_marks(puppet, delay);
+        }
     }
     answer(puppet, action, code, delay);
 }
@@ -364,6 +402,18 @@ static void renew(struct puppet *puppet, uint32_t node)
     }
 }
 
+static void flag_suspect(const struct puppet *puppet, uint32_t node, struct cau_update *entry)
+{
+    for (uint32_t n = 0; n < puppet->plan.node_count; n++) {
+        for (uint32_t i = 0; i < PUPPET_UPDATES; i++) {
+            if (puppet->updates[n][i].id == entry->id && puppet->updates[n][i].suspect) {
+                entry->undone |= n == node;
+                entry->suspect |= n != node;
+            }
+        }
+    }
+}
+
 static uint32_t list_updates(struct puppet *puppet, const struct puppet_pending *pending,
                              struct cau_update *list)
 {
@@ -386,6 +436,8 @@ static uint32_t list_updates(struct puppet *puppet, const struct puppet_pending 
         if (!wanted[i]) {
             entry->outcome = CAU_UPDATE_SUCCEEDED;
             entry->restart_required = update->restart;
+        } else if (pending->kind == CAU_ACT_SCAN) {
+            flag_suspect(puppet, pending->node, entry);
         } else if (pending->kind == CAU_ACT_STAGE) {
             entry->outcome = CAU_UPDATE_SUCCEEDED;
         } else if (pending->kind == CAU_ACT_INSTALL) {

@@ -20,6 +20,7 @@ struct puppet_update {
     uint64_t after;  /* offered once this one is installed */
     uint32_t brings; /* the feature set after the restart, if it wants one; 0: it stays */
     bool installed;
+    bool suspect; /* its node's mark has it */
 };
 
 struct puppet_pending {
@@ -78,7 +79,8 @@ struct puppet {
      * puppet would answer by *code and *delay_ms. May be NULL. */
     bool (*pull)(struct puppet *puppet, const struct cau_action *action, uint8_t *code,
                  cau_msec *delay_ms);
-    void (*on_record)(const struct cau_record *record); /* may be NULL */
+    void (*on_record)(const struct cau_record *record);    /* may be NULL */
+    void (*on_mark)(const struct cau_mark_change *change); /* as it is stored; may be NULL */
     void *ctx;
 };
 

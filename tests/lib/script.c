@@ -44,6 +44,7 @@ static struct {
     } due[DUE_MAX];
     uint32_t due_count;
     uint64_t requests;
+    struct cau_mark_change marks[PUPPET_NODES]; /* as last printed */
     cau_msec printed_at;
     size_t size, line_start;
 } script;
@@ -172,6 +173,8 @@ static bool node_command(const char *word)
         facts->reachable = facts->member = facts->startup_done = facts->clean = true;
         facts->boot_id += boot ? 1000 : 0;
         facts->restart_needed &= !boot;
+    } else if (strcmp(word + 3, "suspect") == 0) {
+        p->updates[facts->node][0].installed = p->updates[facts->node][0].suspect = true;
     } else {
         return false;
     }
@@ -341,6 +344,27 @@ static void on_record(const struct cau_record *record)
     }
 }
 
+/* Every later write repeats a change, so only the first one is printed. */
+static void on_mark(const struct cau_mark_change *change)
+{
+    struct cau_mark_change *last = &script.marks[change->node];
+    if (last->run.lo == change->run.lo && last->why == change->why &&
+        last->service == change->service && last->checks == change->checks) {
+        return;
+    }
+    *last = *change;
+    char entry[200] = "";
+    append(entry, "%s%u", change->why == CAU_WHY_NONE ? "unmark" : "mark", change->node);
+    append_reason(entry, change->why, change->service);
+    if (change->checks != 0) {
+        append(entry, ",checks=%u", change->checks);
+    }
+    if (change->run.lo != p->lock.run.lo) {
+        append(entry, ",run=%u", (unsigned)change->run.lo);
+    }
+    print(entry);
+}
+
 static void print_action(const struct cau_action *action, char entry[static 200])
 {
     uint8_t kind = action->kind;
@@ -357,6 +381,12 @@ static void print_action(const struct cau_action *action, char entry[static 200]
     }
     if (action->hold != CAU_HOLD_KEEP) {
         append(entry, "+%s", action->hold == CAU_HOLD_SET ? "hold" : "release");
+    }
+    if (action->clear_failures) {
+        append(entry, "+%s", "cleanup");
+    }
+    if (action->excused != 0) {
+        append(entry, "(excused=%u)", action->excused);
     }
     if (world.show_spare && action->others_out) {
         append(entry, "+%s", "spare");
@@ -440,6 +470,7 @@ static void prepare(const char *text)
     p->plan.policy.max_failed_nodes = p->plan.node_count - 1;
     p->pull = on_action;
     p->on_record = on_record;
+    p->on_mark = on_mark;
     world.start = script.printed_at = p->now;
     snprintf(script.text, sizeof script.text, "given: outdated=1 " DEFAULTS "\n%s", text);
     for (char *line = strtok_r(script.text, "\n", &rest); line != NULL;
@@ -480,6 +511,11 @@ const char *script_run(const char *text)
     puppet_event(p, CAU_EV_START);
     while (!puppet_ended(p) && p->now < world.start + HORIZON) {
         advance();
+        if (puppet_ended(p) && world.runs > 1) {
+            world.runs--;
+            trigger("end");
+            coordinator_command("another");
+        }
     }
     struct cau_status_run run;
     char entry[200] = "";

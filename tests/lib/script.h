@@ -16,6 +16,7 @@ struct script_world {
     cau_msec latency; /* of lock operations and views */
     uint8_t answer;   /* to the present operation: enum cau_result_code */
     cau_msec takes;
+    uint32_t runs;
     bool show_lock, show_looks, show_states, show_updates, show_details, show_retries, show_spare;
 };
 

@@ -26,6 +26,11 @@ struct setting {
     ROW("update." #name, puppet.updates[0][0].name, SIZE_OF(puppet.updates[0]), NULL)              \
     ROW("update2." #name, puppet.updates[0][1].name, SIZE_OF(puppet.updates[0]), NULL)
 
+static const struct cau_words evidence_words = {
+    "evidence", (const char *const[]){"Failed", "Pending", "Untried", "Good"}, 4};
+static const struct cau_words suspects_words = {
+    "state of suspects", (const char *const[]){"Installed", "Replaced", "Undone"}, 3};
+
 /* clang-format off */
 static const struct setting settings[] = {
 #define POLICY_COUNT(name)         ROW(#name, puppet.plan.policy.name, 0, NULL)
@@ -49,9 +54,11 @@ static const struct setting settings[] = {
     FACT(restart_needed, NULL) FACT(kernel_failed, NULL) FACT(busy, NULL) FACT(electing, NULL)
     FACT(lacks, &cau_words_reason) FACT(lacks_service, NULL) FACT(refusal, &cau_words_reason)
     FACT(refusal_service, NULL) FACT(hold_releasable, NULL) FACT(sbd_lost, NULL)
-    FACT(still_behind, NULL)
+    FACT(still_behind, NULL) FACT(mark, &cau_words_reason) FACT(mark_service, NULL)
+    FACT(mark_checks, NULL) FACT(suspects, &suspects_words) FACT(evidence, &evidence_words)
+    FACT(evidence_service, NULL)
     UPDATE(id) UPDATE(plugin) UPDATE(restart) UPDATE(stack) UPDATE(fails) UPDATE(returns)
-    UPDATE(after) UPDATE(brings) UPDATE(installed)
+    UPDATE(after) UPDATE(brings) UPDATE(installed) UPDATE(suspect)
     PUPPET(observers_differ) PUPPET(silent) PUPPET(not_idle) PUPPET(maintenance)
     PUPPET(store_refuses) PUPPET(copies_lag) PUPPET(remembers) PUPPET(restart_ms)
     PUPPET(view_age_ms) PUPPET(partial_views) PUPPET(no_effects) PUPPET(unheard)
@@ -59,7 +66,7 @@ static const struct setting settings[] = {
     ROW("why", puppet.why, 0, &cau_words_reason)
     ROW("refusal", puppet.refusal, 0, &cau_words_reason)
     ROW("answer", answer, 0, &cau_words_result)
-    OWN(takes) OWN(latency)
+    OWN(takes) OWN(latency) OWN(runs)
     OWN(show_lock) OWN(show_looks) OWN(show_states) OWN(show_updates) OWN(show_details)
     OWN(show_retries) OWN(show_spare)
 };
