@@ -102,4 +102,13 @@ make_plan 1 --out "$tmp/other"
 coordinate root@n1 --force
 exits 0
 all_have app=2
+
+echo "a suspect update makes a plan not ready"
+cluster_with_repo 2
+cibadmin --create --scope constraints --xml-text "$(location web n2 1000)"
+fails_to_start web n2
+coordinate root@n1 --force --no-forecast --cau-plugin-name repo --canary 1 --canary-soak 1ms
+exits 1
+make_plan 1
+want "the mark must be shown: $(cat "$tmp/out")" grep -q '^Marked  *n2' "$tmp/out"
 finish "$checks checks"
