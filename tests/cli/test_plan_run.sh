@@ -103,12 +103,16 @@ coordinate root@n1 --force
 exits 0
 all_have app=2
 
-echo "a suspect update makes a plan not ready"
+echo "a suspect update makes a plan not ready, until the service runs on the marked node"
 cluster_with_repo 2
-cibadmin --create --scope constraints --xml-text "$(location web n2 1000)"
+move_web n2
 fails_to_start web n2
 coordinate root@n1 --force --no-forecast --cau-plugin-name repo --canary 1 --canary-soak 1ms
 exits 1
+: >"$paper/broken"
+crm_resource --cleanup --node n2
 make_plan 1
 want "the mark must be shown: $(cat "$tmp/out")" grep -q '^Marked  *n2' "$tmp/out"
+move_web n2
+make_plan 0
 finish "$checks checks"

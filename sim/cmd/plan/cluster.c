@@ -50,7 +50,7 @@ static struct reply call(const struct strv *argv, const char *input)
     return reply;
 }
 
-/* The lines on standard error, without "caucus COMMAND: ". */
+/* The messages on standard error, without "caucus COMMAND: ". Other lines only repeat them. */
 static struct strv messages_of(const struct reply *reply)
 {
     struct strv messages = {0};
@@ -58,7 +58,9 @@ static struct strv messages_of(const struct reply *reply)
     strv_split(&lines, reply->errors != NULL ? reply->errors : "", "\n");
     for (uint32_t i = 0; i < lines.count; i++) {
         const char *line = lines.list[i], *colon = strstr(line, ": ");
-        strv_add_once(&messages, starts_with(line, "caucus ") && colon != NULL ? colon + 2 : line);
+        if (starts_with(line, "caucus") && colon != NULL) {
+            strv_add_once(&messages, colon + 2);
+        }
     }
     return messages;
 }
@@ -233,7 +235,7 @@ static int dry_run(struct plan *plan)
         if (note != NULL || reply.code == 0 || starts_with(message, "warning: ")) {
             add_note(plan, note != NULL ? note : message);
         } else {
-            strv_add(&plan->obstacles, message + strspn(message, " "));
+            strv_add(&plan->obstacles, message);
         }
     }
     add_failures(plan, reply.output);
