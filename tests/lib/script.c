@@ -355,6 +355,7 @@ static void on_mark(const struct cau_mark_change *change)
     *last = *change;
     char entry[200] = "";
     append(entry, "%s%u", change->why == CAU_WHY_NONE ? "unmark" : "mark", change->node);
+    trigger(entry);
     append_reason(entry, change->why, change->service);
     if (change->checks != 0) {
         append(entry, ",checks=%u", change->checks);

@@ -29,7 +29,7 @@ struct setting {
 static const struct cau_words evidence_words = {
     "evidence", (const char *const[]){"Failed", "Pending", "Untried", "Good"}, 4};
 static const struct cau_words suspects_words = {
-    "state of suspects", (const char *const[]){"Installed", "Replaced", "Undone"}, 3};
+    "state of suspects", (const char *const[]){"Installed", "Replaced", "Undone", "Mixed"}, 4};
 
 /* clang-format off */
 static const struct setting settings[] = {

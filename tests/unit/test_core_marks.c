@@ -1,0 +1,128 @@
+/* The evidence about a marked node, from its services, capabilities and kernel [SPEC 10.4]. */
+#include "core/services/evidence.h"
+#include "tests/lib/unit.h"
+
+#define CHECK_ROW(condition)                                                                       \
+    CU_assertImplementation(condition, __LINE__, rows[i].name, __FILE__, "", CU_FALSE)
+
+enum {
+    MARKED = 7, /* service ids */
+    OTHER = 8,
+    UP = CAU_INSTANCE_RUNNING,
+    READY = UP | CAU_INSTANCE_SCORED,
+    BEHIND = READY | CAU_INSTANCE_BEHIND,
+    PRIMARY = READY | CAU_INSTANCE_PROMOTED,
+    FAILED = CAU_EVIDENCE_FAILED,
+    PENDING = CAU_EVIDENCE_PENDING,
+    UNTRIED = CAU_EVIDENCE_UNTRIED,
+    GOOD = CAU_EVIDENCE_GOOD,
+    BROKE = CAU_WHY_SERVICE_FAILED,
+    MISSING = CAU_WHY_SERVICE_NOT_RECOVERED,
+    START = CAU_FAILURE_START,
+    MONITOR = CAU_FAILURE_MONITOR,
+};
+
+#define WEB(number) .id = (number), .serves = true, .managed = true, .configured = 2
+#define DB(number)  WEB(number), .promotable = true
+
+static struct cau_node_facts marked_node(uint8_t why)
+{
+    struct cau_node_facts facts = {.mark = why, .mark_service = MARKED, .evidence_service = OTHER};
+    cau_evidence_begin(&facts, true);
+    return facts;
+}
+
+static void test_services(void)
+{
+    static const struct {
+        const char *name;
+        uint8_t mark;
+        struct cau_service service;
+        struct cau_service_evidence seen;
+        uint8_t evidence;
+    } rows[] = {
+        {"runs there", BROKE, {WEB(MARKED)}, {.own = UP}, GOOD},
+        {"failed start", BROKE, {WEB(MARKED)}, {.failure = START}, FAILED},
+        {"keeps crashing", BROKE, {WEB(MARKED)}, {.own = UP, .failure = MONITOR}, FAILED},
+        {"only cleaned up", BROKE, {WEB(MARKED), .now.running = 2}, {0}, UNTRIED},
+        {"complete elsewhere", MISSING, {WEB(MARKED), .now.running = 2}, {0}, GOOD},
+        {"still short", MISSING, {WEB(MARKED), .now.running = 1}, {0}, UNTRIED},
+        {"in sync", MISSING, {DB(MARKED)}, {.own = READY}, GOOD},
+        {"behind", MISSING, {DB(MARKED), .scores_one_replica = true}, {.own = BEHIND}, PENDING},
+        {"no score", MISSING, {DB(MARKED)}, {.own = UP}, PENDING},
+        {"needs no score", MISSING, {DB(MARKED), .scores_one_replica = true}, {.own = UP}, GOOD},
+        {"not promoted", BROKE, {DB(MARKED)}, {.own = READY, .promotion_failed = true}, UNTRIED},
+        {"promoted", BROKE, {DB(MARKED)}, {.own = PRIMARY, .promotion_failed = true}, GOOD},
+        {"need not run", CAU_WHY_CANNOT_HOST, {WEB(MARKED)}, {0}, GOOD},
+        {"another is elsewhere", BROKE, {WEB(OTHER)}, {0}, GOOD},
+        {"another cannot start", BROKE, {WEB(OTHER)}, {.failure = START}, FAILED},
+        {"another has crashed", BROKE, {WEB(OTHER)}, {.own = UP, .failure = MONITOR}, GOOD},
+        {"another is behind", BROKE, {DB(OTHER)}, {.own = BEHIND}, PENDING},
+        {"not guarded", BROKE, {.id = OTHER}, {.failure = START}, GOOD},
+        {"only rolled back", CAU_WHY_ROLLED_BACK, {WEB(OTHER)}, {.failure = START}, GOOD},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_node_facts facts = marked_node(rows[i].mark);
+        cau_evidence_add_service(&facts, &rows[i].service, &rows[i].seen);
+        CHECK_ROW(facts.evidence == rows[i].evidence);
+        CHECK_ROW(facts.evidence_service == (rows[i].evidence == GOOD ? 0 : rows[i].service.id));
+    }
+}
+
+static void test_capabilities_and_kernel(void)
+{
+    static const struct {
+        const char *name;
+        uint8_t mark;
+        enum cau_fact fact;
+        uint8_t by_fencing, by_kernel;
+    } rows[] = {
+        {"cannot fence", CAU_WHY_FENCING_FAILED, CAU_FACT_BAD, PENDING, GOOD},
+        {"no answer", CAU_WHY_FENCING_FAILED, CAU_FACT_UNKNOWN, PENDING, GOOD},
+        {"fences again", CAU_WHY_FENCING_FAILED, CAU_FACT_GOOD, GOOD, GOOD},
+        {"another capability", CAU_WHY_CANNOT_HOST, CAU_FACT_BAD, GOOD, GOOD},
+        {"unverified", CAU_WHY_NODE_UNVERIFIED, CAU_FACT_BAD, PENDING, GOOD},
+        {"unchecked", CAU_WHY_UNCHECKED, CAU_FACT_BAD, PENDING, UNTRIED},
+        {"old kernel", CAU_WHY_KERNEL_FAILED, CAU_FACT_BAD, GOOD, UNTRIED},
+        {"new kernel", CAU_WHY_KERNEL_FAILED, CAU_FACT_GOOD, GOOD, GOOD},
+        {"unknown kernel", CAU_WHY_REBOOT_TIMEOUT, CAU_FACT_UNKNOWN, GOOD, UNTRIED},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_node_facts fencing = marked_node(rows[i].mark), kernel = fencing;
+        cau_evidence_add_capability(&fencing, CAU_CAN_FENCE, rows[i].fact);
+        cau_evidence_add_kernel(&kernel, rows[i].fact);
+        CHECK_ROW(fencing.evidence == rows[i].by_fencing);
+        CHECK_ROW(kernel.evidence == rows[i].by_kernel);
+    }
+}
+
+static void test_worst_decides(void)
+{
+    const struct cau_service first = {WEB(OTHER)}, second = {WEB(MARKED)};
+    const struct cau_service_evidence failed = {.failure = START};
+    struct cau_node_facts facts = marked_node(CAU_WHY_UNCHECKED);
+    cau_evidence_add_service(&facts, &first, &failed);
+    cau_evidence_add_service(&facts, &second, &failed);
+    cau_evidence_add_kernel(&facts, CAU_FACT_BAD);
+    CU_ASSERT_EQUAL(facts.evidence, FAILED);
+    CU_ASSERT_EQUAL(facts.evidence_service, OTHER);
+}
+
+static void test_deleted_service(void)
+{
+    struct cau_node_facts facts = {.mark = BROKE, .mark_service = MARKED};
+    cau_evidence_begin(&facts, false);
+    CU_ASSERT_EQUAL(facts.evidence, UNTRIED);
+}
+
+static const struct unit_test tests[] = {
+    {"services", test_services},
+    {"capabilities and kernel", test_capabilities_and_kernel},
+    {"the worst item decides", test_worst_decides},
+    {"a deleted service is no evidence", test_deleted_service},
+};
+
+int main(void)
+{
+    return UNIT_MAIN("core: evidence for marks", tests);
+}
