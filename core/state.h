@@ -125,7 +125,7 @@ struct cau_node_attempt {
 struct cau_node_step {
     cau_msec limit;          /* end of the present wait, or CAU_NEVER */
     cau_msec blocked_since;  /* first refusal of the present wait, or CAU_NEVER */
-    cau_msec inactive_since; /* a result is awaited, but the node is not busy; or CAU_NEVER */
+    cau_msec inactive_since; /* a result or evidence is overdue since then, or CAU_NEVER */
     uint8_t barrier;         /* enum cau_barrier */
     uint8_t phase;           /* enum cau_phase */
     uint8_t failback_tries;

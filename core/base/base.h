@@ -57,6 +57,14 @@ bool cau_service_would_refuse(const struct cau_core *core, const struct cau_node
 uint32_t cau_service_of(const struct cau_core *core, const struct cau_node *node, uint8_t why);
 bool cau_node_may_be_out(const struct cau_node *node);
 
+/* ---- canary.c ---- */
+bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
+/* Has one gone down, while not all are done? */
+bool cau_canary_lost(const struct cau_core *core);
+/* Must it wait for the canaries? */
+bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node);
+bool cau_canary_is_last(const struct cau_core *core, const struct cau_node *node);
+
 /* ---- emit.c ---- */
 struct cau_action *cau_emit(struct cau_core *core, struct cau_actions *ret, uint8_t kind,
                             uint32_t node, cau_msec limit_ms);
@@ -156,14 +164,6 @@ bool cau_order_may_yield(const struct cau_core *core, const struct cau_node *nod
                          const struct cau_node *other);
 /* Moves the node behind all those. */
 void cau_order_defer(struct cau_core *core, const struct cau_node *node);
-
-/* ---- canary.c ---- */
-bool cau_canary_is(const struct cau_core *core, const struct cau_node *node);
-/* Has one gone down, while not all are done? */
-bool cau_canary_lost(const struct cau_core *core);
-/* Must it wait for the canaries? */
-bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node);
-bool cau_canary_is_last(const struct cau_core *core, const struct cau_node *node);
 /* After the scans: puts the nodes first that will try the most services. */
 void cau_canary_choose(struct cau_core *core);
 

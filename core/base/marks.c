@@ -23,11 +23,13 @@ void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_
     struct cau_node_mark old = cau_mark_of(node);
     bool names_cause =
         old.why != CAU_WHY_NONE && old.why != CAU_WHY_UNCHECKED && old.why != CAU_WHY_ROLLED_BACK;
+    bool kernel = old.why == CAU_WHY_KERNEL_FAILED || mark.why == CAU_WHY_KERNEL_FAILED;
     /* What broke first still has to be shown to work. */
     if (names_cause && (old.service != 0 || mark.service == 0)) {
         mark.why = old.why;
         mark.service = old.service;
     }
+    mark.why = kernel ? CAU_WHY_KERNEL_FAILED : mark.why; /* it may name a service too */
     mark.checks |= old.checks;
     cau_mark_replace(core, node, mark);
 }
@@ -39,7 +41,7 @@ bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *no
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     /* A restart may put an earlier run's update into effect. */
     return succeeded + node->restarts > 0 || node->local.installed_unseen ||
-           (node->stored.begun && node->status == CAU_STATUS_SUCCEEDED);
+           (node->stored.begun && (failed > 0 || node->status == CAU_STATUS_SUCCEEDED));
 }
 
 void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reason why,

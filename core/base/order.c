@@ -126,3 +126,64 @@ void cau_order_skip_finished(struct cau_core *core)
         core->order_next++;
     }
 }
+
+/* May the second node overtake the first? Not against the user's order, and no primary does. */
+static bool may_overtake(const struct cau_core *core, uint32_t first, uint32_t second)
+{
+    const struct cau_plan_node *a = cau_plan_node_at(core, first),
+                               *b = cau_plan_node_at(core, second);
+    const struct cau_node *node = cau_node_at(core, second);
+    return a->site_order == b->site_order && a->order == b->order &&
+           node->facts.roles_promoted == 0 &&
+           (!core->plan.policy.os_rolling_upgrade ||
+            node->feature_seen == cau_node_at(core, first)->feature_seen);
+}
+
+static bool is_candidate(const struct cau_core *core, const struct cau_node *node)
+{
+    return !cau_final(node->state) && !node->stored.begun && !cau_work_none(core, node) &&
+           !node->facts.maintenance;
+}
+
+/* The self-updating role does not count: the choice would follow it from node to node forever. */
+static uint32_t count_roles(const struct cau_core *core, uint32_t index)
+{
+    uint32_t roles = cau_node_at(core, index)->facts.roles;
+    return roles - (roles > 0 && cau_plan_node_at(core, index)->coordinates);
+}
+
+/* Moves the candidate with the most roles to that place in the order. */
+static void advance_busiest(struct cau_core *core, uint32_t place)
+{
+    uint32_t *order = cau_order(core), best = place;
+    for (uint32_t i = place + 1;
+         i < core->plan.node_count && may_overtake(core, order[place], order[i]); i++) {
+        const struct cau_node *node = cau_node_at(core, order[i]);
+        if (is_candidate(core, node) &&
+            count_roles(core, order[i]) > count_roles(core, order[best])) {
+            best = i;
+        }
+    }
+    uint32_t chosen = order[best];
+    for (; best > place; best--) {
+        order[best] = order[best - 1];
+    }
+    order[place] = chosen;
+}
+
+void cau_canary_choose(struct cau_core *core)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; core->plan.policy.canary > 0 && i < core->plan.node_count; i++) {
+        count += cau_node_at(core, i)->stored.begun;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count && count < core->plan.policy.canary; i++) {
+        if (!is_candidate(core, cau_node_at(core, cau_order(core)[i]))) {
+            continue;
+        }
+        if (i >= core->trial_count) {
+            advance_busiest(core, i);
+        }
+        count++;
+    }
+}

@@ -98,9 +98,7 @@ enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_
         bool waited = node->state == CAU_NODE_POST_GATE && !cau_stopping(core);
         return waited ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN;
     }
-    uint8_t suspects = node->facts.suspects;
-    bool all_gone = suspects == CAU_SUSPECTS_REPLACED || suspects == CAU_SUSPECTS_UNDONE;
-    return all_gone ? CAU_WHY_NONE : CAU_WHY_REPAIR_UNPROVEN;
+    return node->facts.suspects == CAU_SUSPECTS_UNDONE ? CAU_WHY_NONE : CAU_WHY_REPAIR_UNPROVEN;
 }
 
 uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_node *node)
@@ -113,6 +111,7 @@ uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_no
         uint8_t why = cau_mark_of(node).why;
         bool broken = why != CAU_WHY_UNCHECKED && why != CAU_WHY_ROLLED_BACK &&
                       node->facts.suspects != CAU_SUSPECTS_UNDONE;
+        broken |= node->facts.evidence == CAU_EVIDENCE_FAILED;
         return broken ? cluster_health | cau_mark_of(node).checks : 0;
     }
     for (uint32_t i = 0; i < core->trial_count; i++) {

@@ -260,6 +260,10 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
     bool was_out = node->suspended_ms > 0 && node->error == CAU_WHY_NONE && !node->stored.stopped;
     /* The last attempt has the failback, even if it failed before a drain of its own. */
     was_out |= owes_failback(core, node) && !cau_node_will_retry(core, node);
+    /* The failback that an abandoned run has missed tries the node's services [SPEC 10.3]. */
+    was_out |= node->local.on_trial && node->facts.roles_away > 0 && node->error == CAU_WHY_NONE &&
+               cau_mark_of(node).why == CAU_WHY_UNCHECKED && !cau_stopping(core) &&
+               node->facts.standby == CAU_STANDBY_NO;
     if (node->stored.suspended ? node->state != CAU_NODE_RESUMING
                                : was_out && node->state < CAU_NODE_RESUMING) {
         core->lock.tell = true;

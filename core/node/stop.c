@@ -27,7 +27,7 @@ static bool stop_at_once(struct cau_core *core, struct cau_node *node, struct ca
         node->stored.suspended = true;
         node->suspended_at = core->now;
     }
-    if (node->stored.gates_owed) { /* as at the gates: judged by what was done */
+    if (node->stored.gates_owed) { /* its attempt ends as at the gates */
         node->attempts++;
         cau_node_end_attempt(core, node, ret);
     } else if (waits && node->stored.begun) {
@@ -47,6 +47,7 @@ void cau_node_stop(struct cau_core *core, struct cau_node *node, struct cau_acti
     if (node->stored.gates_owed ||
         (node->state == CAU_NODE_POST_GATE && node->epoch.not_now_since != CAU_NEVER)) {
         cau_mark_broken(core, node, CAU_WHY_GATE_TIMEOUT, 0, core->plan.policy.gate_kinds);
+        node->error = node->error == CAU_WHY_NONE ? core->stop_why : node->error;
     }
     switch ((enum cau_node_state)node->state) {
     case CAU_NODE_RESUMING:

@@ -4,11 +4,15 @@
 
 bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (!node->local.on_trial || cau_trial_evidence(core, node) != CAU_EVIDENCE_PENDING) {
+        node->step.inactive_since = CAU_NEVER;
+        return false;
+    }
     bool worked_on = node->stored.begun || node->suspended_ms > 0;
     cau_msec limit = worked_on ? core->plan.policy.recover_limit_ms : 0;
-    cau_msec end = cau_msec_add(node->since, cau_msec_max(limit, CAU_PROOF_MS));
-    if (!node->local.on_trial || core->now >= end ||
-        cau_trial_evidence(core, node) != CAU_EVIDENCE_PENDING) {
+    node->step.inactive_since = cau_msec_min(node->step.inactive_since, core->now);
+    cau_msec end = cau_msec_add(node->step.inactive_since, cau_msec_max(limit, CAU_PROOF_MS));
+    if (core->now >= end) {
         return false;
     }
     cau_node_set_reason(core, node, CAU_WHY_MARKED, ret);
@@ -36,6 +40,17 @@ void cau_trial_judge(struct cau_core *core, struct cau_node *node, struct cau_ac
     }
 }
 
+/* Does the other node have the same updates, or will it get them in this run? */
+static bool is_alike(const struct cau_core *core, const struct cau_node *node,
+                     const struct cau_node *other)
+{
+    if (cau_work_left(core, other)) {
+        return true;
+    }
+    return !node->stored.begun && other->facts.suspects == node->facts.suspects &&
+           other->facts.evidence == CAU_EVIDENCE_UNTRIED;
+}
+
 /* A service with one instance cannot run on all the nodes where it has failed. Once it runs on one,
  * the others only have to be free of failures. */
 static void share_evidence(struct cau_core *core, const struct cau_node *node)
@@ -44,9 +59,7 @@ static void share_evidence(struct cau_core *core, const struct cau_node *node)
         struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
         struct cau_node_mark mark = cau_mark_of(other);
         if (!cau_final(other->state) && mark.why == CAU_WHY_SERVICE_FAILED &&
-            mark.service == cau_mark_of(node).service &&
-            other->facts.suspects == CAU_SUSPECTS_INSTALLED &&
-            (!node->stored.begun || cau_work_left(core, other))) {
+            mark.service == cau_mark_of(node).service && is_alike(core, node, other)) {
             mark.service = 0;
             cau_mark_replace(core, other, mark);
         }

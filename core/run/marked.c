@@ -102,7 +102,10 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
     /* An unproven drain may have moved a service to a node that had its result. */
     bool checked = stored->status == CAU_STATUS_SUCCEEDED && !drain_unproven &&
                    stop_why != CAU_WHY_CANARY_FAILED;
-    if (updated && !checked) {
+    /* Its drain's note is gone, so only a trial can judge its return. */
+    bool drained = stored->intent == CAU_INTENT_SUSPEND &&
+                   cau_node_at(core, index)->facts.standby == CAU_STANDBY_OURS;
+    if ((updated && !checked) || drained) {
         struct cau_node_mark mark = mark_for_result(stored, stop_why);
         mark.inherited = true;
         cau_mark_set(core, cau_node_at(core, index), mark);

@@ -33,15 +33,17 @@ static enum cau_mark_evidence judge_marked_service(uint8_t mark, const struct ca
         return CAU_EVIDENCE_PENDING;
     }
     bool runs = seen->own & (seen->promotion_failed ? CAU_INSTANCE_PROMOTED : CAU_INSTANCE_RUNNING);
-    bool moved = mark != CAU_WHY_SERVICE_FAILED && service->now.running >= service->configured;
+    bool moved =
+        mark == CAU_WHY_SERVICE_NOT_RECOVERED && service->now.running >= service->configured;
     return runs || moved ? CAU_EVIDENCE_GOOD : CAU_EVIDENCE_UNTRIED;
 }
 
 void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_service *service,
                               const struct cau_service_evidence *seen)
 {
-    bool about_service =
-        facts->mark == CAU_WHY_SERVICE_FAILED || facts->mark == CAU_WHY_SERVICE_NOT_RECOVERED;
+    bool about_service = facts->mark == CAU_WHY_SERVICE_FAILED ||
+                         facts->mark == CAU_WHY_SERVICE_NOT_RECOVERED ||
+                         facts->mark == CAU_WHY_KERNEL_FAILED;
     if (about_service && service->id == facts->mark_service) {
         lower(facts, judge_marked_service(facts->mark, service, seen), service->id);
         return;
@@ -72,7 +74,9 @@ void cau_evidence_add_kernel(struct cau_node_facts *facts, enum cau_fact runs_ne
 {
     bool about_boot = facts->mark == CAU_WHY_KERNEL_FAILED ||
                       facts->mark == CAU_WHY_REBOOT_TIMEOUT || facts->mark == CAU_WHY_UNCHECKED;
-    if (about_boot && runs_newest != CAU_FACT_GOOD) {
+    if (facts->mark == CAU_WHY_KERNEL_FAILED && runs_newest == CAU_FACT_BAD) {
+        lower(facts, CAU_EVIDENCE_FAILED, 0); /* whatever else was rolled back */
+    } else if (about_boot && runs_newest != CAU_FACT_GOOD) {
         lower(facts, CAU_EVIDENCE_UNTRIED, 0);
     }
 }

@@ -83,6 +83,9 @@ static bool check_canary_choice(struct sim_checker *c, uint32_t node)
     bool rival = run->canary_rank != 0 && first->site_rank == turn->site_rank &&
                  !(turn->rank & RANK_PROMOTED) &&
                  turn->rank / RANK_PROMOTED == run->canary_rank / RANK_PROMOTED;
+    for (uint32_t n = 0; rival && turn->roles > first->roles && n < c->scenario->node_count; n++) {
+        rival = !c->turns[n].held_up; /* the chosen node may have let another go first */
+    }
     if (rival && !c->any_marked && !run->roles_may_move && run->holder == 0 &&
         violates_unless(c, RULE_S65, turn->roles > first->roles,
                         may_be_held_up(c, node, run->first_canary) ? EXEMPT_NODE_HELD_UP

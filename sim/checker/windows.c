@@ -193,7 +193,7 @@ void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct c
     }
     bool timed_out = record->status != CAU_STATUS_CANCELED &&
                      (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
-    if (timed_out &&
+    if (timed_out && !c->nodes[record->node].was_marked &&
         violates(c, RULE_S20,
                  failed_too_early(state, options, record,
                                   c->turns[record->node].state == CAU_NODE_POST_GATE))) {

@@ -160,6 +160,11 @@ static void test_coordinator_dies(void)
     }
 }
 
+static bool is_primitive(const struct row *row)
+{
+    return strcmp(row->cluster, PRIMITIVE) == 0;
+}
+
 static void test_later_version(void)
 {
     for (const struct row *row = rows; row < rows + ARRAY_SIZE(rows); row++) {
@@ -167,6 +172,8 @@ static void test_later_version(void)
 
         if (row->dead) {
             expect(row, &r, "------", r.fixed == 0);
+        } else if (is_primitive(row)) { /* nobody moves it to the marked node */
+            expect(row, &r, "------", r.fixed == 1);
         } else {
             expect(row, &r, "---SSS", r.fixed == 5 && r.harmed == 0 && r.marked == 0);
         }
@@ -186,9 +193,13 @@ static void test_rollback(void)
     for (const struct row *row = rows; !row->dead; row++) {
         struct result r = simulate_row(row, "", ROLLBACK);
 
-        expect(row, &r, "-S----", r.harmed == 0 && r.marked == row->reached);
-        r = simulate_row(row, FIX, ROLLBACK);
-        expect(row, &r, "-S-SSS", r.fixed == 5 && r.marked == 0);
+        /* A primitive is not tried on all the nodes that have the update. */
+        expect(row, &r, "-S----", r.marked > 0 && r.harmed == row->reached - r.marked);
+        if (!is_primitive(row)) {
+            CU_ASSERT_EQUAL(r.harmed, 0);
+            r = simulate_row(row, FIX, ROLLBACK);
+            expect(row, &r, "-S-SSS", r.fixed == 5 && r.marked == 0);
+        }
     }
 }
 

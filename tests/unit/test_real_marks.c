@@ -37,6 +37,9 @@ static void test_offers(void)
     CU_ASSERT_EQUAL(mark_summarize(mark), CAU_SUSPECTS_INSTALLED);
     CU_ASSERT(offer(&marks, "n1", &app2).undone);
     CU_ASSERT_EQUAL(mark_summarize(mark), CAU_SUSPECTS_UNDONE);
+    marks_add_suspect(&marks, mark, "apt", &(struct wire_update){.id = "other=2"},
+                      WIRE_SUSPECT_INSTALLED, false);
+    CU_ASSERT_EQUAL(mark_summarize(mark), CAU_SUSPECTS_MIXED);
     mark->unknown = true;
     CU_ASSERT(offer(&marks, "n2", &app3).suspect && !offer(&marks, "n1", &app3).suspect);
     CU_ASSERT(!offer(&marks, "n2", &(struct wire_update){.id = "pending-restart"}).suspect);

@@ -105,16 +105,19 @@ uint32_t mark_count_suspects(const struct mark *mark)
 enum cau_suspects mark_summarize(const struct mark *mark)
 {
     bool skips_added = has_upgrades(mark), replaced = false, remains = mark->unknown;
+    bool undone = false, installed = false;
     for (uint32_t i = 0; i < MARKS_UPDATES_MAX; i++) {
         enum wire_suspect state = mark_state(mark, i);
         if (state == WIRE_SUSPECT_NONE || (skips_added && was_added(mark, i))) {
             continue;
         }
-        if (state == WIRE_SUSPECT_UNDONE) {
-            return CAU_SUSPECTS_UNDONE;
-        }
+        undone |= state == WIRE_SUSPECT_UNDONE;
+        installed |= state == WIRE_SUSPECT_INSTALLED;
         replaced |= state == WIRE_SUSPECT_REPLACED;
         remains |= state != WIRE_SUSPECT_REPLACED;
+    }
+    if (undone) {
+        return installed ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
     }
     return replaced && !remains ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
 }

@@ -64,7 +64,9 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
     uint8_t *flags = sim_have_of(w, node);
     bool was_marked = n->mark.why != CAU_WHY_NONE, marked = mark.why != CAU_WHY_NONE;
     /* If the run has only restarted the node, an earlier one has installed the cause. */
-    bool adds = mark.run == n->last_run || !was_marked || sim_rolls_back(w, coordinator);
+    bool adds = mark.run == n->last_run ||
+                (!was_marked && mark.run == coords(w)[coordinator].run) ||
+                sim_rolls_back(w, coordinator);
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         if (!marked) {

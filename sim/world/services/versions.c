@@ -44,6 +44,13 @@ static void begin_harm(struct sim_world *w, uint32_t node, const struct scenario
 static void end_harm(struct sim_world *w, uint32_t node, const struct scenario_update *update)
 {
     sim_impairment_lift(w, node, update->impairs);
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        const struct scenario_update *other = &w->scenario->updates[u];
+
+        if (other != update && other->fate == update->fate && sim_world_update_harms(w, node, u)) {
+            return;
+        }
+    }
     nodes(w)[node].killed &= update->fate != FATE_KILLS;
     nodes(w)[node].bad_kernel &= update->fate != FATE_FALLS_BACK;
     nodes(w)[node].fell_back &= update->fate != FATE_FALLS_BACK;
