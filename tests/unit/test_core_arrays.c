@@ -162,6 +162,10 @@ static void runs_of_each_kind(void)
         {3, 0, "n0.service_down=7", CAU_STATUS_FAILED, CAU_WHY_DRAIN_LOST_SERVICE},
         {3, 1, "all.turn_ms=9m", CAU_STATUS_CANCELED, CAU_WHY_NO_WINDOW},
         {3, 3, "gates not_now_limit=2m not_now_windows=1", SUCCEEDS},
+        {3, 0, "canary=3 n0.update.id=0", SUCCEEDS},
+        {3, 0, "all.mark=ServiceFailed all.mark_service=7", SUCCEEDS},
+        {3, 0, "all.mark=Unchecked n2.update.installed n2.update.suspect n2.excluded", SUCCEEDS},
+        {3, 0, "all.update.id=0", SUCCEEDS},
     };
     arena = mmap(NULL, 2 * SPAN * ARRAYS, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     CU_ASSERT_FATAL(arena != MAP_FAILED);
