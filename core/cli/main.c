@@ -7,6 +7,7 @@
 #include "core/driver/journal.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
+#include "core/util/json_write.h"
 #include "core/util/strv.h"
 
 #include <errno.h>
@@ -105,10 +106,40 @@ static int become(const char *name, char **argv)
                     name, strerror(errno));
 }
 
+struct explain {
+    const char *name;
+    bool json;
+};
+
+static int explain_options(void *arguments)
+{
+    const struct explain *request = arguments;
+    const char *name = request->name;
+    const struct cau_option *option =
+        name != NULL ? cau_option_find_any(name + strspn(name, "-")) : NULL;
+    if (name != NULL && option == NULL) {
+        CAU_OWNED char *why =
+            cau_option_unknown("no such option; `caucus help options` lists them", name);
+        return cau_usage_error("policy", "%s: %s", name, why);
+    }
+    if (request->json) {
+        cau_help_options_json(stdout, option);
+    } else {
+        cau_options_explain(stdout, option);
+    }
+    return 0;
+}
+
 static int policy(char **argv)
 {
+    static const struct cau_flag flags[] = {
+        CAU_OPTIONAL_OPERAND("OPTION", "option", explain, name),
+        {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,
+         CAU_FLAG_AT(explain, json)},
+    };
     static const struct cau_command command = {
-        .usage = "policy explain [OPTION]\n"
+        .name = "policy",
+        .usage = "policy explain [OPTION] [--format text|json]\n"
                  "policy set FILE NAME=VALUE...\n"
                  "policy validate [PROFILE] --on SCENARIO [--require 'P(EVENT)<X']...\n"
                  "policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X'",
@@ -121,6 +152,8 @@ static int policy(char **argv)
             "rare\tDoes the same for failures as rare as one run in ten thousand.",
         .notes = "For details, see `caucus policy COMMAND --help`.\n\nExample: caucus policy "
                  "explain max_failed_nodes",
+        CAU_FLAGS(flags),
+        .run = explain_options,
     };
     if (streq(argv[1], "set") || streq(argv[1], "validate") || streq(argv[1], "rare")) {
         return become("caucus-sim", argv);
@@ -132,18 +165,9 @@ static int policy(char **argv)
     if (!streq(argv[1], "explain")) {
         return cau_usage_error("policy", "%s: must be explain, set, validate or rare", argv[1]);
     }
-    if (argv[2] != NULL && argv[3] != NULL) {
-        return cau_usage_error("policy", "%s: unexpected argument; the option is %s", argv[3],
-                               argv[2]);
-    }
-    const struct cau_option *option = argv[2] != NULL ? cau_option_find_any(argv[2]) : NULL;
-    if (argv[2] != NULL && option == NULL) {
-        CAU_OWNED char *why =
-            cau_option_unknown("no such option; `caucus help options` lists them", argv[2]);
-        return cau_usage_error("policy", "%s: %s", argv[2], why);
-    }
-    cau_options_explain(stdout, option);
-    return 0;
+    bool named = argv[2] != NULL && !starts_with(argv[2], "--format"); /* it may look like a flag */
+    return cau_command_run(&command, &(struct explain){.name = named ? argv[2] : NULL},
+                           argv + 2 + named);
 }
 
 /* Runs are the simulator's, what they say is the report's. */
@@ -210,7 +234,26 @@ static int man(char **argv)
     return cau_command_run(&command, NULL, argv + 1);
 }
 
-static int replay_file(const char *path, bool *ret_found)
+/* `difference` is NULL if all decisions are the same. */
+static void print_replay_json(const char *path, const struct cau_replayed *replayed,
+                              const char *difference)
+{
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "File", path);
+    json_put_bool(&json, "Same", difference == NULL);
+    json_put_string(&json, "Difference", difference);
+    if (difference == NULL) {
+        json_put_uint(&json, "Events", replayed->events);
+        json_put_uint(&json, "Actions", replayed->actions);
+        json_put_bool(&json, "Ended", replayed->ended);
+    }
+    json_end(&json);
+    puts(text.data);
+}
+
+static int replay_file(const char *path, bool json, bool *ret_found)
 {
     CAU_OWNED char *why = NULL;
     size_t size;
@@ -226,6 +269,10 @@ static int replay_file(const char *path, bool *ret_found)
     int result = cau_replay(text, size, NULL, &replayed, &why);
     if (result < 0) {
         return cau_fail("replay", CAU_EXIT_INPUT, "%s: %s", path, why);
+    }
+    if (json) {
+        print_replay_json(path, &replayed, result > 0 ? why : NULL);
+        return result > 0 ? CAU_EXIT_FAILED : 0;
     }
     if (result > 0) {
         printf("%s: decisions differ\n%s\n", path, why);
@@ -247,12 +294,14 @@ static cJSON *read_manifest(const char *dir)
 
 struct replay {
     const char *dir;
+    bool json;
 };
 
 /* A run directory has one journal at its top, and one per further coordinator below. */
-static int replay_dir(void *request)
+static int replay_dir(void *arguments)
 {
-    const char *dir = ((struct replay *)request)->dir;
+    const struct replay *request = arguments;
+    const char *dir = request->dir;
     JSON_OWNED *manifest = read_manifest(dir);
     const char *decider = json_get_string(manifest, "decider", NULL);
     if (decider != NULL) {
@@ -263,10 +312,10 @@ static int replay_dir(void *request)
     }
     bool found = false;
     CAU_OWNED char *path = xasprintf("%s/journal.ndjson", dir);
-    int worst = replay_file(path, &found);
+    int worst = replay_file(path, request->json, &found);
     for (unsigned i = 0; i < 1000; i++) { /* as many as a scenario may have */
         cau_replace(&path, xasprintf("%s/coordinators/%u/journal.ndjson", dir, i));
-        int code = replay_file(path, &found);
+        int code = replay_file(path, request->json, &found);
         worst = worst == 0 ? code : worst;
     }
     return found ? worst
@@ -276,7 +325,11 @@ static int replay_dir(void *request)
 
 static int replay(char **argv)
 {
-    static const struct cau_flag flags[] = {CAU_OPERAND("DIR", "run directory", replay, dir)};
+    static const struct cau_flag flags[] = {
+        CAU_OPERAND("DIR", "run directory", replay, dir),
+        {"--format", "text|json", "output format; json is a line for each journal [text]",
+         CAU_FLAG_SECOND, CAU_FLAG_AT(replay, json)},
+    };
     static const struct cau_command command = {
         .name = "replay",
         .usage = "replay DIR",
