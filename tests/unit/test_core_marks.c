@@ -53,6 +53,11 @@ static void test_services(void)
         {"needs no score", MISSING, {DB(MARKED), .scores_one_replica = true}, {.own = UP}, GOOD},
         {"not promoted", BROKE, {DB(MARKED)}, {.own = READY, .promotion_failed = true}, UNTRIED},
         {"promoted", BROKE, {DB(MARKED)}, {.own = PRIMARY, .promotion_failed = true}, GOOD},
+        {"named beside a kernel",
+         CAU_WHY_KERNEL_FAILED,
+         {WEB(MARKED), .now.running = 2},
+         {0},
+         UNTRIED},
         {"need not run", CAU_WHY_CANNOT_HOST, {WEB(MARKED)}, {0}, GOOD},
         {"another is elsewhere", BROKE, {WEB(OTHER)}, {0}, GOOD},
         {"another cannot start", BROKE, {WEB(OTHER)}, {.failure = START}, FAILED},
@@ -83,9 +88,10 @@ static void test_capabilities_and_kernel(void)
         {"another capability", CAU_WHY_CANNOT_HOST, CAU_FACT_BAD, GOOD, GOOD},
         {"unverified", CAU_WHY_NODE_UNVERIFIED, CAU_FACT_BAD, PENDING, GOOD},
         {"unchecked", CAU_WHY_UNCHECKED, CAU_FACT_BAD, PENDING, UNTRIED},
-        {"old kernel", CAU_WHY_KERNEL_FAILED, CAU_FACT_BAD, GOOD, UNTRIED},
+        {"old kernel", CAU_WHY_KERNEL_FAILED, CAU_FACT_BAD, GOOD, FAILED},
+        {"kernel not known", CAU_WHY_KERNEL_FAILED, CAU_FACT_UNKNOWN, GOOD, UNTRIED},
         {"new kernel", CAU_WHY_KERNEL_FAILED, CAU_FACT_GOOD, GOOD, GOOD},
-        {"unknown kernel", CAU_WHY_REBOOT_TIMEOUT, CAU_FACT_UNKNOWN, GOOD, UNTRIED},
+        {"back from a loss", CAU_WHY_REBOOT_TIMEOUT, CAU_FACT_UNKNOWN, GOOD, UNTRIED},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct cau_node_facts fencing = marked_node(rows[i].mark), kernel = fencing;
