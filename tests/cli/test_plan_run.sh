@@ -72,6 +72,10 @@ refused_after "s|<constraints/>|<constraints>$(location web n2 5)</constraints>|
 refused_after 's/hunter2/hunter3/' '- resources/primitive power.*community'
 echo n3 >>"$paper/nodes" && refused 4 '- corosync quorum.two_node' && sed -i /n3/d "$paper/nodes"
 echo 'app 3' >"$paper/n2/repo" && refused 4 'n2: app=3 is offered instead' && rm "$paper/n2/repo"
+chmod -x "$paper/n2/usr/local/lib/caucus/plugins/repo"
+ends 4 run root@n1 --force --cau-plugin-name repo --approved "$plan/updates.ndjson"
+want "one failed scan must refuse --approved too: $(cat "$tmp/err")" grep -q 'refused: n2: .*repo' "$tmp/err"
+chmod +x "$paper/n2/usr/local/lib/caucus/plugins/repo"
 
 echo "newer updates appear, a service moves, and a successor does not have the plan"
 printf 'app 3\nlib 5\n' >"$paper/repo"

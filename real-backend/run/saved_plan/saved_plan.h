@@ -13,7 +13,8 @@ int saved_plan_capture(struct run_request *request);
 int saved_plan_load(struct run_request *request);
 void saved_plan_clear(struct saved_plan *plan);
 
-/* verify.c: compares the cluster with the plan, and adopts the plan's forecast. */
+/* verify.c: compares the cluster with the plan, and adopts the plan's forecast. Without a plan, it
+ * checks that every node can get the versions of --approved. */
 int saved_plan_verify(struct run *run, const struct real_answer *answer);
 /* The same comparison after a wait for a window. */
 int saved_plan_verify_again(struct run *run);

@@ -116,6 +116,21 @@ static int verify_updates_and_placement(struct run *run, const struct real_answe
     return required ? check_requirements(run, captured.scenario) : 0;
 }
 
+/* The same scan for a new run that has --approved, but no plan. */
+static int verify_approved(const struct run *run, const struct real_answer *answer)
+{
+    const struct run_request *request = run->request;
+    RUN_CAPTURED captured = {0};
+    if (request->approved != NULL && request->command->which == RUN_RUN &&
+        run->plan.mode == CAU_MODE_RUN && !run->continues && !request->clusterless) {
+        run_capture(&captured, run, &request->options, answer);
+    }
+    for (uint32_t i = 0; i < captured.failures.count; i++) {
+        run_say(request, "refused: %s", captured.failures.list[i]);
+    }
+    return captured.failures.count > 0 ? CAU_EXIT_REFUSED : 0;
+}
+
 /* The report takes the member "Plan" from the forecast. */
 static void adopt_forecast(struct run *run, const cJSON *plan)
 {
@@ -144,7 +159,7 @@ int saved_plan_verify(struct run *run, const struct real_answer *answer)
 {
     const struct saved_plan *plan = &run->request->plan;
     if (plan->json == NULL) {
-        return 0;
+        return verify_approved(run, answer);
     }
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(answer->snapshot.progress, &size);
