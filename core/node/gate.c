@@ -33,6 +33,7 @@ static void answered_after(struct cau_core *core, struct cau_node *node, bool op
         cau_node_set_reason(core, node, open ? CAU_WHY_CANARY : CAU_WHY_GATE_CLOSED, ret);
         node->step.limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
         node->step.phase = CAU_PHASE_PAUSE;
+        node->step.inactive_since = CAU_NEVER; /* a later wait for evidence begins anew */
     } else if (open) {
         if (!cau_trial_waits(core, node, ret)) {
             cau_node_end_attempt(core, node, ret);

@@ -5,7 +5,6 @@
 bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     if (!node->local.on_trial || cau_trial_evidence(core, node) != CAU_EVIDENCE_PENDING) {
-        node->step.inactive_since = CAU_NEVER;
         return false;
     }
     bool worked_on = node->stored.begun || node->suspended_ms > 0;

@@ -52,9 +52,11 @@ bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
 static struct cau_node_mark mark_for_result(const struct cau_node *node, uint8_t stop_why)
 {
     struct cau_node_mark mark = {.why = CAU_WHY_UNCHECKED};
+    bool incomplete = node->stored.stopped || node->error == CAU_WHY_UPDATE_FAILED ||
+                      node->error == CAU_WHY_INSTALL_FAILED;
     if (node->stored.lost) {
         mark.why = CAU_WHY_REBOOT_TIMEOUT;
-    } else if (stop_why == CAU_WHY_CANARY_FAILED) {
+    } else if (stop_why == CAU_WHY_CANARY_FAILED && !incomplete) {
         mark.why = CAU_WHY_CANARY_FAILED;
         mark.checks = node->error == CAU_WHY_POST_SCRIPT_FAILED ? CAU_CHECK_POST_SCRIPT : 0;
     }

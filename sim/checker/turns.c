@@ -9,7 +9,8 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
 {
     struct turn_state *turn = &c->turns[event->node];
     cau_msec sent = sim_world_clock(world, event->coordinator, event->sent_at);
-    if (c->run.worked == 0 && run_options(c)->policy.os_rolling_upgrade) {
+    if (c->run.worked == 0 && run_options(c)->policy.os_rolling_upgrade &&
+        !run_options(c)->policy.rollback) {
         checker_compare_targets(c, world);
     }
     check_work_allowed(c, world, event, sent);

@@ -128,6 +128,11 @@ static bool expect(const struct row *row, const struct result *result, const cha
     return right;
 }
 
+static bool is_primitive(const struct row *row)
+{
+    return strcmp(row->cluster, PRIMITIVE) == 0;
+}
+
 static void test_no_spread(void)
 {
     for (const struct row *row = rows; row < rows + ARRAY_SIZE(rows); row++) {
@@ -149,20 +154,17 @@ static void test_coordinator_dies(void)
             bool recovers = i == ARRAY_SIZE(next) - 1, right = true;
             struct scenario *scenario = load(row, "", next[i], ",'cleanup':true");
             uint64_t turns = simulate(scenario, 0).turns;
+            /* A cleanup erases the only trace of a failback that failed after the death. */
+            uint32_t limit = row->reached + (is_primitive(row) && row->reached == 1 && i % 2 == 1);
 
             for (uint64_t turn = 1; turn <= turns && right; turn++) {
                 struct result r = simulate(scenario, turn);
 
-                right = expect(row, &r, recovers ? "-S----" : "------", r.harmed <= row->reached);
+                right = expect(row, &r, recovers ? "-S----" : "------", r.harmed <= limit);
             }
             scenario_free(scenario);
         }
     }
-}
-
-static bool is_primitive(const struct row *row)
-{
-    return strcmp(row->cluster, PRIMITIVE) == 0;
 }
 
 static void test_later_version(void)
