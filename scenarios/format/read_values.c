@@ -188,7 +188,7 @@ void scn_read_word(struct scn_reader *reader, const struct scn_at *at, const str
         return;
     }
     CAU_TEXT(all);
-    for (uint32_t i = (uint32_t)to->row->min; i < words->count && words->count <= 16; i++) {
+    for (uint32_t i = (uint32_t)to->row->min; i < words->count && words->count <= 32; i++) {
         cau_text_item(&all, ", ", "%s", words->list[i]);
     }
     scn_fail(reader, at, "must be %s %s, is %s%s%s", all.size > 0 ? "one of" : "a",
