@@ -11,7 +11,7 @@ has() { # FILE TEXT
     want "$1 must have '$2': $(head -c 600 "$1")" grep -qF -e "$2" "$1"
 }
 is() { # FILE FILTER
-    want "$1: $2" jq -e "$2" "$1" >/dev/null
+    want "$1: $2" jq -en "input | $2" "$1" >/dev/null
 }
 
 while read -r dir command; do
@@ -57,6 +57,32 @@ ends 0 campaign p.json --out study --jobs 1
 want "a campaign writes its page" [ -s study/campaign.html ]
 ends 0 campaign report study --format json
 is out '(.Rows | length) == 2 and .Rows[0].Finishes == 1'
+
+ends 0 campaign check p.json --format json
+is out '.Valid and .Cells == 2 and .RunsPerCell == 2'
+ends 65 campaign check --format json s.json
+is out '.Valid == false and (.Error | length) > 0'
+ends 0 policy explain --max-failed-nodes --format json
+is out '.Name == "max_failed_nodes" and .CauName == "MaxFailedNodes"'
+ends 0 policy explain --format=json
+is out 'any(.Flag == "--soak") and all(.Value != "")'
+ends 0 report a --format json
+want "the report as JSON" cmp out a/report.json
+ends 0 replay a --format json
+is out '.Same and .Ended and .Events > 0'
+sed -i '0,/"kind":"Observe"/s//"kind":"Scan"/' a/journal.ndjson
+ends 1 replay --format json a
+is out '.Same == false and (.Difference | contains("Observe"))'
+
+# Summaries and notes are wrapped, but only on a terminal.
+for command in 'simulate kinds-of-failure --engine heap --out long --force' 'scenario check s.json'; do
+    SHELL=/bin/sh TERM=dumb script -qec "'$CAUCUS' $command 2>err" /dev/null </dev/null | tr -d '\r' >seen
+    sh -c "'$CAUCUS' $command" >out 2>err || true
+    want "$command fits the terminal: $(cat seen)" [ "$(wc -L <seen)" -le 80 ]
+    want "$command is not wrapped in a file" [ "$(wc -L <out)" -gt 80 ]
+    tr -s ' ' '\n' <seen >words
+    want "$command loses no word" [ -z "$(tr -s ' ' '\n' <out | grep -vxF -f words -e Error)" ]
+done
 
 ends 64 forecast s.json --vary soak=1,5h
 has err 'the comma is ambiguous'

@@ -284,7 +284,7 @@ if [ -x "$(dirname "$CAUCUS")/caucus-report" ]; then
     program=$CAUCUS
     row "report" 64 "caucus report: a run directory must be specified"
     row "report rundir rundir" 64 "caucus report: rundir: unexpected argument; the run directory is rundir"
-    row "report rundir --format pdf" 64 "caucus report: --format: must be html, text, csv or junit, is pdf"
+    row "report rundir --format pdf" 64 "caucus report: --format: must be html, text, json, csv or junit, is pdf"
     row "report rundir --format" 64 "caucus report: --format: expected a value"
     row "report rundir --table nodes" 64 "caucus report: --table: requires --format csv"
     row "report rundir --format csv --table node" 64 \
