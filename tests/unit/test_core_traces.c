@@ -1,5 +1,8 @@
 /* Runs the scripts of tests/unit/traces, and compares each whole trace with the one stored below
- * its script. `unit.core_traces --update` writes the traces anew. */
+ * its script. `unit.core_traces --update` writes the traces anew.
+ *
+ * Each title cites its rule. Marks are tested in marks.txt [SPEC 10.1, 10.2, 10.6] and trials.txt
+ * [SPEC 10.3, 10.4, 10.5]. */
 #include "tests/lib/script.h"
 #include "tests/lib/unit.h"
 
