@@ -18,7 +18,7 @@ static bool parse_mark(struct marks *marks, const cJSON *json)
     const char *node = json_get_string(json, "node", "");
     const char *states = json_get_string(json, "states", "");
     int why = cau_word_value(&cau_words_reason, json_get_string(json, "reason", ""));
-    if (*node == '\0' || marks_find(marks, node) != NULL || why <= CAU_WHY_NONE ||
+    if (*node == '\0' || marks_find(marks, node) != NULL || why < 0 || why == CAU_WHY_NONE ||
         strlen(states) != marks->update_count || states[strspn(states, "-?iruIRU")] != '\0') {
         return false;
     }
