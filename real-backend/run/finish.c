@@ -1,4 +1,5 @@
 /* What a coordinator leaves and prints when its run has ended, or is left to the next one. */
+#include "core/cli/wrap.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/model.h"
 #include "core/driver/report/summary.h"
@@ -18,7 +19,7 @@ static void print_summary(const struct run *run)
 {
     CAU_OWNED char *report = run_read(run, "report.json", NULL);
     if (report != NULL) {
-        cau_summary_print(stdout, report);
+        cau_print_run_summary(report);
     }
 }
 
@@ -96,7 +97,7 @@ int run_finish(struct run *run, const struct cau_status_run *status)
             printf("Report    %s/report.html\n", run->live.path);
         }
         if (went != NULL) {
-            printf("Forecast  %s\n", went);
+            cau_print_wrapped("Forecast  %s\n", went);
         }
     }
     return code;

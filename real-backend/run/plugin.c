@@ -2,6 +2,7 @@
 #include "real-backend/node/plugin/plugin.h"
 #include "core/driver/exit.h"
 #include "core/util/file.h"
+#include "core/util/json_write.h"
 #include "core/util/plain.h"
 #include "real-backend/protocol/node.h"
 #include "real-backend/run/drive.h"
@@ -58,8 +59,27 @@ static void print_alike(struct reply *replies, uint32_t count)
     printf(":\n%s", wire_text(replies->lines));
 }
 
+/* One line for each node. */
+static void print_json(const struct reply *reply)
+{
+    CAU_TEXT(text);
+    STRV lines = {0};
+    struct json_writer json = {.out = &text};
+    strv_split(&lines, wire_text(reply->lines), "\n");
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "Node", reply->request.node);
+    json_put_bool(&json, "Succeeded", reply->good);
+    json_begin_array(&json, "Lines");
+    for (uint32_t i = 0; i < lines.count; i++) {
+        json_put_string(&json, NULL, skip_prefix(lines.list[i], "  "));
+    }
+    json_end(&json);
+    json_end(&json);
+    puts(text.data);
+}
+
 static int ask_nodes(const struct real_cluster *cluster, const struct snapshot *snapshot,
-                     const struct wire_request *question)
+                     const struct wire_request *question, bool json)
 {
     CAU_OWNED struct reply *replies = xcalloc(snapshot->node_count, sizeof *replies);
     CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count, sizeof *asked);
@@ -86,7 +106,9 @@ static int ask_nodes(const struct real_cluster *cluster, const struct snapshot *
         good += replies[i].good;
     }
     for (uint32_t i = 0; i < count; i++) {
-        if (!replies[i].shown) {
+        if (json) {
+            print_json(&replies[i]);
+        } else if (!replies[i].shown) {
             print_alike(&replies[i], count - i);
         }
         free(replies[i].lines);
@@ -107,7 +129,7 @@ static int carry_out(const struct run_request *request, const struct action *act
     }
     return action->changes && answer.snapshot.lock.phase != CAU_LOCK_FREE
                ? run_holder_refuse(request, &answer.snapshot)
-               : ask_nodes(&cluster, &answer.snapshot, question);
+               : ask_nodes(&cluster, &answer.snapshot, question, request->json);
 }
 
 /* NULL after a sentence. */

@@ -47,7 +47,7 @@ static const struct cau_flag flags[] = {
     {"--out", "DIR", "the run directory [a new one, next to the other runs of this host]",
      CAU_FLAG_TEXT, RUN_RUN | RUN_RECOVER, AT(out)},
     {"--format", "text|json", "what to print on stdout", CAU_FLAG_SECOND,
-     RUN_ANY & ~(unsigned)(RUN_ASK | RUN_PLUGIN), AT(json)},
+     RUN_ANY & ~(unsigned)RUN_ASK, AT(json)},
     {"--no-forecast", NULL, "do not simulate the run beforehand, which takes a few seconds",
      CAU_FLAG_TRUTH, RUN_RUN, AT(no_forecast)},
     {"--progress", NULL, "print one line per change of state instead of the live view",

@@ -73,6 +73,8 @@ is out '.Same and .Ended and .Events > 0'
 sed -i '0,/"kind":"Observe"/s//"kind":"Scan"/' a/journal.ndjson
 ends 1 replay --format json a
 is out '.Same == false and (.Difference | contains("Observe"))'
+ends 0 plugin list local --backend local --format json
+is out '.Succeeded and any(.Lines[]; startswith("apt "))'
 
 # Summaries and notes are wrapped, but only on a terminal.
 for command in 'simulate kinds-of-failure --engine heap --out long --force' 'scenario check s.json'; do
