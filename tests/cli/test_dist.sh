@@ -30,7 +30,7 @@ status n1 --max-fa:
 forecast a.json --max-fa:--max-failed-nodes
 policy validate --requi:--require --require-all-nodes-online
 testbed up --no:--no-wait --nodes
-report a --format :csv html junit text
+report a --format :csv html json junit text
 run n1 --backend = l:local
 run n1 --out :
 nonsense --:

@@ -53,7 +53,7 @@ simulates "scripts: {gate: {settle: \"30d\"}}, $(succeeded_by 10h 12h refuse)" '
     --node-order node1
 simulates "$after" 'GateTimeout 1 PartiallyFailed Canceled Canceled' --canary 1
 simulates "$after" 'GateTimeout 1 PartiallyFailed Canceled Canceled' --stop-after 12h
-simulates "$after, requests: [{at: \"9h\", kind: \"stop\"}]" 'StopRequested 1 1 Canceled Canceled'
+simulates "$after, requests: [{at: \"9h\", kind: \"stop\"}]" 'StopRequested 1 PartiallyFailed Canceled Canceled'
 simulates "$after, faults: [{kind: \"crash\", nodes: [\"node1\"], at: \"9h\", repair: \"1h\"}]" 'Succeeded 4 1 2 3'
 
 # A real run sends a notice, and the next command continues it.

@@ -355,9 +355,11 @@ static void test_copy_and_read_back(void)
         struct cau_options plain = defaults(), changed = defaults(), copy;
         const char *text = option->type == CAU_OPTION_CHOICE     ? option->choices[1]
                            : strcmp(option->name, "window") == 0 ? "Sat,Sun"
-                           : option->check_item                  ? "b=2,a=majority"
-                           : option->check                       ? "command=a,b"
-                                                                 : values[option->type];
+                           : option->fallback != NULL && strcmp(option->fallback, "true") == 0
+                               ? "false"
+                           : option->check_item ? "b=2,a=majority"
+                           : option->check      ? "command=a,b"
+                                                : values[option->type];
 
         expect_set(&changed, option->name, text, "");
         CU_ASSERT_FALSE(cau_option_equal(&plain, &changed, option));
