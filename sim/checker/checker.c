@@ -89,6 +89,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     }
     if (event->kind == SIM_MEMBERSHIP) {
         c->last_membership = event->at;
+    } else if (event->kind == SIM_START_FAILED && c->scenario->roles[event->value].with_promoted) {
+        c->last_failed_follower = event->at;
     }
     checker_cluster_event(c, world, event);
     update_visibility(c, world, event->at);

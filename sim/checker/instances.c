@@ -7,7 +7,8 @@ static bool returned_undisturbed(const struct sim_checker *c, uint32_t node)
     const struct turn_state *turn = &c->turns[node];
     return turn->had_all_clones && turn->resumed_at > c->last_switchover &&
            turn->resumed_at > turn->worked_at &&
-           MAX(c->last_fault, c->last_loss) < turn->worked_at && !c->quorum_was_lost;
+           MAX(c->last_fault, c->last_loss) < turn->worked_at && !c->quorum_was_lost &&
+           c->last_failed_follower < turn->worked_at;
 }
 
 static bool hold_has_expired(const struct sim_checker *c, uint32_t node, sim_nsec now)

@@ -199,11 +199,12 @@ struct sim_checker {
     struct cau_record failure; /* reported since the last event; `why` is NONE otherwise */
     uint32_t *claims;          /* nodes whose results are still to be judged */
     struct coordinator_state *coordinators;
-    struct node_report *results;  /* by coordinator, then by node */
-    struct cau_quorum_node *copy; /* scratch space, */
-    bool *out;                    /* and more of it */
-    bool *lacks_primary;          /* by service */
-    sim_nsec last_switchover;     /* any service lost or got its primary */
+    struct node_report *results;   /* by coordinator, then by node */
+    struct cau_quorum_node *copy;  /* scratch space, */
+    bool *out;                     /* and more of it */
+    bool *lacks_primary;           /* by service */
+    sim_nsec last_switchover;      /* any service lost or got its primary */
+    sim_nsec last_failed_follower; /* a role that goes with a primary failed to start */
     sim_nsec last_membership;
     sim_nsec last_loss;       /* when something was lost that must be detected first */
     sim_nsec reboot_timeout;  /* the shortest of all coordinators */
