@@ -45,7 +45,8 @@ void checker_note_harm(struct sim_checker *c, const struct sim_world *world)
         if (c->harms[u].node == 0 && explains(c, &c->scenario->updates[u], &c->failure) &&
             sim_world_update_harms(world, node, u) &&
             c->nodes[node].installed_at >= c->run.began_at && !run_options(c)->policy.rollback) {
-            c->harms[u] = (struct known_harm){.run = c->run.id, .node = 1 + node};
+            c->harms[u].run = c->run.id;
+            c->harms[u].node = 1 + node;
         }
     }
     c->failure.why = CAU_WHY_NONE;
@@ -64,7 +65,11 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     if (event->code != CAU_UPDATE_SUCCEEDED) {
         return;
     }
+    if (c->harms[event->value].installer == 0) {
+        c->harms[event->value].installer = 1 + event->coordinator;
+    }
     if (policy_of(c, event->coordinator)->rollback) {
+        c->any_undone = true;
         c->harms[event->value] =
             (struct known_harm){.run = c->run.id, .node = 1 + event->node, .undone = true};
     } else if (violates(c, RULE_S62,
@@ -75,13 +80,22 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
+/* Did another run install the update than the one that found its harm? */
+static bool came_earlier(const struct sim_checker *c, const struct known_harm *harm)
+{
+    return harm->installer != 0 &&
+           !cau_guid_equal(c->coordinators[harm->installer - 1].run, harm->run);
+}
+
 void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     const struct claim *claim = &c->turns[node].claim;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
             is_known_to(c, claim->coordinator, u) &&
-            violates(c, RULE_S63, sim_world_update_harms(world, node, u))) {
+            violates_unless(
+                c, RULE_S63, sim_world_update_harms(world, node, u),
+                exempt_if(c->any_undone && came_earlier(c, &c->harms[u]), EXEMPT_EARLIER_CAUSE))) {
             checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",
                               node_name(c, node), c->scenario->updates[u].id);
         }

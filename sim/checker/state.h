@@ -39,7 +39,8 @@ struct node_history {
 /* A bad update whose harm a run has reported, or that was rolled back. */
 struct known_harm {
     struct cau_guid run;
-    uint32_t node; /* 1 + the node, or 0: nothing is known */
+    uint32_t node;      /* 1 + the node, or 0: nothing is known */
+    uint32_t installer; /* 1 + the coordinator that installed it first, or 0 */
     bool undone;
 };
 
@@ -226,7 +227,7 @@ struct sim_checker {
     uint32_t cuts;       /* routes that are cut, */
     uint32_t splits;     /* and those of them that are between nodes */
     uint32_t partitions; /* those that are between sites */
-    bool any_marked, saw_two, quorum_was_lost;
+    bool any_marked, any_undone, saw_two, quorum_was_lost;
 
     bool lossy;    /* messages get lost, or a node may refuse the coordinator */
     bool is_rival; /* another tool decides, not the core */

@@ -71,7 +71,10 @@ static cau_msec state_limit(const struct sim_checker *c, struct cau_policy polic
     case CAU_NODE_SOAKING:
         return p->soak_ms;
     case CAU_NODE_POST_GATE:
-        return cau_msec_add(p->canary_soak_ms + 2 * p->script_limit_ms, p->not_now_limit_ms);
+        /* A marked node also waits for evidence [SPEC 10.4]. */
+        return cau_msec_add(
+            cau_msec_add(p->canary_soak_ms + 2 * p->script_limit_ms, p->not_now_limit_ms),
+            c->any_marked ? cau_msec_add(p->recover_limit_ms, 120000) : 0);
     default:
         return CAU_NEVER;
     }
@@ -105,7 +108,8 @@ static sim_nsec counts_since(const struct sim_checker *c, const struct turn_stat
     }
     /* These wait for other nodes, which have their own limits. */
     if (c->run.busy > is_busy(turn->state) ||
-        (turn->state == CAU_NODE_WAITING && (may_pause(c) || c->run.rests))) {
+        (turn->state == CAU_NODE_WAITING &&
+         (may_pause(c) || c->run.rests || (c->lossy && c->any_marked)))) {
         return SIM_NEVER;
     }
     return MAX(MAX(since, c->run.moved_at), c->held_at);
