@@ -57,4 +57,21 @@ expect 0 Succeeded run --gate "$gate"
 holds "a fixed version clears the mark" [ ! -s "$root/srv/node/var/lib/caucus/marks" ]
 expect 0 'RolledBack.*undone and held back: app=3' rollback "$(sed -n 's/^Run  *\(........\).*/\1/p' "$said")"
 holds "a run that succeeded is undone by its RunId" has app 1 installed
+
+gate='command=grep -qvx [456] /usr/share/app/version'
+for bad in 4 5; do
+    publish $bad
+    expect 1 GateStopped run --gate "$gate"
+done
+expect 1 'Next  *.caucus rollback' rollback
+expect 0 'once there is a newer version' rollback
+holds "repeated rollbacks undo two bad runs" has app 1 installed
+
+package old lib 1
+inside dpkg -i /srv/old/lib_1_all.deb >/dev/null
+publish 6
+package main lib 2
+index main Test stable
+expect 1 GateStopped run --gate "$gate"
+expect 0 'if the fix replaces only some, add --retry-suspects' rollback
 exit "$failed"

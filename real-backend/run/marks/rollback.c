@@ -115,6 +115,44 @@ static int choose_named_run(struct rollback *rollback, const char *prefix)
     return 0;
 }
 
+static bool has_installed_suspect(struct rollback *rollback, const struct mark *mark,
+                                  const char *id)
+{
+    MARKS changes = {0};
+    run_add_stored_suspects(rollback->run, &changes, marks_add(&changes, mark->node, 0), id);
+    for (uint32_t i = 0; i < rollback->marks.update_count; i++) {
+        const struct suspect *suspect = &rollback->marks.updates[i];
+        bool remains =
+            mark_state(mark, i) == WIRE_SUSPECT_INSTALLED && plugin_can_undo(suspect->plugin);
+        for (uint32_t k = 0; remains && k < changes.update_count; k++) {
+            if (streq(changes.updates[k].id, suspect->id)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Returns the newest run that has left a suspect installed. The mark's own run goes first until a
+ * later one has scanned the node, since a failed installation leaves the suspects' states stale. */
+static const char *find_suspect_run(struct rollback *rollback, const struct mark *mark)
+{
+    const struct history *history = &rollback->history;
+    const struct history_run *own = find_run(history, mark->run);
+    bool scanned = false;
+    for (uint32_t i = history->count; own != NULL && &history->runs[--i] != own;) {
+        scanned |= cau_report_node(&history->runs[i].result, mark->node)->attempts > 0;
+    }
+    for (uint32_t i = history->count; scanned && i-- > 0;) {
+        const struct history_run *past = &history->runs[i];
+        if ((past == own || run_has_updated(past, mark->node)) &&
+            has_installed_suspect(rollback, mark, past->id)) {
+            return past->id;
+        }
+    }
+    return mark->run;
+}
+
 /* Prefers the run of a mark that is not undone yet. */
 static int choose_last_run(struct rollback *rollback)
 {
@@ -126,7 +164,8 @@ static int choose_last_run(struct rollback *rollback)
             snapshot_find_node(&rollback->answer->snapshot, mark->node);
         if (node != NULL && run_takes_part(node, &request->options) &&
             mark_summarize(mark) != CAU_SUSPECTS_UNDONE) {
-            list_nodes(rollback, mark->run, find_run(&rollback->history, mark->run), only_marked);
+            const char *id = find_suspect_run(rollback, mark);
+            list_nodes(rollback, id, find_run(&rollback->history, id), only_marked);
         }
     }
     for (uint32_t i = rollback->history.count; i-- > 0 && rollback->nodes.count == 0;) {

@@ -55,12 +55,28 @@ char *mark_next_command(const struct marks *marks, const struct mark *mark,
     return cau_text_take(&command);
 }
 
+static bool has_several_packages(const struct marks *marks, const struct mark *mark)
+{
+    STRV names = {0};
+    for (uint32_t i = 0; i < marks->update_count && names.count < 2; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE) {
+            strv_add_once(&names, marks->updates[i].name);
+        }
+    }
+    return names.count > 1;
+}
+
 char *mark_advise(const struct marks *marks, const struct mark *mark,
                   const struct run_request *request)
 {
     CAU_OWNED char *command = mark_next_command(marks, mark, request);
     if (can_roll_back(marks, mark)) {
         return xasprintf("`%s`, or run again after a repair or with a newer version", command);
+    }
+    if (is_undone(mark) && has_several_packages(marks, mark)) {
+        return xasprintf("`%s` once all of these packages have newer versions; if the fix replaces "
+                         "only some, add --retry-suspects",
+                         command);
     }
     return xasprintf("`%s` %s", command,
                      is_undone(mark) ? "once there is a newer version"
