@@ -42,7 +42,7 @@ cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     forward Install 1
     notes "a removal is reported" uninstalled "libold$suffix=1-1"
 
-    file=$(echo "$(store 1)"/common*)
+    file=$(find "$(store 1)" -name 'common*.deb' -o -name 'common*.rpm')
     mv "$file" "$BOX/file"
     backward Scan 1
     fails "a missing file is refused" "common.* is missing"
@@ -95,6 +95,15 @@ cases_of_approval() {
     notes "and so is another package" unapproved "other=2-1"
     scan_approved web=2 other=4
     fails "an approved version that is gone, or needs more, fails the scan" "web$suffix=2-1, other$suffix=4-1"
+    build stuck 1
+    by_hand stuck 1
+    needs=nowhere build stuck 2
+    publish
+    scan_approved stuck=2 other=2
+    offers "a package that is kept back in any case is left out" other=2
+    notes "and reported" kept stuck
+    rm "$root/srv/$repository_name"/stuck*
+    publish
 }
 
 cases_of_rpm_undo() {

@@ -136,6 +136,13 @@ bool apt_policy_permits(const struct apt_policy *policy, const char *name, const
     return table != NULL && is_permitted(table, find_version(table, version));
 }
 
+bool apt_policy_rejects(const struct apt_policy *policy, const char *name, const char *version)
+{
+    const struct apt_version_table *table = find_table(policy, name);
+    const struct apt_version *found = table != NULL ? find_version(table, version) : NULL;
+    return found != NULL && !is_permitted(table, found);
+}
+
 bool apt_policy_is_restricted(const struct apt_policy *policy, const struct pkg_options *options,
                               const char *name)
 {

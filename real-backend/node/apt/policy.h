@@ -44,6 +44,9 @@ char *apt_policy_extend(struct apt_policy *policy, struct apt_options *options,
 /* Is the version available, and as welcome to the node's preferences as apt's candidate? */
 bool apt_policy_permits(const struct apt_policy *policy, const char *name, const char *version);
 
+/* Is the version available, but kept away by the node's preferences? */
+bool apt_policy_rejects(const struct apt_policy *policy, const char *name, const char *version);
+
 /* Do Query or Exclude reject the version that the package would otherwise get? */
 bool apt_policy_is_restricted(const struct apt_policy *policy, const struct pkg_options *options,
                               const char *name);

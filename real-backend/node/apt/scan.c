@@ -413,12 +413,37 @@ static char *check_excluded(const struct scan *scan)
     return NULL;
 }
 
-/* Each approved update of an installed package must be offered, unless the node holds the package
- * or the arguments leave it out. */
+/* Lists the packages that apt would keep back even if everything were approved. */
+static char *find_always_kept(const struct scan *scan, struct strv *ret)
+{
+    if (scan->options.common.approved.count == 0 || scan->upgrade.kept.count == 0) {
+        return NULL;
+    }
+    CAU_AT_END(apt_changes_done) struct apt_changes all = {0};
+    STRV excluded = {0};
+    for (uint32_t i = 0; i < scan->frozen.count; i++) {
+        if (pkg_is_excluded(&scan->options.common, scan->frozen.list[i])) {
+            add_frozen(&excluded, &scan->state, scan->frozen.list[i]);
+        }
+    }
+    struct apt_options options = scan->options;
+    options.frozen = excluded;
+    options.preferences = (struct strv){0};
+    char *why = apt_simulate(&all, &options, "dist-upgrade", NULL, false);
+    strv_add_all(ret, &all.kept);
+    return why;
+}
+
+/* Each approved update of an installed package must be offered, unless the node holds, pins or
+ * keeps back the package, or the arguments leave it out. */
 static char *check_approved(const struct scan *scan)
 {
     const struct pkg_options *options = &scan->options.common;
-    STRV missing = {0};
+    STRV missing = {0}, pinned = {0}, kept = {0};
+    char *why = find_always_kept(scan, &kept);
+    if (why != NULL) {
+        return why;
+    }
     for (uint32_t i = 0; i < options->approved.count; i++) {
         CAU_OWNED char *name = NULL, *version = NULL;
         if (!apt_id_scan(options->approved.list[i], &name, &version) ||
@@ -430,9 +455,16 @@ static char *check_approved(const struct scan *scan)
             !pkg_is_approved(options, name, package->version) &&
             find_change(&scan->upgrade, name) == NULL &&
             !strv_contains(&scan->upgrade.removed, name) && apt_older(package->version, version)) {
-            strv_add(&missing, options->approved.list[i]);
+            if (apt_policy_rejects(&scan->policy, name, version)) {
+                strv_add_once(&pinned, name);
+            } else if (!strv_contains(&kept, name)) {
+                strv_add(&missing, options->approved.list[i]);
+            }
         }
     }
+    pkg_say_names("held",
+                  "apt's preferences keep an approved version away (see `apt-cache policy`)",
+                  &pinned);
     return pkg_check_missing_approved(&missing);
 }
 

@@ -49,7 +49,9 @@ static bool check_approved(struct rpm_task *task, const struct rpm_plan *all,
     return rpm_check(task, pkg_check_missing_approved(&missing));
 }
 
-static bool say_held(struct rpm_task *task, const struct rpm_plan *all, struct strv *held)
+/* `held` also receives the packages that were kept back before any version was hidden. */
+static bool say_held(struct rpm_task *task, const struct rpm_plan *all, const struct strv *examined,
+                     struct strv *held)
 {
     RPM_LIST newer = {0};
     STRV patterns = {0}, kept = {0}, excluded = {0}, unlicensed = {0}, unapproved = {0};
@@ -103,6 +105,11 @@ static bool say_held(struct rpm_task *task, const struct rpm_plan *all, struct s
     pkg_say_names("kept", "kept back by dependencies, vendor or priority", &kept);
     pkg_say_names("excluded", "excluded from this run", &excluded);
     pkg_say_names("blocked", "a licence must be agreed to (AgreeToLicenses=true)", &unlicensed);
+    for (uint32_t i = 0; i < kept.count; i++) {
+        if (!strv_contains(examined, kept.list[i])) {
+            strv_add(held, kept.list[i]);
+        }
+    }
     return true;
 }
 
@@ -237,9 +244,8 @@ static bool hide_versions(struct rpm_task *task, const struct rpm_list *changes,
 
 /* All updates but the excluded ones. The tools get names, because each reads patterns in its own
  * way, and keep back what needs those. Packages that would be new only show in a plan. */
-static bool plan_all(struct rpm_task *task, struct rpm_plan *ret)
+static bool plan_all(struct rpm_task *task, struct rpm_plan *ret, struct strv *examined)
 {
-    STRV examined = {0};
     uint32_t hidden;
     strip_architectures(&task->options.query, &task->state.installed);
     strip_architectures(&task->options.exclude, &task->state.installed);
@@ -249,7 +255,7 @@ static bool plan_all(struct rpm_task *task, struct rpm_plan *ret)
         hidden = task->hidden.count;
         rpm_plan_done(ret);
         if (!task->manager->plan(task, NULL, ret) ||
-            !hide_versions(task, &ret->changes, &examined)) {
+            !hide_versions(task, &ret->changes, examined)) {
             return false;
         }
     } while (freeze_excluded(task, &ret->changes) || task->hidden.count > hidden);
@@ -476,12 +482,12 @@ static void offer_repair(const struct rpm_state *state, const struct rpm_package
 
 static bool look(struct rpm_task *task, struct rpm_plan *ret)
 {
-    STRV losses = {0}, held = {0};
+    STRV losses = {0}, held = {0}, examined = {0};
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
-        !plan_all(task, ret) || !say_held(task, ret, &held) || !check_approved(task, ret, &held) ||
-        !narrow(task, ret, &drift) || !check_versions(task, &ret->changes) ||
-        !spares_excluded(task, &ret->removed)) {
+        !plan_all(task, ret, &examined) || !say_held(task, ret, &examined, &held) ||
+        !check_approved(task, ret, &held) || !narrow(task, ret, &drift) ||
+        !check_versions(task, &ret->changes) || !spares_excluded(task, &ret->removed)) {
         return false;
     }
     report_unmatched(task, ret);
