@@ -16,6 +16,11 @@ pending() { given "$1" && build "$1" 2 && publish; }
 
 cases_of_undo withdraw
 cases_of_approval
+printf 'Package: other\nPin: version 1-1\nPin-Priority: 1001\n' >"$root/etc/apt/preferences.d/other"
+scan_approved other=2
+offers "a pin keeps an approved version away" ""
+notes "like a hold" held "approved version.*other"
+rm "$root/etc/apt/preferences.d/other"
 
 # ---- a whole run, limited by a scan and then by its report ----
 
@@ -87,6 +92,41 @@ pending unkept
 packages='' upgrade 7
 backward Scan 7
 fails "keep_old_packages=false" "was not kept"
+
+# ---- files that dpkg does not bring back ----
+
+# COMMAND is as for cases_of_undo. Without CONFFILE, the giver loses its only file.
+cases_of_lost_files() { # RUN COMMAND [CONFFILE]
+    withdraw
+    for each in edited deleted late; do conffile=one build "$each$1" 1; done
+    conffile=${3-} place=usr/share/moved$1 build "giver$1" 1
+    build "taker$1" 1
+    by_hand "edited$1" 1 "deleted$1" 1 "late$1" 1 "giver$1" 1 "taker$1" 1
+    echo mine >"$root/etc/edited$1.conf"
+    rm "$root/etc/deleted$1.conf"
+    $2
+    helper="dpkg-maintscript-helper rm_conffile /etc/edited$1.conf 2~ -- \"\$@\""
+    preinst=$helper postinst=$helper build "edited$1" 2
+    for each in deleted late; do conffile=one build "$each$1" 2; done
+    build "giver$1" 2
+    place=usr/share/moved$1 package main "taker$1" 2-1 "Replaces: giver$1 (<< 2)"
+    publish
+    upgrade "$1"
+    holds "an update removes an edited conffile" test ! -e "$root/etc/edited$1.conf"
+    rm "$root/etc/late$1.conf"
+    rollback "$1"
+    succeeds "it is undone"
+    holds "the conffile is back" grep -x mine "$root/etc/edited$1.conf"
+    holds "and so is a file that moved between packages" grep -x 1-1 "$root/usr/share/moved$1/version"
+    rm -f "$root/usr/share/moved$1/version"
+    sed -i /version/d "$root$database/info/giver$1.list"
+    backward Scan "$1"
+    offers "a package that still lacks a file is not restored yet" "giver$1=1"
+    upgrade "1$1"
+    holds "deleted conffiles stay deleted" test ! -e "$root/etc/deleted$1.conf" -a ! -e "$root/etc/late$1.conf"
+}
+cases_of_lost_files 20 withdraw
+cases_of_lost_files 21 true one
 
 # ---- a full disk ----
 

@@ -2,10 +2,12 @@
  * repository has any more. The format is that of deb(5), without compression.
  *
  * Modified conffiles are left out. Otherwise dpkg would take them for the packager's, and the next
- * update would overwrite them. */
+ * update would overwrite them. Deleted ones are included as empty files, which a rollback does not
+ * unpack. Otherwise dpkg would forget them, and the next update would install them again. */
 #include "real-backend/node/apt/undo.h"
 
 #include "core/util/file.h"
+#include "real-backend/node/apt/inventory.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -28,8 +30,8 @@ struct hard_link {
 
 struct rebuild {
     const struct apt_package *package;
-    struct strv diversions; /* triples: path, new path, diverting package */
-    struct strv omitted;    /* conffiles */
+    struct strv diversions;       /* triples: path, new path, diverting package */
+    struct strv omitted, deleted; /* conffiles */
     struct hard_link *links;
     uint32_t link_count;
     int fd;
@@ -127,22 +129,21 @@ static const char *resolve_diversion(const struct rebuild *out, const char *path
     return path;
 }
 
-/* `row` is "PATH MD5", perhaps followed by flags. The path may contain spaces. */
 static void add_conffile(struct rebuild *out, char *row, struct cau_text *conffiles)
 {
-    bool current = true;
-    while (ends_with(row, " obsolete") || ends_with(row, " remove-on-upgrade")) {
-        *strrchr(row, ' ') = '\0';
-        current = false;
-    }
-    char *digest = strrchr(row, ' ');
+    bool current;
+    const char *digest = apt_split_conffile(row, &current);
     if (digest == NULL) {
         out->failed = true;
         return;
     }
-    *digest++ = '\0';
     const char *const argv[] = {"md5sum", resolve_diversion(out, row), NULL};
     struct stat about;
+    if (current && streq(argv[1], row) && lstat(row, &about) < 0 && errno == ENOENT) {
+        cau_text_printf(conffiles, "%s\n", row);
+        strv_add(&out->deleted, row);
+        return;
+    }
     current = current && lstat(argv[1], &about) == 0 && S_ISREG(about.st_mode);
     CAU_OWNED char *actual = current ? node_tool_output((struct node_tool){.argv = argv}) : NULL;
     if (actual != NULL && starts_with(actual, digest)) {
@@ -208,8 +209,7 @@ static const char *find_hard_link(struct rebuild *out, const char *path, const s
     return NULL;
 }
 
-/* Returns true if it wrote something other than a directory. `list` has all paths of the package.
- */
+/* Returns true if it wrote a file or link to unpack. `list` has all paths of the package. */
 static bool write_path(struct rebuild *out, const char *path, const char *list)
 {
     CAU_OWNED char *name = xasprintf(".%s", streq(path, "/.") ? "/" : path),
@@ -217,6 +217,10 @@ static bool write_path(struct rebuild *out, const char *path, const char *list)
     const char *source = resolve_diversion(out, path), *first;
     char target[PATH_MAX] = "";
     struct stat about;
+    if (strv_contains(&out->deleted, path)) {
+        write_text(out, REGTYPE, name, "", 0);
+        return false;
+    }
     /* /lib is shipped as a directory even where it is a link, or diverted */
     if (stat(path, &about) == 0 && S_ISDIR(about.st_mode) &&
         (readlink(path, &(char){0}, 1) < 0 || strstr(list, child) != NULL)) {
@@ -254,7 +258,7 @@ static void write_data(struct rebuild *out)
         }
     }
     if (!has_file) { /* dpkg drops a package that has no file of its own */
-        CAU_OWNED char *name = xasprintf("./var/lib/caucus-rebuilt-%s", out->package->full);
+        CAU_OWNED char *name = xasprintf("." APT_REBUILT_MARKER "%s", out->package->full);
         write_text(out, REGTYPE, name, "", 0);
     }
 }
@@ -296,5 +300,6 @@ void apt_rebuild(const struct apt_package *package, const char *path)
     }
     strv_clear(&out.diversions);
     strv_clear(&out.omitted);
+    strv_clear(&out.deleted);
     free(out.links);
 }

@@ -2,6 +2,7 @@
 #include "real-backend/node/apt/undo.h"
 
 #include "core/util/file.h"
+#include "real-backend/node/apt/inventory.h"
 
 #include <fnmatch.h>
 #include <sys/stat.h>
@@ -33,19 +34,30 @@ static char *run_command(const struct apt_work *work, const char *command,
     return tool.status == 0 ? NULL : apt_sentence(command, &tool);
 }
 
+/* A restored package that has lost files counts as unfinished. */
+static bool is_unfinished(const struct undo_record *record, const struct apt_package *package)
+{
+    const struct undo_package *old = undo_find(&record->before, package->name, package->version);
+    CAU_OWNED char *path = old != NULL ? undo_file(record, old) : NULL;
+    return !streq(package->status, "installed") ||
+           (path != NULL && apt_inventory_has_loss(package, path));
+}
+
 static char *list_installed(void *context, struct undo_list *ret)
 {
     struct apt_work *work = context;
+    UNDO_RECORD record; /* empty outside a rollback */
+    undo_record_load(&record, plugin_argument(work->request, PLUGIN_UNDO, ""));
     apt_state_done(&work->state);
     char *why = apt_state_read(&work->state);
     for (uint32_t i = 0; i < work->state.count; i++) {
         const struct apt_package *package = &work->state.list[i];
         if (apt_is_present(package)) {
-            undo_list_add(
-                ret, (struct undo_package){.name = package->name,
-                                           .version = package->version,
-                                           .size = package->installed,
-                                           .unfinished = !streq(package->status, "installed")});
+            undo_list_add(ret,
+                          (struct undo_package){.name = package->name,
+                                                .version = package->version,
+                                                .size = package->installed,
+                                                .unfinished = is_unfinished(&record, package)});
         }
     }
     return why;
@@ -134,7 +146,8 @@ static void fetch(void *context, const struct undo_record *record, const struct 
         const struct apt_package *package = apt_state_find(&work->state, old->name);
         CAU_OWNED char *path = undo_file(record, old);
         if (package != NULL && streq(package->version, old->version) &&
-            !copy_original(package, downloaded, path) && streq(package->status, "installed")) {
+            apt_inventory_save(package, path) && !copy_original(package, downloaded, path) &&
+            streq(package->status, "installed")) {
             apt_rebuild(package, path);
         }
     }
@@ -152,6 +165,7 @@ static void run_transaction(struct node_tool *ret, const struct apt_work *work,
     strv_split(&argv, command, " ");
     for (uint32_t i = 0; i < plan->restore.count; i++) {
         CAU_OWNED char *path = undo_file(&plan->record, &plan->restore.items[i]);
+        apt_inventory_exclude_deleted(&argv, path);
         strv_add(&argv, path);
     }
     for (uint32_t i = 0; i < plan->remove.count; i++) {
@@ -205,21 +219,62 @@ static char *describe_failure(const struct node_tool *tool)
                               : apt_sentence("apt-get install", tool);
 }
 
+/* This precedes the transaction, because the old maintainer scripts may read the files. */
+static char *restore_conffiles(const struct apt_work *work, const struct undo_plan *plan)
+{
+    char *why = NULL;
+    for (uint32_t i = 0; why == NULL && i < plan->restore.count; i++) {
+        const struct undo_package *old = &plan->restore.items[i];
+        CAU_OWNED char *path = undo_file(&plan->record, old);
+        why = apt_inventory_restore(apt_state_find(&work->state, old->name), path);
+    }
+    return why;
+}
+
+static char *install(const struct apt_work *work, const struct undo_plan *plan)
+{
+    NODE_TOOL tool = {0};
+    run_transaction(&tool, work, plan, "install");
+    return tool.status == 0 ? NULL : describe_failure(&tool);
+}
+
+/* dpkg does not unpack a file while a package that replaces it is installed, and then deletes it
+ * with that package. A package that is left without files disappears. */
+static char *reinstall_incomplete(const struct apt_work *work, const struct undo_plan *plan)
+{
+    CAU_AT_END(apt_state_done) struct apt_state state;
+    UNDO_LIST incomplete = {0};
+    char *why = apt_state_read(&state);
+    for (uint32_t i = 0; i < plan->record.before.count; i++) {
+        const struct undo_package *old = &plan->record.before.items[i];
+        const struct apt_package *package = apt_state_find(&state, old->name);
+        if (package == NULL || is_unfinished(&plan->record, package)) {
+            undo_list_add(&incomplete, *old);
+        }
+    }
+    const struct undo_plan again = {.record = plan->record, .restore = incomplete};
+    return why != NULL || incomplete.count == 0 ? why : install(work, &again);
+}
+
 static char *apply(void *context, const struct undo_plan *plan, bool *ret_restart)
 {
     const struct apt_work *work = context;
-    NODE_TOOL tool = {0};
     apt_tell_lock();
     if (apt_interrupted(
             &work->state)) { /* apt insists on this, even if the bad version fails again */
         free(run_command(work, "dpkg --force-confdef --force-confold --configure -a", NULL, NULL));
     }
+    char *failure = restore_conffiles(work, plan);
+    if (failure != NULL) {
+        return failure;
+    }
     apt_mark_begun(work->options);
-    run_transaction(&tool, work, plan, "install");
+    failure = install(work, plan);
+    failure = failure != NULL ? failure : reinstall_incomplete(work, plan);
     char *why = restore_marks(work, &plan->record.before);
-    if (tool.status != 0) {
+    if (failure != NULL) {
         free(why);
-        return describe_failure(&tool);
+        return failure;
     }
     apt_mark_finished();
     CAU_OWNED char *reason = apt_needrestart(work->options);
