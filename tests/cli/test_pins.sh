@@ -70,17 +70,31 @@ ends 0 scan root@n1 --cau-plugin-name repo --format json
 jq . "$tmp/out" | sed 's/$/\r/' | iconv -t UTF-16 >"$tmp/ticket"
 echo 'lib 5' >>"$paper/repo"
 dies_at n1 --approved "$tmp/ticket"
-start_repo --take-over
+start_repo --take-over --out "$tmp/staged"
 exits 0
 have n2 app=2
 has_logged 'not approved: lib=5'
+
+echo "records approve only what a successful run has installed"
+cp "$tmp/staged/records.ndjson" "$tmp/records"
+: >"$paper/n2/installed"
+# approves CODE PATTERN JQ-FILTER
+approves() {
+    jq -c "$3" "$tmp/records" >"$tmp/edited"
+    ends "$1" scan root@n1 --cau-plugin-name repo --approved "$tmp/edited"
+    want "'$2' is expected: $(cat "$tmp/out" "$tmp/err")" grep -q "$2" "$tmp/out" "$tmp/err"
+}
+approves 0 'repo  *app=2' .
+approves 0 'not approved: .*app=2' '.UpdateResultCode = "Failed"'
+approves 65 'is unfinished' 'select(.Type != "ClusterResult")'
+approves 65 'is empty' empty
 
 echo "a successor that cannot get the approved versions installs nothing"
 cluster_with_repo 2
 start_repo --as-role n2 --approved "$tmp/ticket"
 exits 5
 rm "$paper"/n?/var/lib/caucus/runs/*/pins-*
-start_repo --as-role n1 --approved /dev/null
+start_repo --as-role n1 --approved "$tmp/records"
 exits 4
 has_logged 'the unfinished run has other approved updates'
 start_repo --as-role n1

@@ -11,6 +11,12 @@
 
 #define EXPECTED "expected a report.json, or the output of `caucus scan --format json`"
 
+struct reader {
+    bool has_records;
+    bool in_run; /* after the first record of a run, and before its result */
+    char run_id[37];
+};
+
 /* The functions that return a string return NULL or a malloc'd error message. */
 
 static char *approve_update(struct run *run, const cJSON *update)
@@ -33,10 +39,22 @@ static char *approve_update(struct run *run, const cJSON *update)
         id, plugin);
 }
 
+static char *approve_install(struct run *run, const cJSON *result)
+{
+    return streq(json_get_string(result, "UpdateResultCode", ""), "Succeeded")
+               ? approve_update(run, result)
+               : NULL;
+}
+
 /* The updates of a failed run may be what made it fail. */
 static char *check_result(const cJSON *result)
 {
     const char *status = json_get_string(result, "Status", "unfinished");
+    JSON_FOR_EACH (note, json_get_array(result, "Notes")) {
+        if (streq(json_get_string(note, "Id", ""), cau_word_note(CAU_NOTE_WHAT_IF))) {
+            return xstrdup("a dry run approves no updates; " EXPECTED);
+        }
+    }
     return streq(status, "Succeeded")
                ? NULL
                : xasprintf("only a run that succeeded approves its updates, and this one is %.40s",
@@ -52,28 +70,38 @@ static char *approve_report(struct run *run, const cJSON *result)
                     json_get_string(node, "Node", ""));
         }
         JSON_FOR_EACH (update, json_get_array(node, "InstallResults")) {
-            if (why == NULL &&
-                streq(json_get_string(update, "UpdateResultCode", ""), "Succeeded")) {
-                why = approve_update(run, update);
-            }
+            why = why != NULL ? why : approve_install(run, update);
         }
     }
     return why;
 }
 
+/* Each coordinator of a run writes such a record. */
+static char *begin_run(struct reader *reader, const cJSON *record)
+{
+    const char *id = json_get_string(record, "RunId", "");
+    if (reader->in_run && *reader->run_id != '\0' && !streq(reader->run_id, id)) {
+        return xstrdup("another run begins here, but the previous one is unfinished");
+    }
+    snprintf(reader->run_id, sizeof reader->run_id, "%s", id);
+    reader->in_run = true;
+    return NULL;
+}
+
 /* `value` is a report, a record, or a list of those. */
-static char *approve_value(struct run *run, const cJSON *value)
+static char *approve_value(struct run *run, struct reader *reader, const cJSON *value)
 {
     const char *type = json_get_string(value, "Type", "");
     if (cJSON_IsArray(value)) {
         JSON_FOR_EACH (item, value) {
-            char *why = approve_value(run, item);
+            char *why = approve_value(run, reader, item);
             if (why != NULL) {
                 return why;
             }
         }
         return NULL;
     }
+    reader->has_records = true;
     if (json_get_object(value, "ClusterResult") != NULL) {
         return approve_report(run, json_get(value, "ClusterResult"));
     }
@@ -81,10 +109,17 @@ static char *approve_value(struct run *run, const cJSON *value)
     case -1:
         return xstrdup(EXPECTED);
     case CAU_REC_UPDATE_INFO:
-        return approve_update(run, value);
+        return reader->in_run ? NULL : approve_update(run, value);
+    case CAU_REC_ACTIVITY_ID_MAP:
+        return begin_run(reader, value);
+    case CAU_REC_UPDATE_INSTALL_RESULT:
+        reader->in_run = true;
+        return approve_install(run, value);
     case CAU_REC_CLUSTER_RESULT:
+        reader->in_run = false;
         return check_result(value);
     default:
+        reader->in_run = true;
         return NULL;
     }
 }
@@ -93,10 +128,11 @@ static char *approve_value(struct run *run, const cJSON *value)
 static char *approve_text(struct run *run, const char *text, size_t size)
 {
     const char *end = text + size, *next;
+    struct reader reader = {0};
     for (const char *at = text; (at += strspn(at, " \t\r\n")) < end; at = next) {
         JSON_OWNED *value = cJSON_ParseWithLengthOpts(at, (size_t)(end - at), &next, false);
         CAU_OWNED char *why =
-            value != NULL ? approve_value(run, value) : xstrdup("invalid JSON; " EXPECTED);
+            value != NULL ? approve_value(run, &reader, value) : xstrdup("invalid JSON; " EXPECTED);
         if (why != NULL) {
             unsigned line = 1;
             for (; text < (value != NULL ? at : next); text++) {
@@ -105,7 +141,12 @@ static char *approve_text(struct run *run, const char *text, size_t size)
             return xasprintf("%s: line %u: %s", run->request->approved, line, why);
         }
     }
-    return NULL;
+    if (!reader.has_records && run->request->plan.updates == NULL) {
+        return xasprintf("%s: is empty, as after a scan that failed or found nothing; " EXPECTED,
+                         run->request->approved);
+    }
+    CAU_OWNED char *why = reader.in_run ? check_result(NULL) : NULL;
+    return why != NULL ? xasprintf("%s: %s", run->request->approved, why) : NULL;
 }
 
 static char *approve_file(struct run *run)
