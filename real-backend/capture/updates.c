@@ -33,6 +33,7 @@ struct asking_all {
     struct capture_members *members;
     const char *plugin, *first; /* that is asked, and that was asked first */
     const struct real_texts *approved;
+    struct cau_text *notes;
     uint8_t plugin_index;
     struct update *updates;
     uint32_t count;
@@ -66,12 +67,11 @@ const char *capture_members_replication(const void *ctx, const char *node)
 }
 
 /* As a scenario may have it: letters, digits and ._-+~:@. Two plug-ins may call theirs alike. */
-static char *id_of(const struct asking_all *all, const struct wire_update *update)
+char *capture_update_id(const char *first_plugin, const char *plugin, const char *update)
 {
     static const char others[] = "._-+~:@";
-    bool other = strcmp(all->plugin, all->first) != 0;
-    char *id =
-        xasprintf("%s%s%s", other ? all->plugin : "", other ? ":" : "", wire_text(update->id));
+    bool other = strcmp(plugin, first_plugin) != 0;
+    char *id = xasprintf("%s%s%s", other ? plugin : "", other ? ":" : "", update);
     for (char *at = id; *at != '\0'; at++) {
         bool plain = (*at >= 'a' && *at <= 'z') || (*at >= 'A' && *at <= 'Z') ||
                      (*at >= '0' && *at <= '9') || strchr(others, *at) != NULL;
@@ -82,7 +82,7 @@ static char *id_of(const struct asking_all *all, const struct wire_update *updat
 
 static struct update *update_of(struct asking_all *all, const struct wire_update *update)
 {
-    char *id = id_of(all, update);
+    char *id = capture_update_id(all->first, all->plugin, wire_text(update->id));
     for (uint32_t i = 0; i < all->count; i++) {
         if (strcmp(all->updates[i].id, id) == 0) {
             free(id);
@@ -108,6 +108,10 @@ static void check_unapproved(struct asking *asking, const struct wire_update *up
         if (streq(pins[i].name, update->name) && !streq(pins[i].value, update->previous)) {
             asking->why = xasprintf("%s is offered instead of version %s", wire_text(update->id),
                                     pins[i].value);
+        } else if (streq(pins[i].name, update->name)) {
+            cau_text_printf(asking->all->notes, CAPTURE_INSTALLED_NOTE,
+                            asking->all->snapshot->nodes[asking->node].name, pins[i].name,
+                            pins[i].value);
         }
     }
 }
@@ -227,6 +231,7 @@ char *capture_updates(const struct capture_subject *subject, struct capture_memb
 {
     struct asking_all all = {.snapshot = &subject->answer->snapshot,
                              .members = members,
+                             .notes = notes,
                              .approved = subject->approved,
                              .first = subject->scans[0].plugin};
     marks_parse(&all.marks, all.snapshot->marks);

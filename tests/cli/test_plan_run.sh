@@ -63,6 +63,12 @@ echo "a service has moved, and a requirement fails"
 make_plan 0 --nodes n2 --assume typical --require 'P(down:web>1s)<20%' --runs 100
 move_web n2
 refused 4 'no longer pass'
+# A copy of the programs whose simulator only records its arguments.
+mkdir "$tmp/spy" && cp "$CAUCUS" "$CAUCUS-run" "$CAUCUS-node" "$tmp/spy"
+printf '#!/bin/sh\necho "$*" >"%s"\n' "$tmp/spy/asked" >"$tmp/spy/caucus-sim"
+chmod +x "$tmp/spy/caucus-sim"
+"$tmp/spy/caucus" run --plan "$plan" --what-if >/dev/null 2>&1 || :
+want "a probability needs no full search" grep -qv -e --full-search "$tmp/spy/asked"
 move_web n1
 
 echo "the cluster has changed"
@@ -72,6 +78,10 @@ refused_after "s|<constraints/>|<constraints>$(location web n2 5)</constraints>|
 refused_after 's/hunter2/hunter3/' '- resources/primitive power.*community'
 echo n3 >>"$paper/nodes" && refused 4 '- corosync quorum.two_node' && sed -i /n3/d "$paper/nodes"
 echo 'app 3' >"$paper/n2/repo" && refused 4 'n2: app=3 is offered instead' && rm "$paper/n2/repo"
+: >"$paper/n2/repo" && refused 4 'n2: app=2 is no longer offered'
+echo 'app 3' >"$paper/n2/repo" && echo 2 >"$paper/n2/old" # installed by hand
+ends 0 run --plan "$plan" --what-if
+rm "$paper/n2/repo" "$paper/n2/old"
 chmod -x "$paper/n2/usr/local/lib/caucus/plugins/repo"
 ends 4 run root@n1 --force --cau-plugin-name repo --approved "$plan/updates.ndjson"
 want "one failed scan must refuse --approved too: $(cat "$tmp/err")" grep -q 'refused: n2: .*repo' "$tmp/err"
@@ -80,6 +90,8 @@ chmod +x "$paper/n2/usr/local/lib/caucus/plugins/repo"
 echo "newer updates appear, a service moves, and a successor does not have the plan"
 printf 'app 3\nlib 5\n' >"$paper/repo"
 move_web n2
+"$tmp/spy/caucus" run --plan "$plan" --what-if >/dev/null 2>&1 || :
+want "a worst case needs the full search" grep -q -e --full-search "$tmp/spy/asked"
 sed -i 's/$/\r/' "$plan"/*json
 echo "until [ -e $tmp/go ]; do sleep 0.2; done" >"$paper/installer"
 coordinate --plan "$plan" --force
@@ -106,6 +118,8 @@ make_plan 1 --out "$tmp/other"
 coordinate root@n1 --force
 exits 0
 all_have app=2
+ends 0 run --plan "$plan" --what-if
+want "a recorded installation needs no warning: $(cat "$tmp/err")" [ "$(grep -c 'n2: app=2' "$tmp/err")" = 0 ]
 
 echo "a suspect update makes a plan not ready, until the service runs on the marked node"
 cluster_with_repo 2

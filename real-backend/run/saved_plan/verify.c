@@ -9,6 +9,7 @@
 #include "real-backend/run/forecast.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/saved_plan/state.h"
+#include "real-backend/run/saved_plan/vanished.h"
 
 #include <math.h>
 
@@ -61,7 +62,12 @@ static int check_requirements(const struct run *run, const char *scenario)
 {
     const cJSON *plan = run->request->plan.json;
     STRV argv = {0};
-    strv_split(&argv, "plan - --format=json --full-search", " ");
+    strv_split(&argv, "plan - --format=json", " ");
+    JSON_FOR_EACH (requirement, json_get(json_get(plan, "Forecast"), "Requirements")) {
+        if (streq(json_get_string(requirement, "Method", ""), "search")) {
+            strv_add_once(&argv, "--full-search"); /* a worst case cannot pass without it */
+        }
+    }
     JSON_FOR_EACH (argument, json_get(plan, "RequirementArguments")) {
         const char *text = wire_text(cJSON_GetStringValue(argument));
         if (starts_with(text, "--require=") || starts_with(text, "--assume=") ||
@@ -97,6 +103,9 @@ static int verify_updates_and_placement(struct run *run, const struct real_answe
     if (captured.scenario == NULL) {
         run_say(run->request, "refused: the plan cannot be checked: %s", captured.why);
         return CAU_EXIT_REFUSED;
+    }
+    if (captured.failures.count == 0) {
+        plan_find_vanished(run, answer, &captured);
     }
     if (captured.failures.count > 0) {
         CAU_OWNED char *list = strv_join(&captured.failures, "\n  ");
