@@ -59,7 +59,7 @@ static int forecast(const struct request *request)
     if (answer.scenario->service_count > 0) {
         output_select(out, OUTPUT_PAGE);
         output_heading(out, "Services");
-        forecast_output_services(out, &answer);
+        forecast_output_services(out, &answer, NULL);
     }
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};

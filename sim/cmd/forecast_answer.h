@@ -39,8 +39,10 @@ struct forecast_usual {
 };
 struct forecast_usual forecast_usual(const struct scenario *scenario);
 
-/* forecast_guard.c: a table of all services, and the fields about services. */
-void forecast_output_services(struct output *out, const struct forecast_answer *answer);
+/* forecast_guard.c: a table of all services, and the fields about services. `worst` is NULL, or
+ * has the longest downtime of each after one fault (negative if not measured). */
+void forecast_output_services(struct output *out, const struct forecast_answer *answer,
+                              const sim_nsec *worst);
 void forecast_output_downtime(struct output *out, const struct forecast_answer *answer);
 void forecast_output_waits(struct output *out, const struct forecast_answer *answer);
 void forecast_output_caveats(struct output *out, const struct forecast_answer *answer);

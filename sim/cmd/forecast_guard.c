@@ -126,17 +126,35 @@ void forecast_output_downtime(struct output *out, const struct forecast_answer *
     output_field(out, "Restarts", "%s", text.data);
 }
 
-void forecast_output_services(struct output *out, const struct forecast_answer *answer)
+static void output_worst_cell(struct output *out, const sim_nsec *worst, uint32_t service)
+{
+    char span[CAU_UNIT_MAX];
+    if (worst != NULL) {
+        sim_nsec down = worst[service];
+        output_cell(out, "%s",
+                    down < 0            ? "not measured"
+                    : down == 0         ? "none"
+                    : down < SECOND     ? "under 1s"
+                    : down == SIM_NEVER ? "stays down"
+                                        : forecast_span(down, span));
+    }
+}
+
+void forecast_output_services(struct output *out, const struct forecast_answer *answer,
+                              const sim_nsec *worst)
 {
     const struct scenario *scenario = answer->scenario;
     CAU_OWNED bool *listed = xcalloc(scenario->service_count + 1, sizeof *listed);
-    output_table(out, "Downtime of each service", "Service|Downtime|#Outages");
+    output_table(out, "Downtime of each service",
+                 worst != NULL ? "Service|Downtime|#Outages|Worst found with one fault"
+                               : "Service|Downtime|#Outages");
     for (uint32_t i; (i = longest_down(scenario, &answer->forecast, listed)) != CAU_NO_NODE;) {
         CAU_TEXT(text);
         append_outage(&text, "", &answer->forecast.services[i]);
         output_cell(out, "%s", scenario->services[i].name);
         output_cell(out, "%s", text.data);
         output_cell(out, "%" PRIu32, answer->forecast.services[i].outages);
+        output_worst_cell(out, worst, i);
         listed[i] = true;
     }
     for (uint32_t i = 0; i < scenario->service_count; i++) {
@@ -146,6 +164,7 @@ void forecast_output_services(struct output *out, const struct forecast_answer *
             output_cell(out, "%s%s", upper_downtime(service) > 0 ? "under 1s" : "none",
                         service->migrates ? "; it migrates live" : "");
             output_cell(out, "%" PRIu32, service->outages);
+            output_worst_cell(out, worst, i);
         }
     }
 }

@@ -397,8 +397,9 @@ void forecast_output_run(struct output *out, const struct forecast_answer *answe
     if (sim_has_failures(answer->scenario) || has_seen_risks(&answer->forecast.estimate)) {
         say_risks(&fields);
     } else if (answer->forecast.order_count > 0) {
-        cau_text_say(&text,
-                     "how often your nodes fail is not known; see `caucus forecast --assume`");
+        cau_text_say(
+            &text,
+            "how often your nodes fail is not known; see `caucus forecast --assume typical`");
     }
     end_field(&fields, "Risk");
 }

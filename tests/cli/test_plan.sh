@@ -33,7 +33,18 @@ ends 0 forecast pair.json "$@" --format json
 figures='{DurationSeconds, Order, Services, Windows}'
 want "the forecast must agree" [ "$(jq "$figures" out)" = "$(jq ".Forecast | $figures" p/plan.json)" ]
 
+echo "the risk to a database, and what cannot be undone"
+jq '.roles += [{name: "db1", node: "node1", promoted: true}, {name: "db2", node: "node2"}
+        | . + {service: "db", promotable: true, promote: "5s"}]
+    | .updates[1] += {title: "Tool <2>", undo: "unavailable"}' pair.json >db.json
+ends 1 plan db.json --runs 10 --require 'down:db<=1s' --out db
+has out 'interrupts db' 'db has no spare copy for' 'one fault can' '--assume typical'
+has db/index.html 'Worst found with one fault' 'it: tool cannot be undone' 'running kernel' 'Tool &lt;2' '1 node out of service'
+
 echo "not ready"
+jq '.updates[0].breaks = ["ip"] | .roles[0] = {name: "ip", node: "node1", with_promoted: true}' db.json >broken.json
+ends 1 plan broken.json --runs 10
+has out '(still down at the end)'
 ends 1 plan pair.json --require 'down:web<=1s'
 has out 'Not ready' 'down:web<=1s: FAIL'
 jq '.roles[0].movable = false' pair.json >stuck.json

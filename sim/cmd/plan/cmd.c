@@ -381,5 +381,7 @@ int sim_cmd_plan(char **argv)
     cJSON_Delete(plan.json);
     free(plan.update_records);
     free(plan.bars);
+    free(plan.worst_down);
+    free(plan.no_spare);
     return code;
 }

@@ -8,26 +8,38 @@
 
 #define OBSTACLES_MAX 3u /* before the details */
 
+/* Which service does a summary name first? One that stays down, then a promotable one, which
+ * usually holds data, then the one with the longer time. */
+static bool comes_first(const struct scenario_service *a, sim_nsec time_a,
+                        const struct scenario_service *b, sim_nsec time_b)
+{
+    bool comparable = time_a > 0 && time_b > 0 && (time_a == SIM_NEVER) == (time_b == SIM_NEVER);
+    return comparable && a->promotable != b->promotable ? a->promotable : time_a > time_b;
+}
+
 static void append_interruptions(struct cau_text *text, const struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
     const struct forecast_service *services = plan->answer.forecast.services;
-    uint32_t count = 0, longest = 0;
+    uint32_t count = 0, first = 0;
     bool guessed = false;
     char span[CAU_UNIT_MAX];
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         count += services[i].down > 0;
         guessed |= services[i].at_most > services[i].down;
-        longest = services[i].down > services[longest].down ? i : longest;
+        if (comes_first(&scenario->services[i], services[i].down, &scenario->services[first],
+                        services[first].down)) {
+            first = i;
+        }
     }
     if (count == 0) {
         cau_text_say(text, guessed ? "downtime unknown" : "interrupts no service");
         return;
     }
-    cau_text_printf(text, "interrupts %s (%s)", scenario->services[longest].name,
-                    services[longest].down == SIM_NEVER ? "permanently"
-                    : guessed                           ? "not yet timed"
-                              : forecast_span(services[longest].down, span));
+    cau_text_printf(text, "interrupts %s (%s)", scenario->services[first].name,
+                    services[first].down == SIM_NEVER ? "still down at the end"
+                    : guessed                         ? "not yet timed"
+                                                      : forecast_span(services[first].down, span));
     if (count > 1) {
         cau_text_printf(text, " and %u more service%s", count - 1, plan_plural(count - 1));
     }
@@ -95,6 +107,37 @@ static void output_finding_counts(struct output *out, const struct plan *plan)
                  *skip != '\0' ? "; skipped: " : "", skip);
 }
 
+static void output_no_spare(struct output *out, const struct plan *plan)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    uint32_t count = 0, first = 0;
+    char span[CAU_UNIT_MAX];
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        count += plan->no_spare[i] > 0;
+        if (comes_first(&scenario->services[i], plan->no_spare[i], &scenario->services[first],
+                        plan->no_spare[first])) {
+            first = i;
+        }
+    }
+    if (count == 0) {
+        return;
+    }
+    CAU_TEXT(text);
+    cau_text_printf(&text, "%s has no spare copy for %s", scenario->services[first].name,
+                    forecast_span(plan->no_spare[first], span));
+    sim_nsec worst = plan->worst_down != NULL ? plan->worst_down[first] : 0;
+    if (worst == SIM_NEVER) {
+        cau_text_say(&text, "; one fault can leave it down");
+    } else if (worst > 0) {
+        cau_text_printf(&text, "; one fault can stop it for %s", forecast_span(worst, span));
+    }
+    if (count > 1) {
+        cau_text_printf(&text, "; %u more service%s a spare at times", count - 1,
+                        count == 2 ? " lacks" : "s lack");
+    }
+    output_field(out, "Redundancy", "%s", text.data);
+}
+
 static void output_summary(struct output *out, const struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
@@ -115,6 +158,7 @@ static void output_summary(struct output *out, const struct plan *plan)
                      plan->hidden_faults, plan_plural(plan->hidden_faults),
                      plan->hidden_faults == 1 ? "it" : "them");
     }
+    output_no_spare(out, plan);
     forecast_output_singles(out, scenario, &plan->worst.cases);
     plan_output_coverage(out, plan);
     output_select(out, plan->captured != NULL ? OUTPUT_BOTH : OUTPUT_PAGE);
@@ -230,7 +274,7 @@ static void output_details(struct output *out, const struct plan *plan)
              "cluster works only while it has quorum: a majority of the nodes' votes.");
     if (plan->question.scenario->service_count > 0) {
         output_heading(out, "Downtime of each service");
-        forecast_output_services(out, &plan->answer);
+        forecast_output_services(out, &plan->answer, plan->worst_down);
     }
     output_findings(out, plan);
     if (plan->worst.cases.count > 0) {

@@ -35,6 +35,8 @@ struct plan {
     struct strv notes;     /* of the dry run */
     struct forecast_answer answer;
     struct verify_worst worst; /* without passes if there was no search */
+    sim_nsec *worst_down; /* by service, after one fault; -1: not measured. NULL without a search */
+    sim_nsec *no_spare;   /* by service: time without a spare copy in the typical run */
     uint64_t faults_tried, fault_count;
     uint32_t hidden_faults; /* of the scenario */
     struct plan_bar *bars;

@@ -1,6 +1,7 @@
 /* The fault search of a plan: that of `verify --faults 1`, at fewer moments if it would take long.
  * The bound is a number of runs, so that the answer does not depend on the machine. */
 #include "sim/cmd/plan/plan.h"
+#include "sim/study/forecast_services.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -37,6 +38,49 @@ static void show_progress(void *ctx, const struct verify_row *row, uint64_t done
     }
 }
 
+/* Of the services without a worst downtime, the one that matters most; or CAU_NO_NODE. */
+static uint32_t next_unmeasured(const struct plan *plan)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    uint32_t best = CAU_NO_NODE;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (plan->worst_down[i] < 0 &&
+            (best == CAU_NO_NODE || forecast_matters_more(scenario, i, best))) {
+            best = i;
+        }
+    }
+    return best;
+}
+
+/* The search records the worst value for each requirement. The slots that the user has left free
+ * get requirements without a limit, which measure the downtime of one service each. */
+static int run_and_measure(struct plan *plan, char **reterr_why)
+{
+    struct verify_timings *timings = &plan->worst.timings;
+    const struct verify_search given = timings->search;
+    struct sim_requirement all[SIM_REQUIREMENTS_MAX];
+    uint32_t count = given.requirement_count, services = plan->question.scenario->service_count;
+    memcpy(all, given.requirements, count * sizeof *all);
+    plan->worst_down = xcalloc(services + 1, sizeof *plan->worst_down);
+    for (uint32_t i = 0; i < services; i++) {
+        plan->worst_down[i] = -1;
+    }
+    for (uint32_t i; count < ARRAY_SIZE(all) && (i = next_unmeasured(plan)) != CAU_NO_NODE;) {
+        plan->worst_down[i] = 0;
+        all[count++] = (struct sim_requirement){
+            .limit = SIM_NEVER, .service = i, .worst_case = true, .quantity = SIM_DOWNTIME};
+    }
+    timings->search.requirements = all;
+    timings->search.requirement_count = count;
+    int rc = verify_timings_run(timings, reterr_why);
+    for (uint32_t i = given.requirement_count; rc == 0 && i < count; i++) {
+        plan->worst_down[all[i].service] =
+            verify_timings_worst_value(timings, i)->findings->extremes[i].value;
+    }
+    timings->search = given;
+    return rc;
+}
+
 static bool run_search(struct plan *plan, char **reterr_why)
 {
     const struct scenario *scenario = plan->question.scenario;
@@ -66,7 +110,7 @@ static bool run_search(struct plan *plan, char **reterr_why)
         }
     }
     plan->faults_tried = count_runs(timings, UINT64_MAX);
-    return verify_timings_run(timings, reterr_why) == 0 &&
+    return run_and_measure(plan, reterr_why) == 0 &&
            verify_worst_conclude(&plan->worst, plan->answer.options.subject, reterr_why) == 0;
 }
 

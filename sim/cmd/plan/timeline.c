@@ -1,8 +1,10 @@
 /* The typical run of a plan, drawn against the clock: one chart for each window that it uses. */
 #include "analysis/plot.h"
 #include "core/cli/calendar.h"
+#include "core/driver/report/model.h"
 #include "core/util/file.h"
 #include "sim/cmd/plan/plan.h"
+#include "sim/run/expect.h"
 #include "sim/study/service_meter.h"
 
 #include <sys/param.h>
@@ -81,6 +83,23 @@ static int compare_starts(const void *a, const void *b)
                               : (x->lane > y->lane) - (x->lane < y->lane);
 }
 
+static void read_no_spare(struct plan *plan, const struct sim_outcome *outcome)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    CAU_OWNED char *why = NULL, *text = sim_report_of(outcome, 0, &why);
+    CAU_REPORT report;
+    cau_report_parse(&report, text);
+    plan->no_spare = xcalloc(scenario->service_count + 1, sizeof *plan->no_spare);
+    for (size_t i = 0; i < report.downtime.affected; i++) {
+        const struct cau_service_result *result = &report.downtime.services[i];
+        for (uint32_t k = 0; result->no_spare_ms > 0 && k < scenario->service_count; k++) {
+            if (streq(scenario->services[k].name, result->name)) {
+                plan->no_spare[k] = result->no_spare_ms * 1000000;
+            }
+        }
+    }
+}
+
 int plan_replay(struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
@@ -115,6 +134,7 @@ int plan_replay(struct plan *plan)
         CAU_OWNED char *records = sim_outcome_text(&outcome, 0, SIM_TEXT_RECORDS, NULL);
         plan_collect_updates(plan, records);
     }
+    read_no_spare(plan, &outcome);
     sim_outcome_done(&outcome);
     return 0;
 }

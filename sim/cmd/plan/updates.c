@@ -11,6 +11,12 @@ static void add_from_scenario(cJSON *record, const struct scenario *scenario)
         const struct scenario_update *update = &scenario->updates[i];
         if (streq(update->id, id)) {
             json_set(record, "RebootExpected", cJSON_CreateBool(update->restart));
+            if (update->undo == UNDO_UNAVAILABLE || update->feature_set != 0) {
+                json_set(record, "CanUndo", cJSON_CreateFalse());
+                json_set_string(record, "UndoObstacle",
+                                update->feature_set != 0 ? "it changes the cluster's feature set"
+                                                         : "the old version is unavailable");
+            }
             return;
         }
     }
@@ -19,9 +25,9 @@ static void add_from_scenario(cJSON *record, const struct scenario *scenario)
 /* Adds "JSON\nNODE", so that sorting brings equal changes together. */
 static void add_row(struct strv *rows, const cJSON *record)
 {
-    static const char *const keys[] = {"UpdateId",        "Plugin",  "PackageName",
-                                       "PreviousVersion", "Version", "Security",
-                                       "RebootExpected",  "CanUndo", "UndoObstacle"};
+    static const char *const keys[] = {
+        "UpdateId", "Plugin",         "PackageName", "PreviousVersion", "Version",
+        "Security", "RebootExpected", "CanUndo",     "UndoObstacle",    "UpdateTitle"};
     JSON_OWNED *change = xcheck(cJSON_CreateObject());
     for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
         if (json_get(record, keys[i]) != NULL) {
@@ -71,12 +77,19 @@ static const char *name_of(const cJSON *update)
     return json_get_string(update, "PackageName", json_get_string(update, "UpdateId", ""));
 }
 
-/* The names of the updates whose member `key` has this value; all of them if `key` is NULL. */
-static struct strv list_names(const struct plan *plan, const char *key, bool value)
+/* On a real cluster, an update can be undone only if its plug-in confirms that. */
+static bool is_irreversible(const struct plan *plan, const cJSON *update)
+{
+    return !json_get_bool(update, "CanUndo") &&
+           (plan->captured != NULL || json_get(update, "CanUndo") != NULL);
+}
+
+/* The names of the updates whose member `key` is true; all of them if `key` is NULL. */
+static struct strv list_names(const struct plan *plan, const char *key)
 {
     struct strv names = {0};
     JSON_FOR_EACH (update, plan->updates) {
-        if (key == NULL || json_get_bool(update, key) == value) {
+        if (key == NULL || json_get_bool(update, key)) {
             strv_add_once(&names, name_of(update));
         }
     }
@@ -106,7 +119,7 @@ static uint32_t count_nodes(const struct plan *plan)
 
 void plan_output_changes(struct output *out, const struct plan *plan)
 {
-    STRV all = list_names(plan, NULL, true), security = list_names(plan, "Security", true);
+    STRV all = list_names(plan, NULL), security = list_names(plan, "Security");
     uint32_t nodes = plan->question.scenario->node_count;
     CAU_TEXT(text);
     if (all.count > 0) {
@@ -129,7 +142,16 @@ void plan_output_changes(struct output *out, const struct plan *plan)
 
 void plan_output_undo(struct output *out, const struct plan *plan)
 {
-    STRV lasting = list_names(plan, "CanUndo", false);
+    STRV lasting = {0};
+    JSON_FOR_EACH (update, plan->updates) {
+        if (is_irreversible(plan, update)) {
+            strv_add_once(&lasting, name_of(update));
+        }
+    }
+    const char *limits =
+        plan->captured != NULL
+            ? ""
+            : "; it does not remove a running kernel or, by default, downgrade a database server";
     CAU_TEXT(names);
     append_names(&names, &lasting);
     if (json_count(plan->updates) == 0) {
@@ -137,15 +159,16 @@ void plan_output_undo(struct output *out, const struct plan *plan)
     }
     if (!plan->question.scenario->options.keep_old_packages) {
         output_field(out, "Going back", "not possible: --keep-old-packages is turned off");
-    } else if (plan->captured == NULL) {
+    } else if (plan->captured == NULL && lasting.count == 0) {
         output_field(out, "Going back",
-                     "`caucus rollback` restores packages, but not data; only a plan of the real "
-                     "cluster shows whether the old ones are available");
+                     "`caucus rollback` restores packages, but not data%s; only a plan of the real "
+                     "cluster shows whether the old ones are available",
+                     limits);
     } else if (lasting.count > 0) {
         output_field(
             out, "Going back",
-            "do not count on it: %s cannot be undone, and a rollback of a node is all or nothing",
-            names.data);
+            "do not count on it: %s cannot be undone, and a rollback of a node is all or nothing%s",
+            names.data, limits);
     } else {
         output_field(out, "Going back",
                      "`caucus rollback` can undo all updates; it does not restore data");
@@ -162,14 +185,17 @@ static void output_row(struct output *out, const struct plan *plan, const cJSON 
     JSON_FOR_EACH (node, nodes) {
         cau_text_item(&names, ", ", "%s", node->valuestring);
     }
+    const char *title = json_get_string(update, "UpdateTitle", "");
+    if (json_get_string(update, "PackageName", NULL) == NULL && !streq(title, name_of(update))) {
+        cau_text_say(&remarks, title); /* that of a package only repeats its name and version */
+    }
     if (json_get_bool(update, "Security")) {
         cau_text_item(&remarks, "; ", "security fix");
     }
     if (json_get_bool(update, "RebootExpected")) {
         cau_text_item(&remarks, "; ", "needs a restart");
     }
-    if (plan->captured != NULL && plan->question.scenario->options.keep_old_packages &&
-        !json_get_bool(update, "CanUndo")) {
+    if (plan->question.scenario->options.keep_old_packages && is_irreversible(plan, update)) {
         cau_text_item(&remarks, "; ", "cannot be undone: %s", obstacle);
     }
     output_cell(out, "%s", name_of(update));

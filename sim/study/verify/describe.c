@@ -258,11 +258,11 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
         append_duration(&text, cost->down);
     }
     if (mentions_nodes(result) && cost->out > 0) {
-        cau_text_item(&text, "; ", "%" PRIu32 " node%s left out", cost->out,
+        cau_text_item(&text, "; ", "%" PRIu32 " node%s out of service", cost->out,
                       cost->out == 1 ? "" : "s");
     }
     if (text.size == 0) {
-        cau_text_say(&text, result->harm == VERIFY_LEFT_OUT ? "none left out" : "no outage");
+        cau_text_say(&text, result->harm == VERIFY_LEFT_OUT ? "all in service" : "no outage");
     }
     if (cost == &result->with_run && result->status == CAU_STATUS_FAILED) {
         cau_text_say(&text, "; the run fails");
