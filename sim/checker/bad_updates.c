@@ -58,6 +58,15 @@ static bool is_known_to(const struct sim_checker *c, uint32_t coordinator, uint3
            !cau_guid_equal(c->harms[update].run, c->coordinators[coordinator].run);
 }
 
+/* After a rollback: did another run install the update than the one that found its harm? */
+static enum sim_exemption exempt_if_earlier(const struct sim_checker *c, uint32_t update)
+{
+    const struct known_harm *harm = &c->harms[update];
+    return exempt_if(c->any_undone && harm->node != 0 && harm->installer != 0 && !harm->undone &&
+                         !cau_guid_equal(c->coordinators[harm->installer - 1].run, harm->run),
+                     EXEMPT_EARLIER_CAUSE);
+}
+
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event)
 {
@@ -72,19 +81,13 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
         c->any_undone = true;
         c->harms[event->value] =
             (struct known_harm){.run = c->run.id, .node = 1 + event->node, .undone = true};
-    } else if (violates(c, RULE_S62,
-                        is_known_to(c, event->coordinator, event->value) &&
-                            c->coordinators[event->coordinator].epoch >= c->epoch)) {
+    } else if (violates_unless(c, RULE_S62,
+                               is_known_to(c, event->coordinator, event->value) &&
+                                   c->coordinators[event->coordinator].epoch >= c->epoch,
+                               exempt_if_earlier(c, event->value))) {
         checker_violation(c, event->at, "S62: %s gets the update %s, which is known to be bad",
                           node_name(c, event->node), c->scenario->updates[event->value].id);
     }
-}
-
-/* Did another run install the update than the one that found its harm? */
-static bool came_earlier(const struct sim_checker *c, const struct known_harm *harm)
-{
-    return harm->installer != 0 &&
-           !cau_guid_equal(c->coordinators[harm->installer - 1].run, harm->run);
 }
 
 void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint32_t node)
@@ -93,9 +96,8 @@ void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
             is_known_to(c, claim->coordinator, u) &&
-            violates_unless(
-                c, RULE_S63, sim_world_update_harms(world, node, u),
-                exempt_if(c->any_undone && came_earlier(c, &c->harms[u]), EXEMPT_EARLIER_CAUSE))) {
+            violates_unless(c, RULE_S63, sim_world_update_harms(world, node, u),
+                            exempt_if_earlier(c, u))) {
             checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",
                               node_name(c, node), c->scenario->updates[u].id);
         }

@@ -4,6 +4,13 @@
 
 #define SILENT_MS 60000
 
+/* So long without a reason, a suspend has gone unanswered. */
+static void note_silence(struct turn_state *turn, sim_nsec now)
+{
+    turn->in_doubt |= turn->state == CAU_NODE_SUSPENDING && turn->why == CAU_WHY_NONE &&
+                      now - turn->status_at > SILENT_MS * MS;
+}
+
 static void on_work(struct sim_checker *c, const struct sim_world *world,
                     const struct sim_event *event)
 {
@@ -15,6 +22,7 @@ static void on_work(struct sim_checker *c, const struct sim_world *world,
     }
     check_work_allowed(c, world, event, sent);
     if (!turn->touched && !c->nodes[event->node].suspended) {
+        note_silence(turn, event->sent_at);
         check_start_time(c, event, sent);
         check_gates_before(c, world, event);
     }
@@ -191,9 +199,7 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     bool left_waiting = turn->state == CAU_NODE_WAITING;
     turn->unheard |= record->transient && record->why == CAU_WHY_INSTALL_FAILED;
     turn->had_error |= record->transient;
-    /* So long without a reason, a suspend has gone unanswered. */
-    turn->in_doubt |= turn->state == CAU_NODE_SUSPENDING && turn->why == CAU_WHY_NONE &&
-                      c->now - turn->status_at > SILENT_MS * MS;
+    note_silence(turn, c->now);
     turn->status_at = c->now;
     if (record->transient) {
         check_error(c, record);
