@@ -110,7 +110,7 @@ mkdir "$paper/n2/boot"
 touch "$paper/n2/boot/vmlinuz-$old" "$paper/n2/boot/vmlinuz-99.${old#*.}"
 printf '%s\n' "99.${old#*.}" earlier-boot told >"$paper/n2/var/lib/caucus/kernel"
 ends 1 run root@n2 --force --cau-plugin-name repo --nodes n2
-has_printed RepairUnproven
+has_printed StillBroken
 
 echo "unreadable marks refuse a run, until a person decides"
 cibadmin --modify --xml-text '<nvpair id="caucus-lock-marks" value="damaged"/>'
