@@ -536,6 +536,8 @@ static size_t extents_of(const struct cau_fields *fields, struct extent *ret)
     if (fields == &cau_fields_action) { /* between shell and backend only, never in a journal */
         size_t at = offsetof(struct cau_action, progress_renewed);
         ret[count++] = (struct extent){at, at + sizeof(void *)};
+        at = offsetof(struct cau_action, marks);
+        ret[count++] = (struct extent){at, at + sizeof(void *)};
     }
     qsort(ret, count, sizeof(*ret), by_place);
     return count;
