@@ -88,6 +88,16 @@ upgrade 6
 backward Scan 6
 fails "the running kernel stays" "image 2-1 is the running kernel"
 
+given kernel-meta
+build linux-image-9.9 2
+needs=linux-image-9.9 build kernel-meta 2
+publish
+upgrade 0
+mv "$root/var/lib/dpkg/info/linux-image-9.9.list" "$root/srv/"
+backward Scan 0
+fails "so does a kernel whose files are not known" "is the running kernel"
+mv "$root/srv/linux-image-9.9.list" "$root/var/lib/dpkg/info/"
+
 pending unkept
 packages='' upgrade 7
 backward Scan 7

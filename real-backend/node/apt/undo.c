@@ -297,7 +297,8 @@ static bool is_running_kernel(void *context, const struct undo_package *new)
         xasprintf("/var/lib/dpkg/info/%s.list", apt_state_find(&work->state, new->name)->full);
     CAU_OWNED char *files = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
     CAU_OWNED char *pattern = xasprintf("*\n/boot/vmlinu[xz]-%s\n*", running.release);
-    return fnmatch(pattern, wire_text(files), 0) == 0;
+    /* Without its list of files, any kernel may be the running one. */
+    return files != NULL ? fnmatch(pattern, files, 0) == 0 : apt_is_kernel(new->name);
 }
 
 /* ---- the plug-in's calls ---- */
