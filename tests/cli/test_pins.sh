@@ -88,6 +88,8 @@ approves 0 'repo  *app=2' .
 approves 0 'not approved: .*app=2' '.UpdateResultCode = "Failed"'
 approves 65 'is unfinished' 'select(.Type != "ClusterResult")'
 approves 65 'is empty' empty
+approves 65 'a dry run approves no' '.Notes = [{Id: "WhatIf"}]'
+approves 65 'a rollback approves no' '.Notes = [{Id: "Rollback"}]'
 
 echo "a successor that cannot get the approved versions installs nothing"
 cluster_with_repo 2

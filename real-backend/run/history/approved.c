@@ -51,8 +51,12 @@ static char *check_result(const cJSON *result)
 {
     const char *status = json_get_string(result, "Status", "unfinished");
     JSON_FOR_EACH (note, json_get_array(result, "Notes")) {
-        if (streq(json_get_string(note, "Id", ""), cau_word_note(CAU_NOTE_WHAT_IF))) {
+        const char *id = json_get_string(note, "Id", "");
+        if (streq(id, cau_word_note(CAU_NOTE_WHAT_IF))) {
             return xstrdup("a dry run approves no updates; " EXPECTED);
+        }
+        if (streq(id, cau_word_note(CAU_NOTE_ROLLBACK))) {
+            return xstrdup("a rollback approves no updates; use the report of an update");
         }
     }
     return streq(status, "Succeeded")
