@@ -56,6 +56,7 @@ WITH_PLAN(one_plugin, plan.plugin_count = 1)
 WITH_PLAN(no_site_order, nodes[0].site_order = CAU_UNORDERED)
 WITH_PLAN(first_node_first, nodes[0].order = 0)
 WITH_PLAN(retries_suspects, plan.policy.retry_suspects = true)
+WITH_PLAN(partial_undo, plan.plugin_count = plan.policy.rollback ? 1 : plan.plugin_count)
 WITH_PLAN(no_step, plan.policy.step = false)
 WITH_PLAN(other_failback, plan.policy.failback = CAU_FAILBACK_IMMEDIATE)
 WITH_PLAN(parallel_plugins, plan.policy.run_plugins_serially = false)
@@ -383,6 +384,9 @@ const struct mutant mutants[] = {
     {"blind to SBD disks", "S60", init, step_no_sbd_lost, false},
     {"passes every dry run", "S61", init, step_no_refusal, false},
     {"forgets what broke a node", "S63", init_retries_suspects, step, false},
+    {"installs suspects", "S62", init_retries_suspects, step, false},
+    {"rolls back with one plug-in only", "S64", init_partial_undo, step, false},
+    {"takes any node as its canary", "S65", init_first_node_first, step, false},
     {"does not poll for lost results", "L7", init, step_never_polls, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];
