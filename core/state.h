@@ -78,7 +78,6 @@ struct cau_node_local {
     bool unrecovered;      /* its services did not come back in time */
     bool restart_required; /* by an update that was installed on this boot */
     bool on_trial;         /* it was marked when the order was made [SPEC 10.3] */
-    bool rescan_due;       /* a mark was cleared after its first scan */
     bool was_canary;
     bool installed_unseen; /* an installation was begun whose result never came */
 };
@@ -327,7 +326,8 @@ struct cau_core {
     uint8_t lost_window_tag; /* of the latest of them */
     bool gates_owed;         /* by some node */
     bool suspect_offered;    /* by some scan */
-    uint8_t reserved[2];
+    bool mark_cleared;       /* by this coordinator, so earlier scans may list too many suspects */
+    uint8_t reserved[1];
 };
 
 /* ---- access ---- */

@@ -2,7 +2,13 @@
  * may hold a secret: it names a file that does. */
 #include "core/cli/hooks.h"
 
+#include "core/mark.h"
 #include "core/util/owned.h"
+
+#define SAME_BIT(kind) (CAU_CHECK_##kind == 1 << CAU_HOOK_##kind)
+_Static_assert(SAME_BIT(IDLE) && SAME_BIT(HEALTHY) && SAME_BIT(FAIL_COUNTS) && SAME_BIT(STORAGE) &&
+                   SAME_BIT(PROMETHEUS) && SAME_BIT(COMMAND),
+               "stored marks depend on the order of the gates");
 
 static const struct {
     const char *name, *value;

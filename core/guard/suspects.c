@@ -35,7 +35,7 @@ static bool is_offered(const struct cau_core *core, const struct cau_node *node,
     }
     /* The scans of a dry run do not know which marks it would clear. */
     bool by_scan =
-        ignored == CAU_WHY_NONE && !(core->plan.mode == CAU_MODE_WHAT_IF && node->local.rescan_due);
+        ignored == CAU_WHY_NONE && !(core->plan.mode == CAU_MODE_WHAT_IF && core->mark_cleared);
     return undone || (suspect && (by_scan || other_is_marked(core, node, ignored)));
 }
 

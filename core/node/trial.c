@@ -69,9 +69,7 @@ static void clear_mark(struct cau_core *core, struct cau_node *node)
 {
     cau_mark_replace(core, node, (struct cau_node_mark){0});
     core->notes |= core->plan.mode == CAU_MODE_RUN ? CAU_NOTE_MARK_CLEARED : 0u;
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        cau_node_at(core, i)->local.rescan_due = true;
-    }
+    core->mark_cleared = true;
 }
 
 static void fail_trial(struct cau_core *core, struct cau_node *node)

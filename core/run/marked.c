@@ -3,20 +3,25 @@
 #include "core/run/run.h"
 
 /* Lower goes first: a node that is still broken stops the run before another one is changed. */
-static int turn_rank(const struct cau_core *core, const struct cau_node *node)
+enum rank { RANK_STARTED, RANK_NO_UPDATES, RANK_UPDATES, RANK_SUSPECTS, RANK_UNMARKED };
+
+static enum rank turn_rank(const struct cau_core *core, const struct cau_node *node)
 {
     if (node->epoch.in_turn || node->stored.begun) {
-        return 0;
+        return RANK_STARTED;
     }
     if (!node->local.on_trial) {
-        return 4;
+        return RANK_UNMARKED;
     }
-    return cau_suspect_is_offered(core, node) ? 3 : cau_work_none(core, node) ? 1 : 2;
+    if (cau_suspect_is_offered(core, node)) {
+        return RANK_SUSPECTS;
+    }
+    return cau_work_none(core, node) ? RANK_NO_UPDATES : RANK_UPDATES;
 }
 
 static bool waits_for_trial(const struct cau_core *core, const struct cau_node *node)
 {
-    int rank = turn_rank(core, node);
+    enum rank rank = turn_rank(core, node);
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
         if (!cau_final(other->state) && turn_rank(core, other) < rank) {
@@ -39,7 +44,7 @@ bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
     if (!cau_suspect_blocks(core, node)) {
         return false;
     }
-    if (node->local.rescan_due) {
+    if (core->mark_cleared) {
         node->epoch.scanned = false;
         return false;
     }
