@@ -6,6 +6,7 @@
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
+#include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "real-backend/capture/fit.h"
@@ -21,6 +22,25 @@
 struct request {
     const char *runs[RUNS_MAX], *scenario, *out;
     size_t run_count;
+    bool json;
+};
+
+static const struct {
+    const char *name, *key;
+} kinds[MEASURED_KINDS] = {
+    {"scan for updates", "Scan"}, {"install one update", "Install"},
+    {"restart", "Restart"},       {"start up after a restart", "Startup"},
+    {"drain a node", "Drain"},    {"bring its roles back", "Failback"},
+};
+
+static const struct {
+    const char *head, *key;
+    int kind;
+} columns[] = {
+    {"Downtime", "Downtime", MEASURED_OUTAGE},  {"Stop", "Stop", SERVICE_OP_STOP},
+    {"Start", "Start", SERVICE_OP_START},       {"Demote", "Demote", SERVICE_OP_DEMOTE},
+    {"Promote", "Promote", SERVICE_OP_PROMOTE}, {"Migrate", "Migrate", SERVICE_OP_MIGRATE_TO},
+    {"Catch up", "CatchUp", MEASURED_CATCH_UP},
 };
 
 static bool is_same(const char *one, const char *other)
@@ -62,7 +82,7 @@ static void print_set(const char *name, const struct measured_set *set)
         return;
     }
     printf("%-26s %7u %9s %9s %9s  ", name, set->count, say(set->values[last / 20], low),
-           say(set->values[last / 2], middle), say(set->values[last - last / 20], high));
+           say(measured_median(set), middle), say(set->values[last - last / 20], high));
     struct fit fit;
     if (fit_lognormal(set->values, set->count, &fit)) {
         printf("%s, D = %.2f\n", fit.good ? "good" : "poor", fit.distance);
@@ -73,13 +93,10 @@ static void print_set(const char *name, const struct measured_set *set)
 
 static void print_table(const struct measured *measured)
 {
-    static const char *const names[MEASURED_KINDS] = {
-        "scan for updates",         "install one update", "restart",
-        "start up after a restart", "drain a node",       "bring its roles back"};
     printf("%-26s %7s %9s %9s %9s  Log-normal fit\n", "Duration", "Samples", "5 %", "Median",
            "95 %");
     for (size_t i = 0; i < MEASURED_KINDS; i++) {
-        print_set(names[i], &measured->sets[i]);
+        print_set(kinds[i].name, &measured->sets[i]);
     }
     printf("\n%u of %u installations failed%s\n", measured->failures, measured->installations,
            measured->failures < MEASURED_LEAST
@@ -90,13 +107,6 @@ static void print_table(const struct measured *measured)
 /* Medians. A live migration is shown as the part that runs on the old node. */
 static void print_services(const struct measured *measured)
 {
-    static const struct {
-        const char *head;
-        int kind;
-    } columns[] = {{"Downtime", MEASURED_OUTAGE},   {"Stop", SERVICE_OP_STOP},
-                   {"Start", SERVICE_OP_START},     {"Demote", SERVICE_OP_DEMOTE},
-                   {"Promote", SERVICE_OP_PROMOTE}, {"Migrate", SERVICE_OP_MIGRATE_TO},
-                   {"Catch up", MEASURED_CATCH_UP}};
     printf("\n%-20s %5s", "Service (medians)", "Moves");
     for (size_t k = 0; k < ARRAY_SIZE(columns); k++) {
         printf(" %8s", columns[k].head);
@@ -113,6 +123,50 @@ static void print_services(const struct measured *measured)
     putchar('\n');
 }
 
+/* With fewer than `least` samples, only their number is given. */
+static void put_set(struct json_writer *json, const char *key, const struct measured_set *set,
+                    uint32_t least)
+{
+    struct fit fit;
+    json_begin_object(json, key);
+    json_put_uint(json, "Samples", set->count);
+    if (set->count >= least) {
+        uint32_t last = set->count - 1;
+        json_put_raw(json, "Seconds5", "%.3f", (double)set->values[last / 20] / 1e9);
+        json_put_raw(json, "MedianSeconds", "%.3f", (double)measured_median(set) / 1e9);
+        json_put_raw(json, "Seconds95", "%.3f", (double)set->values[last - last / 20] / 1e9);
+    }
+    if (set->count >= MEASURED_LEAST && fit_lognormal(set->values, set->count, &fit)) {
+        json_put_bool(json, "FitIsGood", fit.good);
+        json_put_raw(json, "FitDistance", "%.4f", fit.distance);
+    }
+    json_end(json);
+}
+
+static void print_json(const struct measured *measured)
+{
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    for (size_t i = 0; i < MEASURED_KINDS; i++) {
+        put_set(&json, kinds[i].key, &measured->sets[i], MEASURED_LEAST);
+    }
+    json_put_uint(&json, "Installations", measured->installations);
+    json_put_uint(&json, "FailedInstallations", measured->failures);
+    json_begin_array(&json, "Services");
+    for (uint32_t i = 0; i < measured->service_count; i++) {
+        json_begin_object(&json, NULL);
+        json_put_string(&json, "Name", measured->services[i].name);
+        for (size_t k = 0; k < ARRAY_SIZE(columns); k++) {
+            put_set(&json, columns[k].key, &measured->services[i].sets[columns[k].kind], 1);
+        }
+        json_end(&json);
+    }
+    json_end(&json);
+    json_end(&json);
+    puts(text.data);
+}
+
 static int write_scenario(const struct request *request, const struct measured *measured)
 {
     char *why = NULL;
@@ -122,9 +176,10 @@ static int write_scenario(const struct request *request, const struct measured *
     }
     measured_apply(measured, scenario);
     CAU_OWNED char *text = scenario_write(scenario);
-    printf("Forecasts allow for a variation of %.1f %% between runs, as measured, and for a drift "
-           "of %.0f %%\n",
-           100 * scenario->measured.spread, 100 * scenario->measured.drift);
+    fprintf(request->json ? stderr : stdout,
+            "Forecasts allow for a variation of %.1f %% between runs, as measured, and for a drift "
+            "of %.0f %%\n",
+            100 * scenario->measured.spread, 100 * scenario->measured.drift);
     scenario_free(scenario);
     int rc = cau_output_write_named(request->out, text);
     if (rc < 0) {
@@ -168,9 +223,13 @@ static int calibrate(void *context)
         }
     }
     measured_end(&measured);
-    print_table(&measured);
-    if (measured.service_count > 0) {
-        print_services(&measured);
+    if (request->json) {
+        print_json(&measured);
+    } else {
+        print_table(&measured);
+        if (measured.service_count > 0) {
+            print_services(&measured);
+        }
     }
     return request->scenario != NULL ? write_scenario(request, &measured) : 0;
 }
@@ -182,6 +241,8 @@ int calibrate_command(int argc, char **argv)
          CAU_FLAG_AT(request, scenario)},
         {"--out", "FILE", "write the adjusted scenario to FILE", CAU_FLAG_TEXT,
          CAU_FLAG_AT(request, out)},
+        {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,
+         CAU_FLAG_AT(request, json)},
     };
     _Static_assert(MEASURED_LEAST == 5, "the help text has this number");
     static const struct cau_command command = {

@@ -46,3 +46,22 @@ int answer_print(const struct question *question, struct output *out, struct jso
     }
     return code;
 }
+
+void answer_begin_check(struct json_writer *json, const char *path, const char *error)
+{
+    json_begin_object(json, NULL);
+    json_put_string(json, "File", path);
+    json_put_bool(json, "Valid", error == NULL);
+    json_put_string(json, "Error", error);
+}
+
+void answer_print_list(struct json_writer *json, const char *key, const struct strv *messages)
+{
+    json_begin_array(json, key);
+    for (uint32_t i = 0; i < messages->count; i++) {
+        json_put_string(json, NULL, messages->list[i]);
+    }
+    json_end(json);
+    json_end(json);
+    puts(json->out->data);
+}

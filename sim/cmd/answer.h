@@ -3,6 +3,7 @@
 #ifndef SIM_CMD_ANSWER_H
 #define SIM_CMD_ANSWER_H
 
+#include "core/util/strv.h"
 #include "sim/cmd/question.h"
 #include "sim/study/estimate.h"
 
@@ -17,5 +18,11 @@ struct output *answer_begin(const struct question *question);
  * as `json_file`. Returns 0, or an exit code after a message. */
 int answer_print(const struct question *question, struct output *out, struct json_writer *json,
                  const char *json_file);
+
+/* Opens the object that a `check` command prints for a file. `error` is NULL if it is valid. */
+void answer_begin_check(struct json_writer *json, const char *path, const char *error);
+
+/* Adds a list of messages as the last member, closes the object and prints it. */
+void answer_print_list(struct json_writer *json, const char *key, const struct strv *messages);
 
 #endif

@@ -25,10 +25,11 @@ int campaign_fail(char *why);
  * or an exit code after a sentence. */
 int campaign_check_sample(struct open_campaign *c, const char *path);
 
-/* `caucus campaign cell|repeat` (campaign_rows.c) and `verify` (verify.c). `words` are what
- * follows. */
+/* Subcommands of `caucus campaign`. `words` are their arguments. */
 int campaign_cmd_cell(char **words);
 int campaign_cmd_repeat(char **words);
-int campaign_cmd_verify(char **words);
+int campaign_cmd_verify(char **words, bool json);
+int campaign_cmd_columns(char **words, bool json);
+int campaign_cmd_deciders(char **words, bool json);
 
 #endif

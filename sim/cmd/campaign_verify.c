@@ -1,5 +1,6 @@
 /* `caucus campaign verify`: makes runs again, in processes of their own as they were made, and
  * holds them to their rows; and results.csv to all of them. */
+#include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "sim/cmd/campaign_open.h"
@@ -17,6 +18,7 @@ struct check {
     bool earlier;             /* the rows are from before the service guard */
     uint64_t count, differing;
     bool quiet;                   /* differences are not printed */
+    struct json_writer *json;     /* if set, differences are added to its open array instead */
     char *first;                  /* a message about the first run that differs, if quiet */
     char *why;                    /* why a row could not be picked */
     struct rival_decider decider; /* in a worker */
@@ -71,7 +73,13 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const struct result *is
     check->count++;
     check->earlier |= was.of[RESULT_SERVICE_DOWN] == RESULT_NONE;
     CAU_OWNED char *what = is != NULL ? difference(&was, is) : xasprintf("has crashed");
-    if (what != NULL && !check->quiet) {
+    if (what != NULL && check->json != NULL) {
+        json_begin_object(check->json, NULL);
+        json_put_uint(check->json, "Cell", cell);
+        json_put_uint(check->json, "Run", run);
+        json_put_string(check->json, "Difference", what);
+        json_end(check->json);
+    } else if (what != NULL && !check->quiet) {
         printf("run %" PRIu64 " of cell %" PRIu32 ": %s\n", run, cell, what);
     } else if (what != NULL && check->first == NULL) {
         check->first = xasprintf(
@@ -101,12 +109,28 @@ static int make_again(struct check *check, char **reterr_why)
 
 /* ---- the command ---- */
 
+static int finish_json(const struct check *check, bool csv_differs)
+{
+    bool same = check->differing == 0 && !csv_differs;
+    json_end(check->json);
+    json_put_bool(check->json, "Same", same);
+    json_put_uint(check->json, "Runs", check->count);
+    json_put_raw(check->json, "CsvDiffers", check->one ? "null" : csv_differs ? "true" : "false");
+    json_put_bool(check->json, "EarlierVersion", check->earlier);
+    json_end(check->json);
+    puts(check->json->out->data);
+    return same ? 0 : CAU_EXIT_FAILED;
+}
+
 static int finish(struct check *check, const char *dir)
 {
     char *why = NULL;
     int rc = check->one ? 0 : folder_check_results(dir, &check->c->design, check->c->store, &why);
     if (rc < 0) {
         return campaign_fail(why);
+    }
+    if (check->json != NULL) {
+        return finish_json(check, rc > 0);
     }
     if (rc > 0) {
         printf("%s/results.csv differs from results.db\n", dir);
@@ -124,7 +148,7 @@ static int finish(struct check *check, const char *dir)
     return 0;
 }
 
-static int verify(const char *dir, const uint64_t *place)
+static int verify(const char *dir, const uint64_t *place, bool as_json)
 {
     CAU_AT_END(campaign_close) struct open_campaign c = {0};
     char *why = NULL;
@@ -138,6 +162,13 @@ static int verify(const char *dir, const uint64_t *place)
     }
     if (code != 0) {
         return code;
+    }
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    if (as_json) {
+        json_begin_object(&json, NULL);
+        json_begin_array(&json, "Differences");
+        check.json = &json;
     }
     return make_again(&check, &why) < 0 ? campaign_fail(why) : finish(&check, dir);
 }
@@ -159,15 +190,15 @@ int campaign_check_sample(struct open_campaign *c, const char *path)
     return code;
 }
 
-int campaign_cmd_verify(char **words)
+int campaign_cmd_verify(char **words, bool json)
 {
     uint64_t place[2] = {0, 0};
     if (words[1] == NULL) {
-        return verify(words[0], NULL);
+        return verify(words[0], NULL, json);
     }
     return words[2] != NULL && cau_whole_read(words[1], 0, UINT32_MAX - 1, &place[0]) &&
                    cau_whole_read(words[2], 0, CAMPAIGN_RUNS_MAX, &place[1])
-               ? verify(words[0], place)
+               ? verify(words[0], place, json)
                : cau_usage_error("campaign",
                                  "CELL RUN: must be two whole numbers, a cell and the run's number "
                                  "in it");

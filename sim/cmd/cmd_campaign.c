@@ -3,6 +3,7 @@
 #include "core/util/process.h"
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
+#include "sim/cmd/answer.h"
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/question.h"
@@ -28,7 +29,6 @@ struct request {
     const char *plan, *out;
     struct sim_parts parts;
     uint32_t jobs;
-    bool json;
 };
 
 static void show_progress(void *ctx, uint64_t in, uint64_t most)
@@ -223,59 +223,36 @@ static void print_check_json(const char *plan, const char *error, const struct o
 {
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
-    json_begin_object(&json, NULL);
-    json_put_string(&json, "File", plan);
-    json_put_bool(&json, "Valid", error == NULL);
-    json_put_string(&json, "Error", error);
+    answer_begin_check(&json, plan, error);
     if (error == NULL) {
         json_put_uint(&json, "Cells", c->design.cells);
         json_put_uint(&json, "RunsPerCell", c->campaign->runs);
         json_put_bool(&json, "MayStopEarly", c->campaign->until.given);
     }
-    json_begin_array(&json, "Notes");
-    for (uint32_t i = 0; i < notes->count; i++) {
-        json_put_string(&json, NULL, notes->list[i]);
-    }
-    json_end(&json);
-    json_end(&json);
-    puts(text.data);
+    answer_print_list(&json, "Notes", notes);
 }
 
-static int check_plan(void *arguments)
+static int do_check(char **words, bool json)
 {
-    const struct request *request = arguments;
+    const char *plan = words[0];
     CAU_AT_END(campaign_close) struct open_campaign c = {0};
     STRV notes = {0};
     char *why = NULL;
-    bool valid = open_plan(&c, request->plan, &why);
+    bool valid = open_plan(&c, plan, &why);
     if (valid) {
         find_notes(&notes, &c.design);
     }
-    if (request->json) {
-        print_check_json(request->plan, why, &c, &notes);
+    if (json) {
+        print_check_json(plan, why, &c, &notes);
     } else if (valid) {
-        printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", request->plan,
-               c.design.cells, c.design.cells == 1 ? "" : "s",
-               c.campaign->until.given ? "at most " : "", c.campaign->runs);
+        printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", plan, c.design.cells,
+               c.design.cells == 1 ? "" : "s", c.campaign->until.given ? "at most " : "",
+               c.campaign->runs);
         for (uint32_t i = 0; i < notes.count; i++) {
-            cau_print_wrapped("%s: note: %s\n", request->plan, notes.list[i]);
+            cau_print_wrapped("%s: note: %s\n", plan, notes.list[i]);
         }
     }
     return valid ? 0 : campaign_fail(why);
-}
-
-static int do_check(char **words)
-{
-    static const struct cau_flag flags[] = {
-        CAU_OPERAND("PLAN", "plan", request, plan),
-        {"--format", "text|json", NULL, CAU_FLAG_SECOND, CAU_FLAG_AT(request, json)},
-    };
-    static const struct cau_command check = {
-        .name = "campaign", CAU_FLAGS(flags), .run = check_plan};
-    if (words[1] == NULL) {
-        return check_plan(&(struct request){.plan = words[0]}); /* its name may start with a dash */
-    }
-    return cau_command_run(&check, &(struct request){0}, words);
 }
 
 /* The first part also creates the directory and opens `c`. */
@@ -368,9 +345,9 @@ static const struct cau_command command = {
              "campaign merge DIR PART...\n"
              "campaign cell DIR CELL\n"
              "campaign repeat DIR CELL RUN --out RUNDIR [--force]\n"
-             "campaign verify DIR [CELL RUN]\n"
-             "campaign columns\n"
-             "campaign deciders\n"
+             "campaign verify DIR [CELL RUN] [--format text|json]\n"
+             "campaign columns [--format text|json]\n"
+             "campaign deciders [--format text|json]\n"
              "campaign report DIR [--risk EVENT]",
     .about =
         "Runs a large study: one scenario, several policies, and factors that vary. Each "
@@ -423,43 +400,49 @@ static int do_schema(char **words)
     return 0;
 }
 
-static int do_columns(char **words)
-{
-    (void)words;
-    folder_columns();
-    return 0;
-}
-
-static int do_deciders(char **words)
-{
-    (void)words;
-    printf("%-24s %-8s %s\n", "core", "", "Caucus, with the options of a run");
-    for (uint32_t i = 0; i < rival_count; i++) {
-        const struct rival *rival = rival_list[i];
-        printf("%-24s %-8s %s\n", rival->name, "", rival->what);
-        for (uint32_t s = 0; s < rival->setting_count; s++) {
-            const struct rival_setting *row = &rival->settings[s];
-            printf("  %-22s %-8s %s\n", row->name, row->fallback, row->what);
-        }
-    }
-    return 0;
-}
-
-static const struct {
+static const struct subcommand {
     const char *name;
-    int least, most; /* words that follow */
+    uint32_t least, most; /* arguments that follow, without --format */
     int (*run)(char **words);
-} parts[] = {
-    {"check", 1, 3, do_check},
-    {"merge", 2, SIM_PARTS_MAX, do_merge},
-    {"cell", 2, 2, campaign_cmd_cell},
-    {"repeat", 3, 6, campaign_cmd_repeat},
-    {"night", 3, 6, campaign_cmd_repeat}, /* its first name */
-    {"verify", 1, 3, campaign_cmd_verify},
-    {"schema", 0, 0, do_schema},
-    {"columns", 0, 0, do_columns},
-    {"deciders", 0, 0, do_deciders},
+    int (*answer)(char **words, bool json); /* instead of `run`, if it has --format */
+} subcommands[] = {
+    {"check", 1, 1, .answer = do_check},
+    {"merge", 2, SIM_PARTS_MAX, .run = do_merge},
+    {"cell", 2, 2, .run = campaign_cmd_cell},
+    {"repeat", 3, 6, .run = campaign_cmd_repeat},
+    {"night", 3, 6, .run = campaign_cmd_repeat}, /* its first name */
+    {"verify", 1, 3, .answer = campaign_cmd_verify},
+    {"schema", 0, 0, .run = do_schema},
+    {"columns", 0, 0, .answer = campaign_cmd_columns},
+    {"deciders", 0, 0, .answer = campaign_cmd_deciders},
 };
+
+/* Only --format is parsed as a flag, because the name of a file may start with a dash. */
+static int run_subcommand(const struct subcommand *subcommand, char **args)
+{
+    static const struct cau_flag flags[] = {{"--format", "text|json", .kind = CAU_FLAG_SECOND}};
+    static const struct cau_command parser = {.name = "campaign", CAU_FLAGS(flags)};
+    STRV format = {0};
+    STRV words = {0};
+    for (bool is_value = false; *args != NULL; args++) {
+        bool is_format = is_value || starts_with(*args, "--format");
+        strv_add(is_format && subcommand->answer != NULL ? &format : &words, *args);
+        is_value = streq(*args, "--format");
+    }
+    bool json = false;
+    int code = format.count > 0 ? cau_flags_read(&parser, &json, format.list) : 0;
+    if (code != 0) {
+        return code;
+    }
+    if (words.count < subcommand->least || words.count > subcommand->most) {
+        return cau_usage_error("campaign", "%s: wrong number of arguments; see --help",
+                               subcommand->name);
+    }
+    if (subcommand->answer == NULL) {
+        return subcommand->run(words.list);
+    }
+    return subcommand->answer(words.list, json);
+}
 
 int sim_cmd_campaign(char **argv)
 {
@@ -468,12 +451,9 @@ int sim_cmd_campaign(char **argv)
     while (argv[argc] != NULL) {
         help |= cau_is_help(argv[argc++]);
     }
-    for (size_t i = 0; !help && i < ARRAY_SIZE(parts); i++) {
-        if (streq(argv[1], parts[i].name)) {
-            bool fits = argc - 2 >= parts[i].least && argc - 2 <= parts[i].most;
-            return fits ? parts[i].run(argv + 2)
-                        : cau_usage_error("campaign", "%s: wrong number of arguments; see --help",
-                                          argv[1]);
+    for (size_t i = 0; !help && i < ARRAY_SIZE(subcommands); i++) {
+        if (streq(argv[1], subcommands[i].name)) {
+            return run_subcommand(&subcommands[i], argv + 2);
         }
     }
     struct request request = {.parts = SIM_PARTS_INIT("campaign"), .jobs = question_processors()};

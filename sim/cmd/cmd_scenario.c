@@ -6,6 +6,7 @@
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
 #include "sim/checker/checker.h"
+#include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/run/expect.h"
 #include "sim/run/room.h"
@@ -38,17 +39,8 @@ static void print_json(const char *path, const char *error, const struct strv *n
 {
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
-    json_begin_object(&json, NULL);
-    json_put_string(&json, "File", path);
-    json_put_bool(&json, "Valid", error == NULL);
-    json_put_string(&json, "Error", error);
-    json_begin_array(&json, "Notes");
-    for (uint32_t i = 0; i < notes->count; i++) {
-        json_put_string(&json, NULL, notes->list[i]);
-    }
-    json_end(&json);
-    json_end(&json);
-    puts(text.data);
+    answer_begin_check(&json, path, error);
+    answer_print_list(&json, "Notes", notes);
 }
 
 static void check(const struct scenario *scenario, const char *path, bool json)
@@ -71,70 +63,104 @@ static void check(const struct scenario *scenario, const char *path, bool json)
     }
 }
 
-struct where {
+/* One file on one engine. */
+struct test {
     const char *path, *engine;
+    bool json;
 };
 
-static void tell(void *ctx, const char *sentence)
+/* `error` says why there is no outcome to compare, or is NULL. */
+static void print_test_json(const struct test *test, const char *error,
+                            const struct strv *differences)
 {
-    const struct where *where = ctx;
-    printf("%s (%s): %s\n", where->path, where->engine, sentence);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_object(&json, NULL);
+    json_put_string(&json, "File", test->path);
+    json_put_string(&json, "Engine", test->engine);
+    json_put_bool(&json, "AsExpected", error == NULL && differences->count == 0);
+    json_put_string(&json, "Error", error);
+    answer_print_list(&json, "Differences", differences);
 }
 
-static int test_here(const struct scenario *scenario, const char *path, const char *engine)
+static void print_test(const struct test *test, const char *error, const struct strv *differences)
 {
-    struct where where = {path, engine};
+    if (test->json) {
+        print_test_json(test, error, differences);
+        return;
+    }
+    for (uint32_t i = 0; i < differences->count; i++) {
+        printf("%s (%s): %s\n", test->path, test->engine, differences->list[i]);
+    }
+    if (differences->count == 0) {
+        printf("%s (%s): %s\n", test->path, test->engine, error != NULL ? error : "as expected");
+    }
+}
+
+static int refuse_test(const struct test *test, char *why)
+{
+    if (test->json) {
+        print_test_json(test, why, &(struct strv){0});
+    }
+    return cau_say_why("scenario", why, CAU_EXIT_INPUT);
+}
+
+static void add_difference(void *differences, const char *message)
+{
+    strv_add(differences, message);
+}
+
+static int test_here(const struct scenario *scenario, const struct test *test)
+{
     struct sim_checker *checker = sim_checker_new(scenario);
     struct sim_run_options options = {.scenario = scenario,
                                       .seed = scenario->seed,
-                                      .engine = engine,
+                                      .engine = test->engine,
                                       .watch = sim_checker_watch(checker)};
     struct sim_outcome outcome;
     char *why = NULL;
     if (sim_run(&options, &outcome, &why) != 0) {
         sim_checker_free(checker);
-        return cau_say_why("scenario", why, CAU_EXIT_INPUT);
+        return refuse_test(test, why);
     }
     sim_checker_end(checker, &outcome);
-    uint32_t wrong = sim_expect(scenario, engine, &outcome, tell, &where);
+    STRV differences = {0};
+    sim_expect(scenario, test->engine, &outcome, add_difference, &differences);
     if (sim_checker_violations(checker) > 0) {
-        tell(&where, sim_checker_first(checker));
-        wrong++;
+        strv_add(&differences, sim_checker_first(checker));
     }
-    if (wrong == 0) {
-        printf("%s (%s): as expected\n", path, engine);
-    }
+    print_test(test, NULL, &differences);
     sim_outcome_done(&outcome);
     sim_checker_free(checker);
     fflush(stdout);
-    return wrong > 0;
+    return differences.count > 0;
 }
 
 /* SimGrid runs once in a process, and an abort of one run must not end the others. */
-static int test_engine(const struct scenario *scenario, const char *path, const char *engine)
+static int test_engine(const struct scenario *scenario, const struct test *test)
 {
     fflush(NULL);
     pid_t child = fork();
     if (child == 0) {
-        _exit(cau_talk_end(test_here(scenario, path, engine)));
+        _exit(cau_talk_end(test_here(scenario, test)));
     }
     int code = child > 0 ? process_wait(child) : -1;
     if (code < 0 || code > 128) {
-        printf("%s (%s): the simulation crashed\n", path, engine);
+        print_test(test, "the simulation crashed", &(struct strv){0});
         return CAU_EXIT_INTERNAL;
     }
     return code;
 }
 
-static int test(const struct scenario *scenario, const char *path, const char *engine)
+static int test(const struct scenario *scenario, const char *path, const char *engine, bool json)
 {
     int worst = 0;
     bool both = strcmp(engine, "both") == 0;
     if (strcmp(both ? sim_default_engine() : engine, "simgrid") == 0) {
-        worst = test_engine(scenario, path, "simgrid");
+        worst = test_engine(scenario, &(struct test){path, "simgrid", json});
     }
     if (strcmp(engine, "simgrid") != 0) {
-        int code = test_engine(scenario, path, "heap");
+        int code = test_engine(scenario, &(struct test){path, "heap", json});
         worst = code > worst ? code : worst;
     }
     return worst;
@@ -148,6 +174,9 @@ struct request {
 
 static int refuse(const struct request *request, const char *path, char *why)
 {
+    if (streq(request->verb, "test")) {
+        return refuse_test(&(struct test){path, NULL, request->json}, why);
+    }
     if (request->json) {
         print_json(path, why, &(struct strv){0});
     }
@@ -171,7 +200,7 @@ static int run_on_file(const struct request *request, const char *path)
     } else if (streq(request->verb, "check")) {
         check(scenario, path, request->json);
     } else {
-        code = test(scenario, path, request->engine);
+        code = test(scenario, path, request->engine, request->json);
     }
     scenario_free(scenario);
     return code;
@@ -220,8 +249,9 @@ int sim_cmd_scenario(char **argv)
         CAU_OPERAND("COMMAND", "command", request, verb),
         {"--engine", "simgrid|heap|both", "which engine to test with [both]", CAU_FLAG_WORD, TEST,
          CAU_FLAG_AT(request, engine)},
-        {"--format", "text|json", "output format of check; json is a line for each file [text]",
-         CAU_FLAG_SECOND, CHECK, CAU_FLAG_AT(request, json)},
+        {"--format", "text|json",
+         "output format of check and test; json is a line for each file and engine [text]",
+         CAU_FLAG_SECOND, CHECK | TEST, CAU_FLAG_AT(request, json)},
     };
     const struct cau_command command = {
         .name = "scenario",

@@ -2,6 +2,7 @@
 # What the studies' answers have in common: width, JSON, pages and no secrets; and input that could be misread.
 . tests/golden/rig.sh
 cib=$PWD/tests/cli/capture/cluster.xml
+cp -r tests/released/d4bfd33/campaign "$tmp/earlier"
 cd "$tmp"
 unset COLUMNS
 echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "roles": [{"name": "web", "node": "node1"}],
@@ -57,6 +58,26 @@ ends 0 campaign p.json --out study --jobs 1
 want "a campaign writes its page" [ -s study/campaign.html ]
 ends 0 campaign report study --format json
 is out '(.Rows | length) == 2 and .Rows[0].Finishes == 1'
+
+ends 0 campaign columns --format json
+is out "map(.Name | sub(\"[(]factors[)]\"; \"t\")) | join(\",\") == \"$(head -n 1 study/results.csv)\""
+ends 0 campaign deciders --format=json
+is out '.[0].Name == "core" and any(.[].Settings[]; .Name == "forks" and .Default == "5")'
+ends 64 campaign deciders --format xml
+has err 'must be text or json'
+mv study ./-study
+ends 0 campaign verify --format json -study 1 0
+is out '.Same and .Runs == 1 and .CsvDiffers == null'
+echo >>./-study/results.csv
+ends 1 campaign verify -study --format json
+is out '.Same == false and .CsvDiffers and .Differences == []'
+ends 1 campaign verify earlier --format json
+is out '.Same == false and .EarlierVersion and (.Differences[0].Difference | contains(" was "))'
+
+jq '.expect.status = "Failed"' s.json >other.json
+ends 65 scenario test --engine heap --format json s.json other.json split.json
+is out '[., inputs | [.AsExpected, .Engine, .Error != null, .Differences != []]] ==
+    [[true, "heap", false, false], [false, "heap", false, true], [false, null, true, false]]'
 
 ends 0 campaign check p.json --format json
 is out '.Valid and .Cells == 2 and .RunsPerCell == 2'

@@ -96,7 +96,8 @@ listed "$result" "$@"
 
 here 0 report keep local
 says out 'keeps 50 runs'
-here 0 report keep local 2
+here 0 report keep local 2 --format json
+want "the number as JSON" [ "$(jq '.[0].Keeps' out)" = 2 ]
 update 0 third /bin/true
 want "two runs must be kept" [ "$(find $kept -name report.json | wc -l)" -eq 2 ]
 echo none >$kept/../keep-runs

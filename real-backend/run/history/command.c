@@ -1,6 +1,7 @@
 /* The command line of `caucus report list|show|export|keep`, and which runs it means. */
 #include "core/cli/command.h"
 #include "core/util/clock.h"
+#include "core/util/json_write.h"
 #include "core/util/strv.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/history/history.h"
@@ -61,6 +62,7 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_NUMBER(request, last, 1, KEEP_MAX)},
     {.what = "Output"},
     {"--out", "DIR", "the directory to create", CAU_FLAG_TEXT, EXPORT, AT(out)},
+    {"--format", "text|json", "what to print [text]", CAU_FLAG_WORD, KEEP, AT(format)},
     {"--format", "text|json|csv", "what to print [text]", CAU_FLAG_WORD, LIST, AT(format)},
     {"--format", "text|html|json|csv|junit", "what to print [text]", CAU_FLAG_WORD, SHOW,
      AT(format)},
@@ -175,6 +177,24 @@ static int by_node(const void *a, const void *b)
     return strverscmp(((const struct wire_pair *)a)->name, ((const struct wire_pair *)b)->name);
 }
 
+static void print_kept_json(const struct run_pairs *kept)
+{
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text};
+    json_begin_array(&json, NULL);
+    for (uint32_t i = 0; i < kept->count; i++) {
+        uint64_t runs;
+        json_begin_object(&json, NULL);
+        json_put_string(&json, "Node", kept->list[i].name);
+        if (cau_whole_read(kept->list[i].value, 0, UINT32_MAX, &runs)) {
+            json_put_uint(&json, "Keeps", runs);
+        }
+        json_end(&json);
+    }
+    json_end(&json);
+    puts(text.data);
+}
+
 static int keep(const struct request *request, struct history_source *source)
 {
     CAU_AT_END(run_pairs_done) struct run_pairs kept = {0};
@@ -182,6 +202,10 @@ static int keep(const struct request *request, struct history_source *source)
     int code = history_ask(source, &question, hear_kept, &kept);
     if (kept.count > 0) {
         qsort(kept.list, kept.count, sizeof *kept.list, by_node);
+    }
+    if (streq(request->format, "json")) {
+        print_kept_json(&kept);
+        return code;
     }
     for (uint32_t i = 0; i < kept.count; i++) {
         const struct wire_pair *node = &kept.list[i];

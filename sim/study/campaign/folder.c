@@ -286,23 +286,3 @@ int folder_results(const char *path, const struct design *design, struct store *
     }
     return rc;
 }
-
-void folder_columns(void)
-{
-    static const char *const own[][3] = {
-        {"cell", "", "number of the cell: one policy at one point of the design"},
-        {"policy", "", "name of the policy in the plan"},
-        {"(factors)", "", "one column for each factor of the plan, with its value"},
-        {"seed", "", "seed of the plan"},
-        {"run", "", "number of the run in its cell"},
-        {"weather", "", "ID of the random conditions: the same ID and seed give the same faults"},
-    };
-    for (size_t i = 0; i < ARRAY_SIZE(own); i++) {
-        printf("%-21s %-8s %s\n", own[i][0], own[i][1], own[i][2]);
-    }
-    for (size_t i = 0; i < RESULT_COLUMNS; i++) {
-        printf("%-21s %-8s %s%s\n", result_columns[i].name, result_columns[i].unit,
-               result_columns[i].what,
-               i < RESULT_FIRST_OPTIONAL ? "" : "; empty for runs from an earlier version");
-    }
-}

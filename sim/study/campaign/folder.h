@@ -31,7 +31,4 @@ int folder_check_results(const char *path, const struct design *design, struct s
 
 #define FOLDER_DB "results.db"
 
-/* Prints what each column of results.csv means. */
-void folder_columns(void);
-
 #endif
