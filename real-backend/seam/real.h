@@ -58,7 +58,8 @@ struct real_options {
     void (*looked)(void *ctx, const struct guard *guard, const char *cib, cau_msec seen_at);
     /* Adds to a mark what `run` has changed on its node. May block, and may be NULL. */
     void (*add_suspects)(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid run);
-    const char *rolls_back; /* the RunId that this run undoes, or NULL */
+    const char *rolls_back;  /* the RunId that this run undoes, or NULL */
+    const char *plan_digest; /* of the saved plan that it follows, or NULL */
     void *ctx;
     cau_msec (*clock)(void); /* NULL: the real one; tests move it */
 };

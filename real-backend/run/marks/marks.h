@@ -10,6 +10,7 @@
 struct run;
 struct history;
 struct history_run;
+struct history_source;
 
 /* What the nodes have stored of one run. */
 struct stored_run {
@@ -19,6 +20,9 @@ struct stored_run {
 /* ---- suspects.c ---- */
 
 void stored_run_clear(struct stored_run *stored);
+
+/* The result borrows its arguments; only `silent` must be freed. */
+struct history_source run_online_nodes(const struct run *run, const struct real_answer *answer);
 
 /* Lists the runs that the online nodes have kept. Returns 0, or an exit code. */
 int run_list_history(const struct run *run, const struct real_answer *answer, struct history *ret);

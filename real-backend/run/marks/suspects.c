@@ -81,8 +81,7 @@ static bool add_pins(struct marks *marks, struct mark *mark, const char *pins)
 
 /* ---- earlier runs ---- */
 
-/* The result borrows its arguments; only `silent` must be freed. */
-static struct history_source online_nodes(const struct run *run, const struct real_answer *answer)
+struct history_source run_online_nodes(const struct run *run, const struct real_answer *answer)
 {
     struct history_source source = {
         .command = run->request->command->name, .cluster = run->cluster, .answer = *answer};
@@ -96,7 +95,7 @@ static struct history_source online_nodes(const struct run *run, const struct re
 
 int run_list_history(const struct run *run, const struct real_answer *answer, struct history *ret)
 {
-    struct history_source source = online_nodes(run, answer);
+    struct history_source source = run_online_nodes(run, answer);
     int code = history_gather(&source, NULL, ret);
     run_pairs_done(&source.silent);
     return code;
@@ -133,7 +132,7 @@ static void fetch_run(struct run *run, const char *id)
     CAU_AT_END(history_done) struct history history = {0};
     STRV pins = {0};
     if (run_try_refresh(&run->cluster, &answer)) {
-        struct history_source source = online_nodes(run, &answer);
+        struct history_source source = run_online_nodes(run, &answer);
         const struct wire_request request = {.verb = WIRE_FETCH, .run = id, .name = PINS_PREFIX};
         history_gather(&source, id, &history);
         history_ask(&source, &request, on_pins, &pins);

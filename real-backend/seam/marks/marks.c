@@ -53,6 +53,7 @@ void marks_clear(struct marks *marks)
     free(marks->updates);
     free(marks->rollback);
     free(marks->approved);
+    free(marks->plan);
     free(marks->stored);
     *marks = (struct marks){0};
 }

@@ -3,7 +3,7 @@
  * They are one value beside the lock, so they change in the same transaction, and can be read
  * without the marked node or the files of its run. The value is "", or this JSON in base64:
  *
- *     {"version": 1, "rollback": "RUNID NODE...", "approved": "DIGEST",
+ *     {"version": 1, "rollback": "RUNID NODE...", "approved": "DIGEST", "plan": "DIGEST",
  *      "updates": [{"plugin", "id", "name", "version"}],
  *      "marks": [{"node", "reason", "service", "run", "since", "checks", "promotion", "unknown",
  *                 "baseline", "states"}]}
@@ -40,6 +40,7 @@ struct marks {
     uint32_t count, update_count;
     char *rollback; /* the run that an unfinished rollback undoes, and its nodes; or NULL */
     char *approved; /* the digest of an unfinished run's approved updates, or NULL */
+    char *plan;     /* that of its saved plan, or NULL */
     char *stored;   /* the value that was parsed, or NULL */
     uint64_t epoch; /* of the lock with which this process has written them, or 0 */
     bool unreadable;

@@ -96,6 +96,8 @@ bool marks_prepare_write(struct real_backend *backend, const struct op *op, char
     cau_replace(&marks->rollback, rolls_back ? describe_rollback(options) : NULL);
     const char *approved = op->ends_run ? NULL : real_texts_restriction(options->texts);
     cau_replace(&marks->approved, approved != NULL ? xstrdup(approved) : NULL);
+    bool planned = options->plan_digest != NULL && !op->ends_run;
+    cau_replace(&marks->plan, planned ? xstrdup(options->plan_digest) : NULL);
     CAU_OWNED char *value = marks_print(marks);
     if (marks->epoch == 0 && streq(value, wire_text(marks->stored))) {
         return true;

@@ -50,6 +50,9 @@ static bool parse_value(struct marks *marks, const char *value)
     if (json_get(json, "approved") != NULL) {
         marks->approved = copy_string(json, "approved");
     }
+    if (json_get(json, "plan") != NULL) {
+        marks->plan = copy_string(json, "plan");
+    }
     JSON_FOR_EACH (update, updates) {
         *ARRAY_APPEND(marks->updates, marks->update_count) =
             (struct suspect){copy_string(update, "plugin"), copy_string(update, "id"),
@@ -128,6 +131,9 @@ char *marks_print(const struct marks *marks)
     }
     if (marks->approved != NULL) {
         json_put_string(&json, "approved", marks->approved);
+    }
+    if (marks->plan != NULL) {
+        json_put_string(&json, "plan", marks->plan);
     }
     json_begin_array(&json, "updates");
     for (uint32_t i = 0; i < marks->update_count; i++) {
