@@ -112,7 +112,7 @@ struct output *output_new(const char *title, ...)
     FORMATTED(text, title);
     struct output *out = xcalloc(1, sizeof *out);
     out->target = OUTPUT_BOTH;
-    out->width = cau_terminal_width();
+    out->width = cau_terminal_width(STDOUT_FILENO);
     out->page = xcheck(open_memstream(&out->page_data, &out->page_size));
     cau_text_init(&out->text);
     output_html_begin(out->page, sanitize(&text));

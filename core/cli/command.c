@@ -1,5 +1,6 @@
 #include "core/cli/command.h"
 
+#include "core/cli/wrap.h"
 #include "core/util/strv.h"
 
 #define TERM_COLUMN 12 /* where the text of a list item starts */
@@ -53,6 +54,7 @@ int cau_command_run(const struct cau_command *command, void *request, char **arg
 {
     int code = cau_flags_read(command, request, args);
     if (code == CAU_FLAGS_HELP) {
+        cau_wrap_stream(&stdout);
         cau_command_help(stdout, command);
         return 0;
     }

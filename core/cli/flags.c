@@ -1,10 +1,12 @@
 #include "core/cli/flags.h"
 
 #include "core/cli/command.h"
+#include "core/cli/wrap.h"
 #include "core/util/strv.h"
 #include "core/util/units.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 #define WIDTH  78
 #define COLUMN 27 /* where --help says what a flag does */
@@ -279,23 +281,12 @@ int cau_flags_read(const struct cau_command *command, void *into, char **argv)
 
 void cau_wrap(FILE *file, const char *text, int indent, int column)
 {
-    bool first = true;
-    while (*text != '\0') {
-        int word = (int)strcspn(text, " ");
-        if (!first && column + 1 + word > WIDTH) {
-            fprintf(file, "\n%*s", indent, "");
-            column = indent;
-        } else if (!first) {
-            fputc(' ', file);
-            column++;
-        }
-        fprintf(file, "%.*s", word, text);
-        column += word;
-        text += word;
-        text += strspn(text, " ");
-        first = false;
-    }
-    fputc('\n', file);
+    int width = (int)MIN(cau_wrap_width(file), WIDTH), blanks = 0;
+    do {
+        CAU_OWNED char *line = cau_wrap_line(&text, (uint32_t)MAX(width - column, 0));
+        fprintf(file, "%*s%s\n", blanks, "", line);
+        column = blanks = indent;
+    } while (*text != '\0');
 }
 
 void cau_wrap_item(FILE *file, const char *term, const char *text, int column)

@@ -4,6 +4,7 @@
  * this one, so that a host that only executes runs needs no simulator. */
 #include "core/cli/command.h"
 #include "core/cli/help.h"
+#include "core/cli/wrap.h"
 #include "core/driver/journal.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
@@ -80,11 +81,13 @@ static void help(FILE *file)
             fprintf(file, "  caucus %s\n        %s\n", commands[i].usage, commands[i].what);
         }
     }
-    fputs("\nCLUSTER is any of its nodes, such as root@node1, or `testbed`. A run is one update of "
-          "all\n"
-          "nodes. A scenario is a file that describes a simulated cluster. A policy is the set of\n"
-          "options of a run, and a profile is a file that contains one.\n"
-          "\nMore help: `caucus help COMMAND`, `caucus help options`, `caucus help exit-codes`.\n"
+    fputc('\n', file);
+    cau_wrap(file,
+             "CLUSTER is any of its nodes, such as root@node1, or `testbed`. A run is one update "
+             "of all nodes. A scenario is a file that describes a simulated cluster. A policy is "
+             "the set of options of a run, and a profile is a file that contains one.",
+             0, 0);
+    fputs("\nMore help: `caucus help COMMAND`, `caucus help options`, `caucus help exit-codes`.\n"
           "`caucus --version` prints the version.\n",
           file);
 }
@@ -125,6 +128,7 @@ static int explain_options(void *arguments)
     if (request->json) {
         cau_help_options_json(stdout, option);
     } else {
+        cau_wrap_stream(&stdout);
         cau_options_explain(stdout, option);
     }
     return 0;
@@ -159,6 +163,7 @@ static int policy(char **argv)
         return become("caucus-sim", argv);
     }
     if (argv[1] == NULL || cau_is_help(argv[1]) || cau_is_help(argv[2])) {
+        cau_wrap_stream(&stdout);
         cau_command_help(argv[1] == NULL ? stderr : stdout, &command);
         return argv[1] == NULL ? CAU_EXIT_USAGE : 0;
     }
@@ -229,7 +234,7 @@ static int man(char **argv)
     static const struct cau_command command = {
         .name = "man",
         .usage = "man",
-        .about = "Prints the manual page in roff format. To read it: caucus man | man -l -",
+        .about = "Prints the manual page in roff format. To read it: `caucus man | man -l -`",
         .run = print_manual};
     return cau_command_run(&command, NULL, argv + 1);
 }
@@ -274,6 +279,7 @@ static int replay_file(const char *path, bool json, bool *ret_found)
         print_replay_json(path, &replayed, result > 0 ? why : NULL);
         return result > 0 ? CAU_EXIT_FAILED : 0;
     }
+    cau_wrap_stream(&stdout);
     if (result > 0) {
         printf("%s: decisions differ\n%s\n", path, why);
         return CAU_EXIT_FAILED;
@@ -362,6 +368,7 @@ static int dispatch(char **argv)
 /* `caucus help TOPIC`, `caucus help COMMAND...` */
 static int help_on(char **words)
 {
+    cau_wrap_stream(&stdout);
     if (streq(words[0], "options")) {
         cau_help_options(stdout);
         return 0;
@@ -386,6 +393,7 @@ int main(int argc, char **argv)
         return cau_talk_end(help_on(argv + 2));
     }
     if (is_help || cau_is_help(argv[1])) {
+        cau_wrap_stream(&stdout);
         help(stdout);
         return cau_talk_end(0);
     }

@@ -273,12 +273,13 @@ void cau_help_options(FILE *file)
 {
     char flag[CAU_OPTION_FLAG_MAX];
 
-    fputs("These options apply to `caucus run` and to simulations. In profiles and scenarios\n"
-          "their names have underscores: max_failed_nodes. Defaults are shown in [brackets].\n\n"
+    fputs("These options apply to `caucus run` and to simulations. In profiles and\n"
+          "scenarios their names have underscores: max_failed_nodes. Defaults are shown in\n"
+          "[brackets].\n\n"
           "NAME,... is a list: n1,n2 or \"n1, n2\". A flag that is shown with ... can be\n"
-          "repeated to add to its list. The list replaces the one in the profile, and a note\n"
-          "names the entries that are dropped. If any other flag is repeated, the last value\n"
-          "applies and a note is printed.\n\n"
+          "repeated to add to its list. The list replaces the one in the profile, and a\n"
+          "note names the entries that are dropped. If any other flag is repeated, the last\n"
+          "value applies and a note is printed.\n\n"
           "MINUTES is a number of minutes or a duration: 90s, 1h30m, \"30 min\", 01:30:00 or\n"
           "PT30M. Names of nodes, sites and services are not case-sensitive. PowerShell's\n"
           "spellings are accepted too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n",

@@ -1,5 +1,6 @@
 #include "core/cli/talk.h"
 
+#include "core/cli/wrap.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
 
@@ -9,6 +10,7 @@ void cau_talk_begin(void)
 {
     cau_plain_stream(&stdout);
     cau_plain_stream(&stderr);
+    cau_wrap_stream(&stderr);
 }
 
 static void print_message(const char *command, const char *format, va_list args)

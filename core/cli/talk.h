@@ -8,7 +8,8 @@
 #include <stddef.h>
 
 /* First in a program's main: from now on nobody's words on stdout or stderr command a terminal
- * (core/util/plain.h). What is meant to is written to the descriptor. */
+ * (core/util/plain.h). What is meant to is written to the descriptor. On a terminal, stderr
+ * is also wrapped (wrap.h). */
 void cau_talk_begin(void);
 
 /* One sentence; `command` may be "". */

@@ -24,13 +24,13 @@ bool cau_terminal_open(struct cau_terminal *terminal, int fd)
     return terminal->fd >= 0;
 }
 
-uint32_t cau_terminal_width(void)
+uint32_t cau_terminal_width(int fd)
 {
     const char *columns = getenv("COLUMNS");
     struct winsize size = {0};
     uint64_t width;
     if (columns == NULL || !cau_whole_read(columns, 1, UINT32_MAX / 2, &width)) {
-        width = ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+        width = ioctl(fd, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
     }
     return width < 40 ? 40 : (uint32_t)width;
 }

@@ -28,9 +28,8 @@ bool cau_terminal_open(struct cau_terminal *terminal, int fd);
 /* The view stays, an empty line below it. */
 void cau_terminal_close(struct cau_terminal *terminal);
 
-/* The columns for text: $COLUMNS, or else those of the terminal on stdout, or else 80. At least 40.
- */
-uint32_t cau_terminal_width(void);
+/* The columns for text: $COLUMNS, or else those of the terminal `fd`, or else 80. At least 40. */
+uint32_t cau_terminal_width(int fd);
 
 /* Is colour wanted? NO_COLOR says no. */
 bool cau_terminal_colour(void);

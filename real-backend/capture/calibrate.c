@@ -2,6 +2,7 @@
 #include "real-backend/capture/calibrate.h"
 
 #include "core/cli/command.h"
+#include "core/cli/wrap.h"
 #include "core/driver/output.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
@@ -226,6 +227,7 @@ static int calibrate(void *context)
     if (request->json) {
         print_json(&measured);
     } else {
+        cau_wrap_stream(&stdout);
         print_table(&measured);
         if (measured.service_count > 0) {
             print_services(&measured);

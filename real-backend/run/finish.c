@@ -97,7 +97,7 @@ int run_finish(struct run *run, const struct cau_status_run *status)
             printf("Report    %s/report.html\n", run->live.path);
         }
         if (went != NULL) {
-            cau_print_wrapped("Forecast  %s\n", went);
+            printf("Forecast  %s\n", went);
         }
     }
     return code;

@@ -2,6 +2,7 @@
 #include "real-backend/run/forecast.h"
 
 #include "core/cli/options_notes.h"
+#include "core/cli/wrap.h"
 #include "core/driver/exit.h"
 #include "core/util/file.h"
 #include "core/util/json.h"
@@ -26,7 +27,11 @@ static int call(const char *name, const char *const *argv, const char *input, ca
                 char **ret_output, char **reterr_why)
 {
     CAU_OWNED char *program = cau_beside(name);
-    NODE_TOOL tool = {.program = program, .argv = argv, .input = input, .limit_ms = limit_ms};
+    uint32_t width = cau_wrap_width(stdout); /* we print the text that it lays out */
+    CAU_OWNED char *columns = width != UINT32_MAX ? xasprintf("COLUMNS=%u", width) : NULL;
+    const char *const env[] = {columns, NULL};
+    NODE_TOOL tool = {
+        .program = program, .argv = argv, .env = env, .input = input, .limit_ms = limit_ms};
     if (program == NULL || access(program, X_OK) != 0) {
         cau_replace(reterr_why, xasprintf("the program %s is not installed", name));
         return -1;
@@ -292,7 +297,7 @@ char *run_forecast_check(struct run *run)
                                      wire_text(run->forecast_text), compared);
     cau_replace(&why, NULL);
     run_live_put(&run->live, RUN_LIVE_WENT, text, &why);
-    return xasprintf("%s: caucus compare %s %s",
+    return xasprintf("%s: `caucus compare %s %s`",
                      code == 0 ? "the run made the same decisions as its simulation"
                                : "the run differed from the forecast",
                      rehearsed, run->live.path);

@@ -3,6 +3,7 @@
 #include "core/cli/command.h"
 #include "core/cli/help.h"
 #include "core/cli/options_notes.h"
+#include "core/cli/wrap.h"
 #include "core/driver/exit.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
@@ -400,7 +401,7 @@ static void warn_profile(const struct run_request *request)
         stat(request->profile, &about) == 0 && (about.st_mode & (S_IRGRP | S_IROTH)) != 0) {
         run_say(request,
                 "note: %s: readable by other users; if the plug-in arguments in it contain a "
-                "secret, run: chmod 600 %s",
+                "secret, run `chmod 600 %s`",
                 request->profile, request->profile);
     }
 }
@@ -428,6 +429,9 @@ static int start(void *into)
     warn_word(request);
     warn_profile(request);
     signal(SIGPIPE, SIG_IGN); /* a reader of ours that goes away must not end a run */
+    if (!request->json && !streq(request->command->name, "capture")) {
+        cau_wrap_stream(&stdout);
+    }
     return request->command->run(request);
 }
 

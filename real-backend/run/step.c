@@ -52,6 +52,7 @@ void run_step(struct run *run, const struct cau_status_run *status)
                 "paused after a node; `caucus continue` continues the run, `caucus stop` ends it");
         if (ask(run->backend)) {
             fputs("Continue with the next node? [Y/n] ", stderr);
+            fflush(stderr);
         }
     }
     run->step_said = paused;

@@ -4,6 +4,7 @@
  * Whatever else is said while there is a view goes through run_say, which takes the view away
  * first; the next turn, or the next second, shows it again below. */
 #include "core/cli/terminal.h"
+#include "core/cli/wrap.h"
 #include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
@@ -129,10 +130,11 @@ void run_tell_leftovers(const struct run *run)
         if (node->facts.standby == CAU_STANDBY_OURS) {
             fprintf(stderr,
                     "Leftover  node %s was taken out of service by a run%s%s; once its packages "
-                    "are intact, run "
-                    "both:\n            crm_attribute --node %s --name caucus-by --update ''\n     "
-                    "       crm_attribute --node %s --name %s --update off\n",
-                    node->name, *node->away != '\0' ? "; roles drained: " : "", node->away,
+                    "are intact, run both:\n",
+                    node->name, *node->away != '\0' ? "; roles drained: " : "", node->away);
+            fprintf(cau_unwrapped(stderr),
+                    "            crm_attribute --node %s --name caucus-by --update ''\n"
+                    "            crm_attribute --node %s --name %s --update off\n",
                     node->name, node->name, node->undrained ? "maintenance" : "standby");
         }
     }

@@ -1,5 +1,6 @@
 /* caucus-testbed: what the front runs for `caucus testbed`. */
 #include "core/cli/command.h"
+#include "core/cli/wrap.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
 
@@ -60,6 +61,7 @@ static int run(const struct subcommand *command, int argc, char **argv)
     if (command->most < 0 || (!asked && argc > command->least && argc <= command->most + 1)) {
         return command->run(argc, argv);
     }
+    cau_wrap_stream(&stdout);
     fprintf(asked ? stdout : stderr, "usage: caucus testbed %s\n        %s\n", command->usage,
             command->what);
     return asked ? 0 : CAU_EXIT_USAGE;
@@ -72,6 +74,7 @@ int main(int argc, char **argv)
         return help(stderr, CAU_EXIT_USAGE);
     }
     if (cau_is_help(argv[1]) || strcmp(argv[1], "help") == 0) {
+        cau_wrap_stream(&stdout);
         return cau_talk_end(help(stdout, 0));
     }
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {

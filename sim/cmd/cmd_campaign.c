@@ -57,6 +57,7 @@ static int finish(struct open_campaign *c, const char *dir, const struct work_en
     if (whole && folder_results(dir, &c->design, c->store, &why) != 0) {
         return campaign_fail(why);
     }
+    cau_wrap_stream(&stdout);
     printf("%" PRIu64 " runs of %" PRIu32 " cell%s are in %s, %" PRIu64 " of them new\n", end->in,
            c->design.cells, c->design.cells == 1 ? "" : "s", dir, end->made);
     if (end->found > 0) {
@@ -249,7 +250,7 @@ static int do_check(char **words, bool json)
                c.design.cells == 1 ? "" : "s", c.campaign->until.given ? "at most " : "",
                c.campaign->runs);
         for (uint32_t i = 0; i < notes.count; i++) {
-            cau_print_wrapped("%s: note: %s\n", plan, notes.list[i]);
+            printf("%s: note: %s\n", plan, notes.list[i]);
         }
     }
     return valid ? 0 : campaign_fail(why);
@@ -440,6 +441,9 @@ static int run_subcommand(const struct subcommand *subcommand, char **args)
     }
     if (subcommand->answer == NULL) {
         return subcommand->run(words.list);
+    }
+    if (!json) {
+        cau_wrap_stream(&stdout);
     }
     return subcommand->answer(words.list, json);
 }

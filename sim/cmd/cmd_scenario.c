@@ -56,10 +56,9 @@ static void check(const struct scenario *scenario, const char *path, bool json)
         print_json(path, NULL, &notes);
         return;
     }
-    cau_print_wrapped("%s: valid%s%s\n", path, contended ? "; " : "",
-                      contended ? notes.list[0] : "");
+    printf("%s: valid%s%s\n", path, contended ? "; " : "", contended ? notes.list[0] : "");
     for (uint32_t i = contended; i < notes.count; i++) {
-        cau_print_wrapped("%s: note: %s\n", path, notes.list[i]);
+        printf("%s: note: %s\n", path, notes.list[i]);
     }
 }
 
@@ -227,6 +226,9 @@ static int execute(void *arguments)
     }
     if (streq(verb, "expand") && request->files.count > 1) {
         return cau_usage_error("scenario", "expand: only one file can be given");
+    }
+    if (!request->json && !streq(verb, "expand")) {
+        cau_wrap_stream(&stdout);
     }
     int worst = 0;
     for (uint32_t i = 0; i < request->files.count; i++) {

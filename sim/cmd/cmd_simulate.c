@@ -277,22 +277,13 @@ static void print_coordinators(const struct scenario *scenario, const struct sim
         const char *because = other->ended && other->status.why != CAU_WHY_NONE
                                   ? cau_sentence_reason(other->status.why)
                                   : "";
-        cau_print_wrapped("Coordinator %s: %s%s%s\n", scenario->coordinators[i].name,
-                          !other->started ? "never started"
-                          : other->died   ? "died"
-                          : other->ended  ? cau_word_status(other->status.status)
-                                          : "did not end",
-                          *because != '\0' ? ", " : "", because);
+        printf("Coordinator %s: %s%s%s\n", scenario->coordinators[i].name,
+               !other->started ? "never started"
+               : other->died   ? "died"
+               : other->ended  ? cau_word_status(other->status.status)
+                               : "did not end",
+               *because != '\0' ? ", " : "", because);
     }
-}
-
-static void print_last_line(const char *report)
-{
-    CAU_OWNED char *line = NULL;
-    size_t size = 0;
-    FILE *file = xcheck(open_memstream(&line, &size));
-    cau_summary_short(file, report);
-    cau_print_wrapped("\n%s", (char *)xcheck(fclose(file) == 0 ? line : NULL));
 }
 
 static void print_end(const struct sim_outcome *outcome, const char *records, const char *report)
@@ -304,7 +295,8 @@ static void print_end(const struct sim_outcome *outcome, const char *records, co
             cau_summary_what_if(stdout, records);
         }
         if (isatty(STDOUT_FILENO) == 1) {
-            print_last_line(report);
+            putchar('\n');
+            cau_summary_short(stdout, report);
         }
     } else if (sim_paused(outcome)) {
         puts("The run is paused, and no request in the scenario continues or stops it.");
@@ -330,6 +322,7 @@ static int print_result(const struct request *r, const struct scenario *scenario
     if (report == NULL) {
         return cau_say_why("simulate", why, CAU_EXIT_INTERNAL);
     }
+    cau_wrap_stream(&stdout);
     print_coordinators(scenario, outcome);
     print_end(outcome, records, report);
     CAU_OWNED char *assumed = scenario_assumptions(scenario);
@@ -409,7 +402,7 @@ static int simulate(const struct request *r, const struct scenario *scenario)
     if (r->progress) {
         CAU_OWNED char *trace =
             sim_outcome_text(&outcome, sim_principal(&outcome), SIM_TEXT_TRACE, NULL);
-        fputs(trace, stderr);
+        fputs(trace, cau_unwrapped(stderr));
     }
     if (o->error != NULL) {
         cau_say("simulate", "%s", o->error);

@@ -97,16 +97,6 @@ is out '.Same == false and (.Difference | contains("Observe"))'
 ends 0 plugin list local --backend local --format json
 is out '.Succeeded and any(.Lines[]; startswith("apt "))'
 
-# Summaries and notes are wrapped, but only on a terminal.
-for command in 'simulate kinds-of-failure --engine heap --out long --force' 'scenario check s.json'; do
-    SHELL=/bin/sh TERM=dumb script -qec "'$CAUCUS' $command 2>err" /dev/null </dev/null | tr -d '\r' >seen
-    sh -c "'$CAUCUS' $command" >out 2>err || true
-    want "$command fits the terminal: $(cat seen)" [ "$(wc -L <seen)" -le 80 ]
-    want "$command is not wrapped in a file" [ "$(wc -L <out)" -gt 80 ]
-    tr -s ' ' '\n' <seen >words
-    want "$command loses no word" [ -z "$(tr -s ' ' '\n' <out | grep -vxF -f words -e Error)" ]
-done
-
 ends 64 forecast s.json --vary soak=1,5h
 has err 'the comma is ambiguous'
 ends 65 forecast s.json --soak 1,5h

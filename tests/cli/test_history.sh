@@ -35,6 +35,8 @@ update 0 second /bin/true
 first=$(jq -r .ClusterResult.RunId first/report.json)
 listed "Succeeded Succeeded" --since 1d
 is '.Runs[0] | [.RunId, .SucceededNodes, .InstalledUpdates, .DamagedFiles]' "[\"$first\",1,1,null]"
+COLUMNS=80 SHELL=/bin/sh script -qec "'$CAUCUS' report list local --backend local" /dev/null </dev/null >out
+says out ' nodes ok 1, failed 0; updates 1;' # the table is too wide
 listed "" --until 1d
 listed Succeeded --last 1
 here 0 report show local --format json

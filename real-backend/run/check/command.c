@@ -1,4 +1,5 @@
 /* `caucus check`: the findings as text or JSON, and the exit code. */
+#include "core/cli/wrap.h"
 #include "core/driver/exit.h"
 #include "core/util/json_write.h"
 #include "real-backend/capture/scenario.h"
@@ -33,6 +34,7 @@ static bool is_for_here(const struct check_finding *finding)
 
 static void print_text(const struct check *check)
 {
+    FILE *remedies = cau_unwrapped(stdout);
     for (uint32_t i = 0; i < check->finding_count; i++) {
         const struct check_finding *finding = &check->findings[i];
         CAU_OWNED char *nodes = check_nodes_of(check, i);
@@ -42,11 +44,13 @@ static void print_text(const struct check *check)
         printf("%s: %s%s%s [%s]\n", severity_of(finding)->text, nodes, *nodes != '\0' ? ": " : "",
                finding->text, finding->rule->name);
         if (is_for_here(finding)) {
-            printf("    here: %s\n", finding->remedy);
+            fprintf(remedies, "    here: %s\n", finding->remedy);
         } else if (finding->service != NULL) {
-            printf("    on each node that runs %s: %s\n", finding->service, finding->remedy);
+            fprintf(remedies, "    on each node that runs %s: %s\n", finding->service,
+                    finding->remedy);
         } else {
-            printf("    on %s: %s\n", *nodes != '\0' ? nodes : "any node", finding->remedy);
+            fprintf(remedies, "    on %s: %s\n", *nodes != '\0' ? nodes : "any node",
+                    finding->remedy);
         }
     }
 }

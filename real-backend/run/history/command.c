@@ -1,5 +1,6 @@
 /* The command line of `caucus report list|show|export|keep`, and which runs it means. */
 #include "core/cli/command.h"
+#include "core/cli/wrap.h"
 #include "core/util/clock.h"
 #include "core/util/json_write.h"
 #include "core/util/strv.h"
@@ -149,6 +150,9 @@ static int read_runs(const struct request *request, struct history_source *sourc
                         chosen.count == 0 ? "no" : "more than one");
     }
     if (request->which == LIST) {
+        if (streq(format, "text")) {
+            cau_wrap_stream(&stdout);
+        }
         CAU_TEXT(text);
         history_list(&text, &chosen, cluster, format);
         fputs(text.data, stdout);

@@ -1,4 +1,5 @@
 /* The list of runs, in each of its formats. */
+#include "core/cli/wrap.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/csv.h"
@@ -95,17 +96,24 @@ static void as_text(struct cau_text *ret, const struct history *history, const c
         cau_text_printf(ret, "No runs of cluster %s were found.\n", cluster);
         return;
     }
-    cau_text_say(ret, "Run       Started (UTC)     Duration  Status           Nodes ok  Failed  "
-                      "Updates  Copies  Longest down\n");
+    static const char header[] =
+        "Run       Started (UTC)     Duration  Status           Nodes ok  Failed  "
+        "Updates  Copies  Longest down\n";
+    bool narrow = cau_wrap_width(stdout) < strlen(header); /* then each figure has a label */
+    cau_text_say(ret, narrow ? "" : header);
     for (const struct history_run *run = history->runs; run < history->runs + history->count;
          run++) {
         const struct cau_service_result *longest = longest_down(&run->result.downtime);
         char down[32];
-        cau_text_printf(ret, "%.8s  %-10.10s %-5.5s %9s  %-15s  %8u  %6u  %7u  %6u  %12s", run->id,
-                        run->start, strlen(run->start) > 11 ? run->start + 11 : "",
-                        cau_format_stored_duration(run->duration, (char[32]){0}), run->status,
-                        run->succeeded, run->failed, run->updates, run->copies.count,
-                        longest != NULL ? cau_format_duration(longest->down_ms, down) : "-");
+        cau_text_printf(
+            ret,
+            narrow ? "%.8s  %.10s %.5s UTC, %s, %s\n"
+                     "          nodes ok %u, failed %u; updates %u; copies %u; longest down %s"
+                   : "%.8s  %-10.10s %-5.5s %9s  %-15s  %8u  %6u  %7u  %6u  %12s",
+            run->id, run->start, strlen(run->start) > 11 ? run->start + 11 : "",
+            cau_format_stored_duration(run->duration, (char[32]){0}), run->status, run->succeeded,
+            run->failed, run->updates, run->copies.count,
+            longest != NULL ? cau_format_duration(longest->down_ms, down) : "-");
         cau_text_say(ret, run->result.downtime.unexpected > 0 ? "  UNEXPECTED: " : "");
         CAU_TEXT(unexpected);
         append_unexpected(&unexpected, &run->result.downtime);

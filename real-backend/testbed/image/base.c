@@ -55,7 +55,7 @@ static int check_programs(unsigned needs, char **reterr_why)
     }
     const int code = missing.size > 0 ? CAU_EXIT_PRIVILEGES : 0;
     if (code != 0) {
-        *reterr_why = xasprintf("packages are missing: apt-get install%s", missing.data);
+        *reterr_why = xasprintf("packages are missing: `apt-get install%s`", missing.data);
     }
     return code;
 }

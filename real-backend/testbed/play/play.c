@@ -3,7 +3,7 @@
 #include "real-backend/testbed/play/play.h"
 
 #include "core/cli/command.h"
-#include "core/driver/report/summary.h"
+#include "core/cli/wrap.h"
 #include "core/util/alloc.h"
 #include "core/util/file.h"
 #include "real-backend/testbed/base/spawn.h"
@@ -118,7 +118,7 @@ static int play_through(struct play *play)
             play_complain(play, "%s", why);
             free(why);
         }
-        cau_summary_print(stdout, report);
+        cau_print_run_summary(report);
     }
     return play->complaints > 0 ? CAU_EXIT_FAILED : 0;
 }
@@ -218,6 +218,7 @@ static int run(void *context)
     if (scenario == NULL) {
         return cau_say_why(NAME, why, CAU_EXIT_INPUT);
     }
+    cau_wrap_stream(&stdout);
     why = tb_check(scenario);
     int code =
         why != NULL ? cau_say_why(NAME, why, CAU_EXIT_INPUT) : play_scenario(request, scenario);

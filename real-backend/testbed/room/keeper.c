@@ -201,7 +201,7 @@ static int map_ids(pid_t pid, bool groups, char **reterr_why)
         return 0;
     }
     free(*reterr_why);
-    *reterr_why = xasprintf("%s: it does not map this user's ids (apt-get install uidmap)", tool);
+    *reterr_why = xasprintf("%s: it does not map this user's ids (`apt-get install uidmap`)", tool);
     return CAU_EXIT_PRIVILEGES;
 }
 

@@ -1,0 +1,54 @@
+#!/bin/sh
+# Text fits a terminal. Files keep their lines, and neither data nor commands are ever split.
+. tests/cli/paper.sh
+unset COLUMNS
+cluster 1 "$(primitive web)"
+cd "$tmp"
+
+# on_terminal ARGUMENTS: the screen, of 60 columns, is in `seen`.
+on_terminal() {
+    SHELL=/bin/sh TERM=dumb script -qec "stty cols 60; '$CAUCUS' $1" /dev/null </dev/null | tr -d '\r' >seen
+}
+in_file() {
+    sh -c "'$CAUCUS' $1" >out 2>&1 || true
+    want "$1 keeps its long lines in a file" [ "$(wc -L <out)" -gt 60 ]
+}
+shows() {
+    want "'$1' is wanted in: $(cat seen)" grep -q -e "$1" seen
+}
+# Only a single word or command may be wider.
+fits() {
+    on_terminal "$1"
+    # shellcheck disable=SC2016 # backquotes of the text
+    wide=$(grep '.\{61\}' seen | grep -vE '^ *([^ ]*|`[^`]*`.?|Example: .*)$|^    (here|on [^:]*): ' || true)
+    want "$1 must fit: $wide" [ -z "$wide" ]
+    want "$1 splits a command: $(cat seen)" awk -F'`' 'NF > 0 && NF % 2 == 0 { exit 1 }' seen
+}
+
+for command in --help 'help options' 'testbed --help' 'policy explain soak' 'campaign deciders' 'scenario check shop' \
+    'simulate shop --soak 1,5h' 'simulate shop --soak 1,5h >/dev/null' 'plan --help'; do
+    fits "$command"
+    in_file "$command"
+    want "$command keeps its words" [ "$(tr -s ' \n' '  ' <seen)" = "$(tr -s ' \n' '  ' <out)" ]
+done
+shows '^Example: caucus plan .* --out saturday$'
+fits 'simulate kinds-of-failure --engine heap'
+fits 'simulate shop --engine heap --what-if'
+on_terminal 'simulate shop --soak 1,5h 2>err'
+want "a redirected message is one line" [ "$(grep -c '^ ' err)" = 0 ]
+
+for command in 'campaign deciders --format json' 'scenario expand shop' 'scenario check shop --format json' \
+    'status root@n1 --format json' 'report --dictionary'; do
+    on_terminal "$command"
+    in_file "$command"
+    want "$command is the same on a terminal" cmp seen out
+done
+
+crm_attribute --set-name caucus-lock --id caucus-lock-marks --name caucus-marks --update damaged
+fits 'status root@n1'
+shows '^Marked '
+in_file 'status root@n1'
+crm_attribute --name maintenance-mode --update true
+fits 'check root@n1'
+shows ': crm_attribute --name maintenance-mode --delete$'
+finish "wrapping: $checks checks"
