@@ -20,6 +20,8 @@ static char *append_debs(struct cau_text *lines, const struct strv *ids)
             found = WIRE_SUSPECT_INSTALLED;
         } else if (apt_is_present(now) && apt_older(wire_text(version), now->version)) {
             found = WIRE_SUSPECT_REPLACED;
+        } else if (apt_is_present(now) && !apt_older(now->version, wire_text(version))) {
+            return xasprintf("dpkg cannot compare %s with version %s", ids->list[i], now->version);
         }
         cau_text_printf(lines, "%c%s\n", (char)found, ids->list[i]);
     }

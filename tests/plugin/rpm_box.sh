@@ -33,7 +33,7 @@ repository_add() {
         >"$root/etc/yum.repos.d/$1.repo"
 }
 
-build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix)
+build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix), own_folder
     folder=/${place-usr/share/$1}
     cat >"$root/tmp/spec" <<END
 Name: $1
@@ -59,6 +59,7 @@ ${postinst-}
 ${posttrans:+%posttrans}
 ${posttrans-}
 %files
+${own_folder:+%dir $folder}
 $folder/version
 ${conffile:+%config(noreplace) /etc/$1.conf}
 END

@@ -32,6 +32,8 @@ check "the report has the versions" '[.[0].InstallResults[] | .PackageName, .Pre
 check "and the approval" ".[0] | .ApprovedDigest == \"$(sha256sum <"$root/srv/ticket" | cut -c-64)\" and .LeftOut[0].Kind == \"unapproved\""
 subcommand=rollback run back "$(jq -r .ClusterResult.RunId "$out/report.json")" --nodes "$(uname -n)"
 holds "caucus rollback undoes it" is other 1
+holds "its summary counts what is undone" grep 'Restarts  *Undone' "$said"
+holds "and its page is that of a rollback" grep '<h1>Rollback of' "$out/report.html"
 run second --retry-suspects --approved /srv/first/report.json --cau-plugin-name apt,exec --cau-plugin-arguments NeedRestart=false \
     --cau-plugin-arguments 'Command=["/bin/touch","/srv/ran"]'
 holds "a report approves what it installed, for any plug-in" eval 'is other 2 && is web 1 && test ! -e "$root/srv/ran"'
@@ -68,17 +70,17 @@ notes "a database is announced" no-undo "unable to read the data"
 holds "a marked node keeps all files" test -e "$(store 2)"
 forward Install 4
 backward Scan 4
-fails "and refused" "UndoAnyway=mariadb-server"
+refuses "and refused" "UndoAnyway=mariadb-server"
 backward Scan 4 '"UndoAnyway":"maria*"'
 offers "unless the user insists" mariadb-server=1
 hold mariadb-server
 backward Scan 4 '"UndoAnyway":"maria*"'
-fails "a hold is respected" "[Hh]eld"
+refuses "a hold is respected" "[Hh]eld"
 
 pending pacemaker
 upgrade 5
 backward Scan 5 '"UndoAnyway":"*"'
-fails "Pacemaker never goes back a release" "cannot go back"
+refuses "Pacemaker never goes back a release" "cannot go back"
 
 given meta
 place=boot/vmlinuz-$(uname -r) build image 2
@@ -86,7 +88,7 @@ needs=image build meta 2
 publish
 upgrade 6
 backward Scan 6
-fails "the running kernel stays" "image 2-1 is the running kernel"
+refuses "the running kernel stays" "image 2-1 is the running kernel"
 
 given kernel-meta
 build linux-image-9.9 2
@@ -95,13 +97,13 @@ publish
 upgrade 0
 mv "$root/var/lib/dpkg/info/linux-image-9.9.list" "$root/srv/"
 backward Scan 0
-fails "so does a kernel whose files are not known" "is the running kernel"
+refuses "so does a kernel whose files are not known" "may be the running kernel"
 mv "$root/srv/linux-image-9.9.list" "$root/var/lib/dpkg/info/"
 
 pending unkept
 packages='' upgrade 7
 backward Scan 7
-fails "keep_old_packages=false" "was not kept"
+refuses "keep_old_packages=false" "was not kept"
 
 # ---- files that dpkg does not bring back ----
 
@@ -137,6 +139,68 @@ cases_of_lost_files() { # RUN COMMAND [CONFFILE]
 }
 cases_of_lost_files 20 withdraw
 cases_of_lost_files 21 true one
+
+# The donor has no update. Without CONFFILE it loses its only file, and dpkg removes it.
+cases_of_donor() { # RUN COMMAND [CONFFILE]
+    given "heir$1" "bystander$1"
+    conffile=${3-} build "donor$1" 1
+    by_hand "donor$1" 1
+    $2
+    place=usr/share/donor$1 package main "heir$1" 2-1 "Replaces: bystander$1 (<< 1), donor$1 (<< 2)"
+    publish
+    upgrade "$1"
+    holds "a version that Replaces does not match is not kept" test ! -e "$(store "$1")/bystander$1_1-1.deb"
+    backward Scan "$1"
+    offers "a package that lost a file to an update is restored too" "donor$1=1 heir$1=1"
+    backward Install "$1"
+    succeeds "in the same installation"
+    holds "and has its file again" grep -x 1-1 "$root/usr/share/donor$1/version"
+}
+cases_of_donor 22 withdraw
+cases_of_donor 23 true one
+
+conffile=one given owner claimant
+package main claimant 2-1 'Replaces: owner'
+mkdir "$tree/etc"
+echo two >"$tree/etc/owner.conf"
+echo /etc/owner.conf >"$tree/DEBIAN/conffiles"
+dpkg-deb --root-owner-group -b "$tree" "$root/srv/main" >/dev/null
+publish
+upgrade 24
+holds "an update takes a conffile over" grep -x two "$root/etc/owner.conf"
+rollback 24
+holds "and the rollback returns it" grep -x one "$root/etc/owner.conf"
+
+# ---- failed queries ----
+
+conffile=one given queried
+withdraw
+build queried 2
+publish
+while_failing md5sum '*' stage 30
+notes "no package is rebuilt without its checksums" no-undo "obtained: queried"
+while_failing apt-cache '*" show "*' forward Stage 31
+notes "unknown replacements are announced" no-undo "apt-cache"
+upgrade 32
+for lost in conffiles/etc/queried.conf files; do
+    rm "$(store 32)/queried_1-1.deb.$lost"
+    backward Scan 32
+    refuses "an incomplete inventory is refused" "$lost is missing"
+done
+
+# ---- staging again, on a drained node ----
+
+pending early
+upgrade 33
+pending follower
+upgrade 33
+holds "a follow-on update downloads no old package" eval '! cmp "$(store 33)/follower_1-1.deb" "$root/srv/main/follower_1-1_all.deb"'
+rollback 33
+holds "and is undone with the rest" eval 'is early 1 && is follower 1'
+while_failing dpkg-query '*Conffiles*' upgrade 34
+pending futile
+stage 34
+holds "nothing more is kept for a run that cannot be undone" test ! -e "$(store 34)/futile_1-1.deb"
 
 # ---- a full disk ----
 

@@ -19,6 +19,17 @@ stage() { forward Scan "$1" && forward Stage "$1"; }
 upgrade() { stage "$1" && forward Install "$1"; }
 rollback() { backward Scan "$@" && backward Install "$@"; }
 absent() { [ ! -e "$root/usr/share/$1/version" ]; }
+refuses() { check "$1" "$result == \"unfit\" and (.[-1].text | test(\"$2\"))"; }
+
+# Runs a command while PROGRAM fails for arguments that match.
+while_failing() { # PROGRAM PATTERN COMMAND...
+    shim=$root/srv/$1
+    printf '#!/bin/sh\ncase "$*" in %s) exit 2 ;; esac\nexec /usr/bin/%s "$@"\n' "$2" "$1" >"$shim"
+    chmod 755 "$shim"
+    shift 2
+    "$@"
+    rm "$shim"
+}
 
 cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     withdraw
@@ -45,10 +56,10 @@ cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     file=$(find "$(store 1)" -name 'common*.deb' -o -name 'common*.rpm')
     mv "$file" "$BOX/file"
     backward Scan 1
-    fails "a missing file is refused" "common.* is missing"
+    refuses "a missing file is refused" "common.* is missing"
     sed '1s/^./x/;$s/$/x/' "$BOX/file" >"$file"
     backward Scan 1
-    fails "a damaged file is refused" "common.* is damaged"
+    refuses "a damaged file is refused" "common.* is damaged"
     mv "$BOX/file" "$file"
 
     mv "$root/srv/$repository_name" "$root/srv/gone"
@@ -71,11 +82,11 @@ cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     holds "the next update keeps an edit" eval 'is app 3 && grep -x mine "$root/etc/app.conf"'
     holds "and a mark" eval 'automatic | grep -x common'
     backward Scan 1
-    fails "a package that has changed since is refused" "app.* has changed since, to version 3-1"
+    refuses "a package that has changed since is refused" "app.* has changed since, to version 3-1"
     needs=extra build later 1
     by_hand later 1
     backward Scan 2
-    fails "so is a rollback that would take another package with it" "later"
+    refuses "so is a rollback that would take another package with it" "later"
 }
 
 scan_approved() { # NAME=VERSION...
@@ -116,6 +127,10 @@ cases_of_rpm_undo() {
     postinst=false build flaky 2
     publish
     upgrade 3
+    while_failing rpm '*--list* | */lib/modules/*' backward Scan 3
+    refuses "a kernel whose files are not known stays" "may be the running kernel"
+    while_failing rpm '*" -a"' backward Scan 3
+    fails "a failed query is not an empty list" "cannot read its database"
     touch "$root/srv/fail"
     rollback 3
     fails "a script that fails in a rollback is reported" "not completely undone.*flaky"
@@ -132,4 +147,43 @@ cases_of_rpm_undo() {
     forward Stage 4
     notes "staging reports it" no-undo "obtained: flaky"
     succeeds "and succeeds"
+
+    given successor
+    conffile=one build retired 1
+    by_hand retired 1
+    replaces=retired build successor 2
+    publish
+    upgrade 5
+    while_failing rpm '*--configfiles*' rollback 5
+    holds "nothing changes if configuration files cannot be listed" is successor 2
+
+    withdraw
+    header='Provides: installonlypkg(kernel), multiversion(kernel)' place="usr/lib/modules/$(uname -r)" own_folder=1 build kernel 3
+    publish
+    upgrade 6
+    backward Scan 6
+    refuses "the running kernel stays" "is the running kernel"
+    cases_of_rpm_suspects
+}
+
+# The scan of a marked node looks up what has become of its suspects.
+cases_of_rpm_suspects() {
+    night() { run "$1" --cau-plugin-name "$manager" --cau-plugin-arguments "NeedRestart=false;${2-}" \
+        --gate 'command=grep -qvx 2 /usr/share/daemon/version'; }
+    has_state() { base64 -d "$root/srv/node/var/lib/caucus/marks" | jq -e ".marks[0].states == \"$1\""; }
+    prepare_runs
+    rm -f "$root/srv/bin/caucus-report"
+    given daemon
+    header='Epoch: 1' build daemon 2
+    publish
+    night bad
+    night again
+    holds "a suspect with an epoch is found installed" has_state i
+    inside rpm -U --oldpackage /srv/updates/daemon-1-1.noarch.rpm
+    night downgraded Exclude=daemon
+    holds "a manual downgrade undoes it" has_state u
+    header='Epoch: 1' build daemon 10
+    by_hand daemon 10
+    night fixed
+    holds "a manual upgrade clears the mark" test ! -s "$root/srv/node/var/lib/caucus/marks"
 }

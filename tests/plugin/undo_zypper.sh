@@ -15,4 +15,11 @@ automatic() { grep -v '^#' "$root/var/lib/zypp/AutoInstalled"; }
 cases_of_undo true
 cases_of_approval
 cases_of_rpm_undo
+
+given unmarked
+build unmarked 2
+publish
+ln -sf AutoInstalled "$root/var/lib/zypp/AutoInstalled"
+stage 7
+notes "unreadable automatic marks are reported" no-undo "cannot read .*AutoInstalled"
 [ "$failed" = 0 ]

@@ -52,14 +52,15 @@ static bool list_conffiles(const struct apt_package *package, struct strv *prese
     return output != NULL;
 }
 
-static void list_files(const struct apt_package *package, struct strv *ret)
+bool apt_list_files(const struct apt_package *package, struct strv *ret)
 {
     CAU_OWNED char *path = xasprintf("/var/lib/dpkg/info/%s.list", package->full);
     CAU_OWNED char *text = cau_read_path(path, LIST_MAX, NULL);
     strv_split(ret, wire_text(text), "\n");
+    return text != NULL;
 }
 
-static void read_inventory(const char *deb, enum kind kind, struct strv *ret)
+static bool read_inventory(const char *deb, enum kind kind, struct strv *ret)
 {
     CAU_OWNED char *path = xasprintf("%s.files", deb), *text = cau_read_path(path, LIST_MAX, NULL);
     const char *rest = wire_text(text), *line;
@@ -68,6 +69,7 @@ static void read_inventory(const char *deb, enum kind kind, struct strv *ret)
             strv_add_n(ret, line + 1, size - 1);
         }
     }
+    return text != NULL;
 }
 
 /* Copies files from one root to another, with their attributes and directories. */
@@ -93,10 +95,10 @@ bool apt_inventory_save(const struct apt_package *package, const char *deb)
     CAU_OWNED char *path = xasprintf("%s.files", deb), *copies = xasprintf("%s.conffiles", deb);
     STRV present = {0}, deleted = {0}, files = {0};
     CAU_TEXT(text);
-    if (!list_conffiles(package, &present, &deleted) || !copy_files("/", copies, &present)) {
+    if (!list_conffiles(package, &present, &deleted) || !copy_files("/", copies, &present) ||
+        !apt_list_files(package, &files)) {
         return false;
     }
-    list_files(package, &files);
     for (uint32_t i = 0; i < files.count; i++) {
         const char *file = files.list[i];
         struct stat about;
@@ -110,6 +112,21 @@ bool apt_inventory_save(const struct apt_package *package, const char *deb)
         }
     }
     return cau_file_replace(path, 0600, text.data, text.size) == 0;
+}
+
+char *apt_inventory_check(const char *deb)
+{
+    STRV saved = {0};
+    if (!read_inventory(deb, KIND_CONFFILE, &saved)) {
+        return xasprintf("%s.files is missing", deb);
+    }
+    for (uint32_t i = 0; i < saved.count; i++) {
+        CAU_OWNED char *copy = xasprintf("%s.conffiles%s", deb, saved.list[i]);
+        if (is_absent(copy)) {
+            return xasprintf("%s is missing", copy);
+        }
+    }
+    return NULL;
 }
 
 char *apt_inventory_restore(const struct apt_package *package, const char *deb)
@@ -149,9 +166,24 @@ bool apt_inventory_has_loss(const struct apt_package *package, const char *deb)
 {
     STRV before = {0}, now = {0};
     read_inventory(deb, KIND_FILE, &before);
-    list_files(package, &now);
+    apt_list_files(package, &now);
     for (uint32_t i = 0; i < before.count; i++) {
         if (is_absent(before.list[i]) && !strv_contains(&now, before.list[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool apt_inventory_has_transfer(const struct apt_package *package, const char *deb)
+{
+    STRV before = {0}, now = {0};
+    if (!read_inventory(deb, KIND_FILE, &before) || !read_inventory(deb, KIND_CONFFILE, &before) ||
+        !apt_list_files(package, &now)) {
+        return true;
+    }
+    for (uint32_t i = 0; i < before.count; i++) {
+        if (!strv_contains(&now, before.list[i])) {
             return true;
         }
     }

@@ -14,8 +14,14 @@
  * Returns the digest, or NULL. *ret_current: the installed version ships the file. */
 char *apt_split_conffile(char *row, bool *ret_current);
 
+/* Adds the paths that dpkg has for a package. Returns false if it cannot read them. */
+bool apt_list_files(const struct apt_package *package, struct strv *ret);
+
 /* Lists the files of an installed package, and copies its conffiles. */
 bool apt_inventory_save(const struct apt_package *package, const char *deb);
+
+/* Returns NULL if the inventory and its copies are there, or else a malloc'd message. */
+char *apt_inventory_check(const char *deb);
 
 /* Copies back the conffiles that an update has moved or removed. `package` is dpkg's current entry,
  * or NULL. Returns NULL or a malloc'd message. */
@@ -26,5 +32,8 @@ void apt_inventory_exclude_deleted(struct strv *argv, const char *deb);
 
 /* Is one of its files gone from both the disk and dpkg's list? */
 bool apt_inventory_has_loss(const struct apt_package *package, const char *deb);
+
+/* Is one of its files or conffiles gone from dpkg's list? Also true if that is unknown. */
+bool apt_inventory_has_transfer(const struct apt_package *package, const char *deb);
 
 #endif

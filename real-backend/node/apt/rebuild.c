@@ -146,6 +146,7 @@ static void add_conffile(struct rebuild *out, char *row, struct cau_text *conffi
     }
     current = current && lstat(argv[1], &about) == 0 && S_ISREG(about.st_mode);
     CAU_OWNED char *actual = current ? node_tool_output((struct node_tool){.argv = argv}) : NULL;
+    out->failed |= current && actual == NULL;
     if (actual != NULL && starts_with(actual, digest)) {
         cau_text_printf(conffiles, "%s\n", row);
     } else {
@@ -289,7 +290,8 @@ void apt_rebuild(const struct apt_package *package, const char *path)
         return;
     }
     CAU_OWNED char *diversions = cau_read_path(DATABASE "/diversions", NODE_OUTPUT_MAX, NULL);
-    struct rebuild out = {.package = package, .fd = fd};
+    struct rebuild out = {
+        .package = package, .fd = fd, .failed = diversions == NULL && errno != ENOENT};
     strv_split(&out.diversions, wire_text(diversions), "\n");
     write_bytes(&out, "!<arch>\n", 8);
     write_member(&out, "debian-binary", write_version);

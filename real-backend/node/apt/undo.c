@@ -4,9 +4,7 @@
 #include "core/util/file.h"
 #include "real-backend/node/apt/inventory.h"
 
-#include <fnmatch.h>
 #include <sys/stat.h>
-#include <sys/utsname.h>
 #include <unistd.h>
 
 #define ARCHIVES  "/var/cache/apt/archives"
@@ -34,13 +32,33 @@ static char *run_command(const struct apt_work *work, const char *command,
     return tool.status == 0 ? NULL : apt_sentence(command, &tool);
 }
 
-/* A restored package that has lost files counts as unfinished. */
-static bool is_unfinished(const struct undo_record *record, const struct apt_package *package)
+/* A package in its old version counts as unfinished if it has lost files. With `transfers`, so does
+ * one that the run did not update, if another package now owns a file of it. */
+static bool is_unfinished(const struct undo_record *record, const struct apt_package *package,
+                          bool transfers)
 {
     const struct undo_package *old = undo_find(&record->before, package->name, package->version);
-    CAU_OWNED char *path = old != NULL ? undo_file(record, old) : NULL;
-    return !streq(package->status, "installed") ||
-           (path != NULL && apt_inventory_has_loss(package, path));
+    if (!streq(package->status, "installed")) {
+        return true;
+    }
+    if (old == NULL) {
+        return false;
+    }
+    CAU_OWNED char *path = undo_file(record, old);
+    return transfers && undo_find(&record->after, old->name, NULL) == NULL
+               ? apt_inventory_has_transfer(package, path)
+               : apt_inventory_has_loss(package, path);
+}
+
+static bool any_present(const struct apt_state *state, const struct undo_list *packages)
+{
+    for (uint32_t i = 0; i < packages->count; i++) {
+        const struct apt_package *now = apt_state_find(state, packages->items[i].name);
+        if (apt_is_present(now) && streq(now->version, packages->items[i].version)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static char *list_installed(void *context, struct undo_list *ret)
@@ -50,14 +68,15 @@ static char *list_installed(void *context, struct undo_list *ret)
     undo_record_load(&record, plugin_argument(work->request, PLUGIN_UNDO, ""));
     apt_state_done(&work->state);
     char *why = apt_state_read(&work->state);
+    bool updated = any_present(&work->state, &record.after);
     for (uint32_t i = 0; i < work->state.count; i++) {
         const struct apt_package *package = &work->state.list[i];
         if (apt_is_present(package)) {
-            undo_list_add(ret,
-                          (struct undo_package){.name = package->name,
-                                                .version = package->version,
-                                                .size = package->installed,
-                                                .unfinished = is_unfinished(&record, package)});
+            undo_list_add(
+                ret, (struct undo_package){.name = package->name,
+                                           .version = package->version,
+                                           .size = package->installed,
+                                           .unfinished = is_unfinished(&record, package, updated)});
         }
     }
     return why;
@@ -140,7 +159,7 @@ static bool copy_original(const struct apt_package *package, bool downloaded, co
 static void fetch(void *context, const struct undo_record *record, const struct undo_list *wanted)
 {
     const struct apt_work *work = context;
-    bool downloaded = download(work, wanted);
+    bool downloaded = !undo_is_follow_on(work->request) && download(work, wanted);
     for (uint32_t i = 0; i < wanted->count && !node_canceled(); i++) {
         const struct undo_package *old = &wanted->items[i];
         const struct apt_package *package = apt_state_find(&work->state, old->name);
@@ -152,6 +171,60 @@ static void fetch(void *context, const struct undo_record *record, const struct 
         }
     }
     cau_remove_tree(DOWNLOADS, false);
+}
+
+/* Does "NAME[:ARCH] [(OPERATOR VERSION)]" match the package? A failed comparison counts as yes. */
+static bool matches_relation(const struct apt_package *package, const char *relation)
+{
+    size_t length = strcspn(relation, " :(");
+    if (strcspn(package->name, ":") != length || strncmp(package->name, relation, length) != 0) {
+        return false;
+    }
+    STRV words = {0};
+    strv_split(&words, relation, " ()");
+    if (words.count != 3) {
+        return true;
+    }
+    const char *const argv[] = {"dpkg",        "--compare-versions", package->version,
+                                words.list[1], words.list[2],        NULL};
+    NODE_TOOL tool = {.argv = argv};
+    return node_tool_run(&tool) < 0 || tool.status != 1;
+}
+
+/* Adds the installed packages that a field Replaces matches in the output of apt-cache show. */
+static void find_donors(const struct apt_state *state, const char *output, struct strv *ret)
+{
+    STRV relations = {0};
+    const char *line;
+    for (size_t size; next_line(&output, &line, &size);) {
+        const char *value = skip_prefix(line, "Replaces:");
+        if (value != NULL) {
+            strv_split_n(&relations, value, strcspn(value, "\n"), ",");
+        }
+    }
+    for (uint32_t i = 0; i < relations.count; i++) {
+        const char *relation = relations.list[i] + strspn(relations.list[i], " ");
+        for (uint32_t k = 0; k < state->count; k++) {
+            if (matches_relation(&state->list[k], relation)) {
+                strv_add_once(ret, state->list[k].name);
+            }
+        }
+    }
+}
+
+/* Sets the sizes of the changes, and lists their donors. */
+static bool read_metadata(const struct apt_work *work, struct apt_changes *changes,
+                          struct strv *ret_donors)
+{
+    STRV ids = {0};
+    CAU_OWNED char *output = NULL;
+    for (uint32_t i = 0; i < changes->count; i++) {
+        strv_addf(&ids, "%s=%s", changes->list[i].name, changes->list[i].version);
+    }
+    CAU_OWNED char *error = apt_cache_query(&output, work->options, "show", &ids);
+    apt_parse_show(output, changes);
+    find_donors(&work->state, output, ret_donors);
+    return error == NULL;
 }
 
 /* ---- restoring them ---- */
@@ -180,6 +253,13 @@ static char *simulate(void *context, const struct undo_plan *plan, struct strv *
     const struct apt_work *work = context;
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
     NODE_TOOL tool = {0};
+    for (uint32_t i = 0; i < plan->restore.count; i++) {
+        CAU_OWNED char *path = undo_file(&plan->record, &plan->restore.items[i]);
+        char *why = apt_inventory_check(path);
+        if (why != NULL) {
+            return why;
+        }
+    }
     run_transaction(&tool, work, plan, "-s install");
     if (tool.status != 0) {
         return apt_sentence("apt-get -s install", &tool);
@@ -248,7 +328,9 @@ static char *reinstall_incomplete(const struct apt_work *work, const struct undo
     for (uint32_t i = 0; i < plan->record.before.count; i++) {
         const struct undo_package *old = &plan->record.before.items[i];
         const struct apt_package *package = apt_state_find(&state, old->name);
-        if (package == NULL || is_unfinished(&plan->record, package)) {
+        const struct undo_package *planned = undo_find(&plan->restore, old->name, NULL);
+        if (package == NULL ||
+            is_unfinished(&plan->record, package, planned != NULL && planned->unfinished)) {
             undo_list_add(&incomplete, *old);
         }
     }
@@ -288,17 +370,11 @@ static bool wants_restart(void *context, const char *name)
     return apt_wants_restart(name);
 }
 
-static bool is_running_kernel(void *context, const struct undo_package *new)
+static char *list_kernel_files(void *context, const struct undo_package *new, struct strv *ret)
 {
     const struct apt_work *work = context;
-    struct utsname running;
-    uname(&running);
-    CAU_OWNED char *path =
-        xasprintf("/var/lib/dpkg/info/%s.list", apt_state_find(&work->state, new->name)->full);
-    CAU_OWNED char *files = cau_read_path(path, NODE_OUTPUT_MAX, NULL);
-    CAU_OWNED char *pattern = xasprintf("*\n/boot/vmlinu[xz]-%s\n*", running.release);
-    /* Without its list of files, any kernel may be the running one. */
-    return files != NULL ? fnmatch(pattern, files, 0) == 0 : apt_is_kernel(new->name);
+    bool listed = apt_list_files(apt_state_find(&work->state, new->name), ret);
+    return listed || !apt_is_kernel(new->name) ? NULL : xstrdup("dpkg has no list of its files");
 }
 
 /* ---- the plug-in's calls ---- */
@@ -307,13 +383,14 @@ static struct undo undo_of(struct apt_work *work)
 {
     static const struct undo_manager manager = {
         .extension = "deb",
+        .kernel_paths = {"/boot/vmlinuz-", "/boot/vmlinux-"},
         .list = list_installed,
         .automatic = list_automatic,
         .fetch = fetch,
         .simulate = simulate,
         .apply = apply,
         .wants_restart = wants_restart,
-        .is_running_kernel = is_running_kernel,
+        .kernel_files = list_kernel_files,
     };
     return (struct undo){"apt", work->request, &manager, work};
 }
@@ -323,8 +400,9 @@ void apt_undo_prepare(struct apt_work *work, struct apt_changes *changes)
     CAU_AT_END(undo_staged_clear)
     struct undo_staged staged = {.obstacle = work->options->release != NULL ? UNDO_RELEASE : NULL};
     struct undo undo = undo_of(work);
-    if (work->request->packages.keep_old) {
-        apt_read_sizes(changes, work->options);
+    if (staged.obstacle == NULL && changes->count > 0 &&
+        !read_metadata(work, changes, &staged.donors)) {
+        staged.obstacle = "apt-cache could not show what the updates replace";
     }
     for (uint32_t i = 0; i < changes->count; i++) {
         const struct apt_change *change = &changes->list[i];

@@ -3,12 +3,14 @@
 #include "real-backend/node/packages/undo.h"
 
 #include <errno.h>
+#include <sys/utsname.h>
 
 struct rollback {
     const struct undo *undo;
     struct undo_plan plan;
     struct undo_list installed;
     struct strv ids; /* of plan.restore, then of plan.remove */
+    bool unlisted;   /* the installed packages could not be listed */
 };
 
 static void clear_difference(struct rollback *rollback)
@@ -26,6 +28,7 @@ static char *find_difference(struct rollback *rollback)
     const struct undo_list *before = &plan->record.before, *installed = &rollback->installed;
     clear_difference(rollback);
     char *why = rollback->undo->manager->list(rollback->undo->context, &rollback->installed);
+    rollback->unlisted = why != NULL;
     if (why != NULL) {
         return why;
     }
@@ -128,6 +131,25 @@ static char *check_transaction(const struct rollback *rollback)
     return why;
 }
 
+static char *check_removable(const struct undo *undo, const struct undo_package *new)
+{
+    struct utsname running;
+    STRV files = {0};
+    uname(&running);
+    CAU_OWNED char *error = undo->manager->kernel_files(undo->context, new, &files);
+    if (error != NULL) {
+        return xasprintf("%s %s may be the running kernel: %s", new->name, new->version, error);
+    }
+    for (const char *const *prefix = undo->manager->kernel_paths; *prefix != NULL; prefix++) {
+        CAU_OWNED char *path = xasprintf("%s%s", *prefix, running.release);
+        if (strv_contains(&files, path)) {
+            return xasprintf("%s %s is the running kernel; boot the previous one first", new->name,
+                             new->version);
+        }
+    }
+    return NULL;
+}
+
 static char *check_plan(const struct rollback *rollback)
 {
     const struct undo *undo = rollback->undo;
@@ -137,11 +159,7 @@ static char *check_plan(const struct rollback *rollback)
         why = check_restorable(rollback, &plan->restore.items[i]);
     }
     for (uint32_t i = 0; why == NULL && i < plan->remove.count; i++) {
-        const struct undo_package *new = &plan->remove.items[i];
-        if (undo->manager->is_running_kernel(undo->context, new)) {
-            why = xasprintf("%s %s is the running kernel; boot the previous one first", new->name,
-                            new->version);
-        }
+        why = check_removable(undo, &plan->remove.items[i]);
     }
     return why != NULL || rollback->ids.count == 0 ? why : check_transaction(rollback);
 }
@@ -247,19 +265,23 @@ void undo_answer(const struct undo *undo)
     }
     for (uint32_t i = 0; i < request->update_count; i++) {
         const char *id = request->updates[i].id;
-        bool done = why == NULL || (attempted && rollback.installed.count > 0 &&
-                                    !strv_contains(&rollback.ids, id));
+        bool done =
+            why == NULL || (attempted && !rollback.unlisted && !strv_contains(&rollback.ids, id));
         plugin_say_update(
             &(struct wire_update){.id = id,
                                   .outcome = done ? CAU_UPDATE_SUCCEEDED : CAU_UPDATE_FAILED,
                                   .description = done ? NULL : why,
                                   .restart = done && restart});
     }
-    if (why != NULL) {
-        plugin_say_failed(1, "run %.8s %s undone: %s", rollback.plan.run,
-                          attempted ? "was not completely" : "cannot be", why);
-    } else {
+    CAU_OWNED char *message =
+        xasprintf("run %.8s %s undone: %s", rollback.plan.run,
+                  attempted ? "was not completely" : "cannot be", wire_text(why));
+    if (why == NULL) {
         plugin_say_ok();
+    } else if (request->verb == PLUGIN_SCAN && !rollback.unlisted) {
+        plugin_say_unfit(message); /* a refusal, which is not retried */
+    } else {
+        plugin_say_failed(1, "%s", message);
     }
     clear_difference(&rollback);
     undo_record_clear(&rollback.plan.record);

@@ -22,6 +22,7 @@ struct undo_plan {
 /* `context` is the package manager's own. */
 struct undo_manager {
     const char *extension;
+    const char *kernel_paths[4]; /* a kernel has one of these plus its release; NULL-terminated */
     /* Lists the installed packages. The strings are valid until the next call. */
     char *(*list)(void *context, struct undo_list *ret);
     /* Adds the names of the packages that are marked as automatically installed. */
@@ -34,7 +35,8 @@ struct undo_manager {
     /* Runs it, and restores the marks. Sets *ret_restart if the node must restart. */
     char *(*apply)(void *context, const struct undo_plan *plan, bool *ret_restart);
     bool (*wants_restart)(void *context, const char *name);
-    bool (*is_running_kernel)(void *context, const struct undo_package *package);
+    /* Adds the files of an installed package. It may skip a package that is not a kernel. */
+    char *(*kernel_files)(void *context, const struct undo_package *package, struct strv *ret);
 };
 
 struct undo {
@@ -49,6 +51,7 @@ struct undo {
 /* A transaction that has been staged. */
 struct undo_staged {
     struct undo_list installs, removals; /* a removal without a version means any */
+    struct strv donors;                  /* packages that stay, but may lose files to an update */
     uint64_t size;                       /* an estimate of what the installation writes */
     const char *obstacle;                /* why it can never be undone, or NULL */
 };
@@ -56,6 +59,9 @@ void undo_staged_clear(struct undo_staged *staged);
 
 /* Records it and keeps the old files, or sends the note "no-undo". */
 void undo_prepare(const struct undo *undo, const struct undo_staged *staged);
+
+/* Has the run installed here before? Then the node may be drained, and must not wait long. */
+bool undo_is_follow_on(const struct plugin_request *request);
 
 /* Can `bytes` be written there, with a safe margin left? */
 bool undo_has_space(const char *directory, uint64_t bytes);

@@ -48,6 +48,11 @@ bool undo_is_predicted(const struct plugin_request *request)
     return request->packages.keep_old && *request->run == '\0';
 }
 
+bool undo_is_follow_on(const struct plugin_request *request)
+{
+    return undo_phase_began(request->run, UNDO_INSTALLING) != 0;
+}
+
 bool undo_has_space(const char *directory, uint64_t bytes)
 {
     struct statvfs about;
@@ -59,6 +64,7 @@ void undo_staged_clear(struct undo_staged *staged)
 {
     undo_list_clear(&staged->installs);
     undo_list_clear(&staged->removals);
+    strv_clear(&staged->donors);
 }
 
 static bool is_outgoing(const struct undo_staged *staged, const struct undo_package *package)
@@ -78,7 +84,8 @@ static void extend_record(struct undo_record *record, const struct undo_staged *
 {
     for (uint32_t i = 0; i < installed->count; i++) {
         struct undo_package old = installed->items[i];
-        if (is_outgoing(staged, &old) && undo_find(&record->after, old.name, old.version) == NULL &&
+        bool affected = is_outgoing(staged, &old) || strv_contains(&staged->donors, old.name);
+        if (affected && undo_find(&record->after, old.name, old.version) == NULL &&
             undo_find(&record->before, old.name, old.coexists ? old.version : NULL) == NULL) {
             old.automatic = strv_contains(automatic, old.name);
             undo_list_add(&record->before, old);
@@ -163,6 +170,16 @@ static char *save_record(struct undo_record *record)
     return xasprintf("%s: %s", record->directory, strerror(-rc));
 }
 
+static bool lacks_files(const struct undo_record *record)
+{
+    for (uint32_t i = 0; i < record->before.count; i++) {
+        if (record->before.items[i].digest == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static char *prepare(const struct undo *undo, const struct undo_staged *staged,
                      struct undo_record *record)
 {
@@ -176,6 +193,7 @@ static char *prepare(const struct undo *undo, const struct undo_staged *staged,
     }
     record->extension = undo->manager->extension;
     record->obstacle = staged->obstacle != NULL ? staged->obstacle : record->obstacle;
+    bool too_late = undo_is_follow_on(undo->request) && lacks_files(record);
     extend_record(record, staged, &installed, &automatic);
     why = save_record(record);
     if (why != NULL || !undo->request->packages.keep_old) {
@@ -183,6 +201,9 @@ static char *prepare(const struct undo *undo, const struct undo_staged *staged,
     }
     if (record->obstacle != NULL) {
         return xstrdup(record->obstacle);
+    }
+    if (too_late) {
+        return xstrdup("some old packages were not kept before its first installation");
     }
     why = keep_files(undo, record, staged->size);
     pkg_keep_first(&why, save_record(record));
@@ -235,7 +256,11 @@ void undo_report_removals(const struct undo *undo)
         }
     }
     CAU_OWNED char *why = planned.count > 0 ? undo->manager->list(undo->context, &installed) : NULL;
-    for (uint32_t i = 0; why == NULL && i < planned.count; i++) {
+    if (why != NULL) {
+        plugin_say_note("undo", "the report may lack removed packages: %s", why);
+        return;
+    }
+    for (uint32_t i = 0; i < planned.count; i++) {
         const struct undo_package *old = &planned.items[i];
         if (undo_find(&installed, old->name, old->version) == NULL) {
             strv_addf(&removed, "%s=%s", old->name, old->version);

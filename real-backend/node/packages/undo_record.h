@@ -1,18 +1,19 @@
 /* What a run changes on this node, and the package files that can undo it.
  *
  * UNDO_ROOT/RUN holds record.json, the files, and an empty file for each phase that has begun.
- * Staging writes the record and the files, so they cost no time out of service. Nothing here fails
- * a run: a problem only means that the run cannot be undone. */
+ * Staging writes the record and the files, before the drain except for follow-on updates. Nothing
+ * here fails a run: a problem only means that the run cannot be undone. */
 #ifndef NODE_UNDO_RECORD_H
 #define NODE_UNDO_RECORD_H
 
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/packages.h"
 
-#define UNDO_ROOT        NODE_STATE "/undo"
-#define UNDO_INSTALLING  "installing"
-#define UNDO_RESTORING   "restoring"
-#define UNDO_DOWNLOAD_MS 300000 /* a slow mirror must not make staging time out */
+#define UNDO_ROOT         NODE_STATE "/undo"
+#define UNDO_INSTALLING   "installing"
+#define UNDO_RESTORING    "restoring"
+#define UNDO_DOWNLOAD_MS  300000 /* a slow mirror must not make staging time out */
+#define UNDO_FOLLOW_ON_MS 30000  /* the same limit if undo_is_follow_on() */
 
 /* One version of a package. */
 struct undo_package {
@@ -38,7 +39,7 @@ const struct undo_package *undo_find(const struct undo_list *list, const char *n
                                      const char *version);
 
 struct undo_record {
-    struct undo_list before; /* what the run replaces or removes */
+    struct undo_list before; /* what the run replaces, removes or may take files from */
     struct undo_list after;  /* what it installs */
     const char *directory;   /* NULL outside a run */
     const char *extension;   /* of the files: "deb" or "rpm" */

@@ -15,7 +15,8 @@
     "--whatprovides -- kernel kernel-uname-r installonlypkg(kernel) multiversion(kernel)"
 #define MULTIVERSION "/etc/zypp/multiversion.d"
 
-/* The exit code counts the arguments that found nothing; a damaged database may give 0. */
+/* The exit code counts the arguments that found nothing, each with a line of output. A damaged
+ * database may give 0. */
 char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *more)
 {
     STRV argv = {0};
@@ -28,11 +29,12 @@ char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *
         return xasprintf("rpm cannot be started: %s", strerror(-rc));
     }
     rpm_add_lines(ret, tool.output);
-    if (tool.status > 128 || strstr(tool.errors, "error: ") != NULL) {
+    bool silent = tool.status != 0 && *tool.output == '\0';
+    if (silent || tool.status > 128 || strstr(tool.errors, "error: ") != NULL) {
         CAU_OWNED char *words =
             plugin_words(tool.errors, strlen(tool.errors), PLUGIN_CAUSE_MAX, true);
         return xasprintf("rpm cannot read its database: %s",
-                         tool.status > 128 ? "no answer" : words);
+                         tool.status > 128 || *words == '\0' ? "no answer" : words);
     }
     return NULL;
 }
@@ -107,12 +109,16 @@ static char *files_of(const struct rpm_package *package)
 }
 
 /* Versions that were put side by side on purpose have no regular file in common. */
-static bool overlap(const struct rpm_package *a, const struct rpm_package *b)
+static bool overlap(const struct rpm_package *a, const struct rpm_package *b, char **reterr_why)
 {
     CAU_OWNED char *these = files_of(a);
     CAU_OWNED char *those = files_of(b);
+    if (these == NULL || those == NULL) {
+        *reterr_why = xasprintf("rpm cannot list the files of %s", a->name);
+        return false;
+    }
     for (char *rest = these, *line; (line = strsep(&rest, "\n")) != NULL;) {
-        if (*line == '-' && strstr(wire_text(those), line) != NULL) {
+        if (*line == '-' && strstr(those, line) != NULL) {
             return true;
         }
     }
@@ -133,7 +139,7 @@ char *rpm_state_read(struct rpm_state *state)
         const struct rpm_package *newest = rpm_newest(&state->installed, package);
         bool left = rpm_compare(package->version, newest->version) < 0 &&
                     rpm_newest(&state->multiversion, package) == NULL &&
-                    (rpm_has(&begun, newest->id) || overlap(package, newest));
+                    (rpm_has(&begun, newest->id) || overlap(package, newest, &why));
         if (left) {
             rpm_add_copy(&state->leftovers, package);
             package = newest;

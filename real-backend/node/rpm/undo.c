@@ -5,7 +5,6 @@
 #include "core/util/file.h"
 
 #include <sys/stat.h>
-#include <sys/utsname.h>
 
 #define COMPRESSION 4 /* the assumed ratio of a package's installed size to its file */
 
@@ -66,7 +65,7 @@ static void fetch(void *context, const struct undo_record *record, const struct 
     for (uint32_t i = 0; i < wanted->count; i++) {
         add_package(&packages, &wanted->items[i]);
     }
-    task->limit_ms = UNDO_DOWNLOAD_MS;
+    task->limit_ms = undo_is_follow_on(task->request) ? UNDO_FOLLOW_ON_MS : UNDO_DOWNLOAD_MS;
     bool ok =
         packages.count == wanted->count && task->manager->download(task, &packages, directory);
     task->limit_ms = 0;
@@ -150,12 +149,38 @@ static char *simulate(void *context, const struct undo_plan *plan, struct strv *
     return checks ? rpm_room_lacks(&task->state, &result, NULL) : NULL;
 }
 
-/* When the run removed the package, rpm renamed its modified configuration files. */
-static void restore_configuration(const char *name, time_t since)
+/* Adds the lines that rpm prints about a package or a package file. */
+static bool query_files(struct rpm_task *task, const char *command, const char *package,
+                        struct strv *ret)
 {
-    const char *const argv[] = {"rpm", "-q", "--configfiles", name, NULL};
-    CAU_OWNED char *files = node_tool_output((struct node_tool){.argv = argv, .steady = true});
-    for (char *rest = files, *path; (path = strsep(&rest, "\n")) != NULL;) {
+    STRV argv = {0};
+    strv_split(&argv, command, " ");
+    strv_add(&argv, package);
+    rpm_call(task, &argv);
+    strv_split(ret, task->output.data, "\n");
+    return task->status == 0 || rpm_fail(task, command, task->errors);
+}
+
+/* Lists the configuration files of the packages that the run has removed. */
+static bool list_configuration(struct rpm_task *task, const struct undo_plan *plan,
+                               struct strv *ret)
+{
+    for (uint32_t i = 0; i < plan->restore.count; i++) {
+        const struct undo_package *old = &plan->restore.items[i];
+        CAU_OWNED char *path = undo_file(&plan->record, old);
+        if (undo_find(&plan->record.after, old->name, NULL) == NULL &&
+            !query_files(task, "rpm -qp --configfiles", path, ret)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* When the run removed their packages, rpm renamed those files that were modified. */
+static void restore_configuration(const struct strv *files, time_t since)
+{
+    for (uint32_t i = 0; i < files->count; i++) {
+        const char *path = files->list[i];
         CAU_OWNED char *saved = xasprintf("%s.rpmsave", path),
                        *other = xasprintf("%s.rpmnew", path);
         struct stat about;
@@ -176,18 +201,16 @@ static bool wants_restart(void *context, const char *key)
 static char *apply(void *context, const struct undo_plan *plan, bool *ret_restart)
 {
     struct rpm_task *task = context;
-    STRV automatic = {0};
-    if (!run_transaction(task, plan, NULL)) {
+    STRV automatic = {0}, configuration = {0};
+    if (!list_configuration(task, plan, &configuration) || !run_transaction(task, plan, NULL)) {
         return take_error(task);
     }
+    restore_configuration(&configuration, undo_phase_began(plan->run, UNDO_INSTALLING));
     for (uint32_t i = 0; i < plan->restore.count; i++) {
         const struct undo_package *old = &plan->restore.items[i];
         *ret_restart |= wants_restart(task, old->name);
         if (old->automatic) {
             strv_add(&automatic, old->name);
-        }
-        if (undo_find(&plan->record.after, old->name, NULL) == NULL) {
-            restore_configuration(old->name, undo_phase_began(plan->run, UNDO_INSTALLING));
         }
     }
     if (automatic.count > 0) {
@@ -198,31 +221,33 @@ static char *apply(void *context, const struct undo_plan *plan, bool *ret_restar
     return take_error(task);
 }
 
-static bool is_running_kernel(void *context, const struct undo_package *new)
+static char *list_kernel_files(void *context, const struct undo_package *new, struct strv *ret)
 {
-    struct utsname running;
-    RPM_LIST owners = {0};
-    uname(&running);
-    CAU_OWNED char *id = xasprintf("%s=%s", new->name, new->version);
-    CAU_OWNED char *arguments =
-        xasprintf("-f /lib/modules/%s /usr/lib/modules/%s", running.release, running.release);
-    if (rpm_has(&((struct rpm_task *)context)->state.kernels, id)) {
-        free(rpm_query(&owners, arguments, NULL)); /* one of the paths may not exist */
+    struct rpm_task *task = context;
+    for (uint32_t i = 0; i < task->state.kernels.count; i++) {
+        const struct rpm_package *kernel = &task->state.kernels.list[i];
+        if (streq(kernel->key, new->name) && streq(kernel->version, new->version)) {
+            CAU_OWNED char *name =
+                xasprintf("%s-%s.%s", kernel->name, kernel->version, kernel->arch);
+            query_files(task, "rpm -q --list", name, ret);
+            break;
+        }
     }
-    return rpm_has(&owners, id);
+    return take_error(task);
 }
 
 struct undo rpm_undo(struct rpm_task *task)
 {
     static const struct undo_manager manager = {
         .extension = "rpm",
+        .kernel_paths = {"/lib/modules/", "/usr/lib/modules/", "/boot/vmlinuz-"},
         .list = list_installed,
         .automatic = list_automatic,
         .fetch = fetch,
         .simulate = simulate,
         .apply = apply,
         .wants_restart = wants_restart,
-        .is_running_kernel = is_running_kernel,
+        .kernel_files = list_kernel_files,
     };
     return (struct undo){task->manager->name, task->request, &manager, task};
 }

@@ -385,7 +385,11 @@ static bool stage(struct rpm_task *task, const struct rpm_batch *batch)
 static bool list_dependencies(struct rpm_task *task, struct strv *ret)
 {
     STRV names = {0};
-    rpm_read_setting(&names, AUTOMATIC, NULL);
+    CAU_OWNED char *text = cau_read_path(AUTOMATIC, NODE_OUTPUT_MAX, NULL);
+    if (text == NULL && errno != ENOENT) {
+        return rpm_check(task, xasprintf("cannot read " AUTOMATIC ": %s", strerror(errno)));
+    }
+    strv_split(&names, wire_text(text), "\n");
     for (uint32_t i = 0; i < task->state.installed.count; i++) {
         if (strv_contains(&names, task->state.installed.list[i].name)) {
             strv_add(ret, task->state.installed.list[i].key);
@@ -399,6 +403,10 @@ static void mark_dependencies(struct rpm_task *task, const struct strv *keys)
     STRV lines = {0};
     CAU_OWNED char *old = cau_read_path(AUTOMATIC, NODE_OUTPUT_MAX, NULL);
     (void)task;
+    if (old == NULL && errno != ENOENT) {
+        plugin_say_note("marks", "cannot read " AUTOMATIC ": %s", strerror(errno));
+        return;
+    }
     strv_split(&lines, wire_text(old), "\n");
     for (uint32_t i = 0; i < keys->count; i++) {
         const char *key = keys->list[i];
@@ -417,7 +425,9 @@ static void mark_dependencies(struct rpm_task *task, const struct strv *keys)
 static bool install(struct rpm_task *task, const struct rpm_batch *batch)
 {
     STRV automatic = {0};
-    list_dependencies(task, &automatic);
+    if (!list_dependencies(task, &automatic)) {
+        return false;
+    }
     call_batch(task, "install", batch);
     mark_dependencies(task, &automatic);
     return succeeded(task, "zypper");
