@@ -12,6 +12,7 @@
 #include "core/cli/options.h"
 #include "core/driver/report/summary.h"
 #include "core/driver/times.h"
+#include "core/driver/words.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -57,7 +58,7 @@ static void say_outcome(FILE *to, const struct run *run)
                  {"Canceled", "skipped or canceled"},
                  {CAU_WOULD_BE_UPDATED, CAU_WOULD_BE_UPDATED},
                  {"no result", "without a result"}};
-    markup_say(to, "<header>\n<h1>Update run of %s",
+    markup_say(to, "<header>\n<h1>%s of %s", run->rollback ? "Rollback" : "Update run",
                *run->cluster ? run->cluster : "an unnamed cluster");
     fputs(run->simulated ? " <small>(simulated)</small></h1>\n" : "</h1>\n", to);
     fputs("<p class=\"outcome\">", to);
@@ -256,7 +257,11 @@ static void say_story(FILE *to, const struct run_node *node)
     fputs("<td class=\"s\">", to);
     if (!say_errors(to, node) && *node->why) {
         fputs(*before ? " In the end: " : "", to);
-        markup_say(to, "%s (<code>%s</code>).", node->why, node->reason);
+        if (cau_sentence_canceled(node->status, node->reason) != NULL) {
+            markup_say(to, "%s.", node->why);
+        } else {
+            markup_say(to, "%s (<code>%s</code>).", node->why, node->reason);
+        }
         before = " ";
     }
     for (size_t i = 0; i < ARRAY_SIZE(more); i++) {
@@ -281,10 +286,11 @@ static void say_nodes(FILE *to, const struct run *run)
     if (run->node_count == 0) {
         return;
     }
-    markup_begin_table(
-        to, "Nodes",
-        "Node|Result|#Attempts|#Restarts|#Out of service|#Updates installed|#Updates failed|"
-        "What happened and why");
+    CAU_OWNED char *columns =
+        xasprintf("Node|Result|#Attempts|#Restarts|#Out of service|#Updates %s|#Updates failed|"
+                  "What happened and why",
+                  run->rollback ? "undone" : "installed");
+    markup_begin_table(to, "Nodes", columns);
     for (size_t i = 0; i < run->node_count; i++) {
         const struct run_node *node = &run->nodes[i];
         markup_say(to, "<tr><th scope=\"row\"><bdi>%s</bdi></th><td>", node->name);
@@ -391,7 +397,7 @@ static void say_updates(FILE *to, const struct run *run)
         fputs("<h2>Updates</h2>\n<p>No update was offered to any node.</p>\n", to);
         return;
     }
-    markup_begin_table(to, "Updates",
+    markup_begin_table(to, run->rollback ? "Package changes" : "Updates",
                        "Node|Update|Title|Download|Installation|#Error code|Restart");
     for (size_t n = 0; n < run->node_count; n++) {
         for (size_t i = run->nodes[n].first_update; i; i = run->updates[i - 1].next) {

@@ -1,6 +1,7 @@
 /* The run's own account: records.ndjson line by line, then what report.json adds. */
 #include "analysis/read_json.h"
 #include "core/driver/words.h"
+#include "core/util/strv.h"
 
 #include <string.h>
 
@@ -213,6 +214,8 @@ static void take_result_fields(struct reader *reader, const cJSON *object, struc
 {
     node->status = json_text(reader, object, "Status");
     error_of(reader, object, "ErrorRecordData", &node->reason, &node->why);
+    const char *canceled = cau_sentence_canceled(node->status, node->reason);
+    node->why = canceled != NULL ? canceled : node->why;
     node->attempts = (uint32_t)json_get_int(object, "Attempts", node->attempts);
     node->restarts = (uint32_t)json_get_int(object, "Restarts", node->restarts);
     node->succeeded = (uint32_t)json_get_int(object, "NumberOfSucceededUpdates", node->succeeded);
@@ -376,6 +379,8 @@ static void take_notes(struct reader *reader, const cJSON *notes)
             reader->run->quorum_lost = true; /* has a sentence of its own */
             continue;
         }
+        reader->run->rollback |=
+            streq(json_text(reader, note, "Id"), cau_word_note(CAU_NOTE_ROLLBACK));
         note_add(reader, *text ? text : json_text(reader, note, "Id"));
     }
 }

@@ -194,7 +194,8 @@ struct run {
     int64_t start_ms; /* the run's own start */
     int64_t end_ms;   /* its end; without a result, the last thing known */
     int64_t axis_ms;  /* pictures go on to here (rests_fold), where that is later than its end */
-    bool simulated;   /* there is a world.ndjson, if only an empty one */
+    bool rollback;
+    bool simulated; /* there is a world.ndjson, if only an empty one */
     struct run_node *nodes;
     struct run_node coordinator;  /* spans only: when somebody drove the run */
     int64_t *coordinator_seen_ms; /* per span: its last record */

@@ -106,9 +106,21 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
     return cau_sentence_reason(why);
 }
 
+const char *cau_sentence_canceled(const char *status, const char *reason)
+{
+    bool verdict = streq(reason, cau_word_reason(CAU_WHY_STILL_BROKEN)) ||
+                   streq(reason, cau_word_reason(CAU_WHY_REPAIR_UNPROVEN));
+    return verdict && streq(status, "Canceled") ? "the run stopped at another node" : NULL;
+}
+
 const char *cau_sentence_record(const struct cau_names *names, const struct cau_record *record,
                                 char buf[CAU_SENTENCE_MAX])
 {
+    const char *canceled =
+        cau_sentence_canceled(cau_word_status(record->status), cau_word_reason(record->why));
+    if (canceled != NULL) {
+        return canceled;
+    }
     if (record->why != CAU_WHY_SITE_ORDER) {
         return cau_sentence_node(names, record->node, record->why, record->service, buf);
     }
@@ -121,6 +133,7 @@ const char *cau_sentence_status(const struct cau_names *names, uint32_t node,
                                 const struct cau_status_node *status, char buf[CAU_SENTENCE_MAX])
 {
     const struct cau_record record = {.node = node,
+                                      .status = status->status,
                                       .why = status->why,
                                       .service = status->service,
                                       .waits_for = status->waits_for};

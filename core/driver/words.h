@@ -103,8 +103,11 @@ const char *cau_sentence_reason(uint8_t why);
 const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint8_t why,
                               uint32_t service, char buf[CAU_SENTENCE_MAX]);
 
-/* The same for the reason of a record or of a node's status. These also name the node that is
- * waited for. */
+/* A canceled node gets the run's reason. If that is a verdict on a marked node, this returns what
+ * to show instead; otherwise NULL. */
+const char *cau_sentence_canceled(const char *status, const char *reason);
+/* Like cau_sentence_node, for the reason of a record or of a node's status. These also name the
+ * node that is waited for. */
 const char *cau_sentence_record(const struct cau_names *names, const struct cau_record *record,
                                 char buf[CAU_SENTENCE_MAX]);
 const char *cau_sentence_status(const struct cau_names *names, uint32_t node,

@@ -225,12 +225,12 @@ void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_acti
         limit_confirmation(core, node, ret);
         return;
     }
-    if (node->error == CAU_WHY_TOO_MANY_UPDATES) {
+    if (node->error == CAU_WHY_TOO_MANY_UPDATES || node->error == CAU_WHY_ROLLBACK_REFUSED) {
         node->stored.no_retry = true;
         if (node->epoch.in_turn) {
             cau_node_wind_down(core, node, ret);
         } else {
-            cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_TOO_MANY_UPDATES, ret);
+            cau_node_finish(core, node, CAU_STATUS_FAILED, (enum cau_reason)node->error, ret);
         }
         return;
     }

@@ -412,7 +412,7 @@ int run_cmd_status(struct run_request *request)
             run_nodes_fetch(&cluster, &answer.snapshot, RUN_LEFT_OUT_FILE, NODES_MS);
         RUN_HOLDER holder = run_holder_read(&answer.snapshot);
         MARKS marks = {0};
-        marks_parse(&marks, answer.snapshot.marks);
+        marks_adopt(&marks, &answer.snapshot);
         (request->json ? print_json
                        : print_text)(&(struct known){&answer, &holder, told, &marks, request});
         run_nodes_done(told, &answer.snapshot);

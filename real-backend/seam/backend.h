@@ -256,8 +256,8 @@ struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_
                                      struct wire_request *request);
 /* Returns false if the reply is no note about a mark. */
 bool marks_on_note(struct real_backend *backend, const struct op *op, const struct wire_said *note);
-/* Compares the updates of a finished scan or installation with the suspects. */
-void marks_on_result(struct real_backend *backend, struct op *op);
+/* Records what a finished operation has done to the suspects. */
+void marks_on_result(struct real_backend *backend, const struct op *op, enum cau_result_code code);
 
 /* ---- gate.c ---- */
 

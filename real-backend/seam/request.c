@@ -332,7 +332,7 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
         }
         backend_say(backend, node, xstrdup(said->text));
     }
-    marks_on_result(backend, op);
+    marks_on_result(backend, op, code);
     if (op->step == OP_WHAT_IF) {
         drain_on_what_if(backend, op, said);
     } else if (op->action.kind == CAU_ACT_LOCK_READ || op->action.kind == CAU_ACT_LOCK_WRITE) {
@@ -347,6 +347,9 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
             request_staged(backend, op);
         }
         op->result.why = code == CAU_RC_FAILED ? said->why : (uint8_t)CAU_WHY_NONE;
+        if (op->result.why == CAU_WHY_CHECK_FAILED && backend->options.plan->policy.rollback) {
+            op->result.why = CAU_WHY_ROLLBACK_REFUSED;
+        }
         if (op->action.kind == CAU_ACT_SUSPEND && code == CAU_RC_FAILED) {
             code = CAU_RC_REFUSED; /* the helper's write found a condition that did not hold */
         }

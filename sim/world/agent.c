@@ -438,9 +438,11 @@ void sim_agent_step(struct sim_world *w, uint32_t op)
     } else if (o->kind == CAU_ACT_SCAN) {
         double failure = w->scenario->plugins[o->plugin].scan_failure;
 
-        if (o->hindered || sim_undo_is_refused(w, o) ||
-            sim_chance_happens(&w->chance, failure, o->node, SIM_FOR_SCAN_FAILURE, o->plugin,
-                               o->ticket)) {
+        if (sim_undo_is_refused(w, o)) {
+            o->why = CAU_WHY_ROLLBACK_REFUSED;
+            code = CAU_RC_FAILED;
+        } else if (o->hindered || sim_chance_happens(&w->chance, failure, o->node,
+                                                     SIM_FOR_SCAN_FAILURE, o->plugin, o->ticket)) {
             code = CAU_RC_FAILED;
         } else {
             sim_updates_scan(w, op);

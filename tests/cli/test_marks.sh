@@ -47,6 +47,9 @@ ends 0 report keep root@n1 1
 ends 0 recover root@n1 --force
 night 1 --only-failed-of "$tmp/first" --notify "metrics=$tmp" --notify "command=cat >>$tmp/notices"
 has_logged StillBroken
+night 1
+has_logged '^n1  *Canceled .*(not started)'
+want "n1 must not be called broken" [ "$(grep -c 'n1[: ].*\(StillBroken\|does not work\)' "$tmp/log")" = 0 ]
 want "no outage may be advised" [ "$(grep -c may-stop "$tmp/log")" = 0 ]
 want "the marking run must be kept" [ -e "$paper/n1/var/lib/caucus/runs/$first/report.json" ]
 await grep -qx 'caucus_run_nodes_marked{cluster="paper"} 1' "$tmp/caucus-paper.prom"
@@ -91,6 +94,47 @@ has_logged RepairUnproven
 has_version 4 n1
 night 0 --gate "$gate" --nodes n1
 marks_are '. == []'
+
+# prove_repair ARGUMENTS: n2 is repaired, but the service stays away. The advised commands clear the mark.
+prove_repair() {
+    : >"$paper/broken"
+    crm_resource --cleanup --node n2
+    night 1
+    has_logged RepairUnproven
+    has_logged "crm_resource --move $1.*caucus run root@n2.*crm_resource --clear $1"
+    ends 0 status root@n2
+    eval "$(grep -o 'crm_resource --move[^`]*' "$tmp/out")"
+    converge
+    night 0 --nodes n2
+    eval "$(grep -o 'crm_resource --clear[^`]*' "$tmp/out")"
+    cib_lacks cli-prefer
+    marks_are '. == []'
+}
+
+echo "a primitive that does not return by itself"
+cluster_with_repo 2
+cibadmin --create --scope constraints --xml-text "$(location web n2 1000)"
+fails_to_start web n2
+night 1 --node-order n2,n1
+cibadmin --delete --xml-text '<rsc_location id="web-on-n2"/>'
+
+echo "an offer of the installed version is a repair, whatever its title"
+: >"$paper/n2/installed"
+echo 4 >"$paper/n2/old"
+night 0 --nodes n2 --what-if
+echo app=4 >"$paper/n2/installed"
+prove_repair '--resource web --node n2'
+
+echo "after a failed promotion, a running replica is no evidence"
+cluster_with_repo 2
+cibadmin --create --scope resources --xml-text "$(clone db Stateful promotable=true)"
+score db n2 1000
+score db n1 10
+echo --op-fail=db_promote_0@n2=1 >"$paper/broken"
+night 1 --node-order n2,n1
+marks_are 'map([.Node, .Reason, .Service]) == [["n2", "ServiceFailed", "db"]]'
+score db n2 5
+prove_repair '--resource db-clone --node n2 --\(master\|promoted\)'
 
 echo "coordinator and node die in an installation: the suspects are known without them"
 cluster_with_repo 3

@@ -63,7 +63,7 @@ for bad in 4 5; do
     publish $bad
     expect 1 GateStopped run --gate "$gate"
 done
-expect 1 'Next  *.caucus rollback' rollback
+expect 1 'Next  *.caucus rollback.* still installed' rollback
 expect 0 'once there is a newer version' rollback
 holds "repeated rollbacks undo two bad runs" has app 1 installed
 
@@ -74,4 +74,18 @@ package main lib 2
 index main Test stable
 expect 1 GateStopped run --gate "$gate"
 expect 0 'if the fix replaces only some, add --retry-suspects' rollback
+package main app 7
+index main Test stable
+expect 1 'caucus run local --backend local --retry-suspects.* replace .*app=6; still offered: lib=2$' run --gate "$gate"
+expect 0 Succeeded run --gate "$gate" --retry-suspects
+
+publish 8
+expect 1 GateStopped run --gate 'command=grep -qvx 8 /usr/share/app/version' --keep-old-packages=false
+expect 1 'Failed  *[01]  .*RollbackRefused' rollback
+holds "a refusal advises no rollback" grep '^Next  *remove the cause' "$said"
+
+package old app 9
+inside dpkg -i /srv/old/app_9_all.deb >/dev/null
+printf '#!/bin/sh\n[ "$1" != --compare-versions ] && exec /usr/bin/dpkg "$@"\n' | install /dev/stdin "$root/usr/sbin/dpkg"
+expect 1 'dpkg cannot compare app=8' run --max-retries-per-node 0
 exit "$failed"

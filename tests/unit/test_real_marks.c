@@ -30,7 +30,7 @@ static void test_offers(void)
     MARKS marks = {0};
     struct mark *mark = mark_n1(&marks);
     struct wire_update repair = app2;
-    repair.title = "app 2: repair";
+    repair.previous = repair.version;
     CU_ASSERT(offer(&marks, "n2", &app2).suspect && offer(&marks, "n2", &library).suspect);
     CU_ASSERT(!offer(&marks, "n2", &app3).suspect);
     CU_ASSERT(!offer(&marks, "n1", &repair).undone && !offer(&marks, "n1", &library).undone);

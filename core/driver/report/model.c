@@ -1,6 +1,8 @@
 /* See model.h. */
 #include "core/driver/report/model.h"
 
+#include "core/util/strv.h"
+
 struct cau_report_message cau_report_error(const cJSON *result)
 {
     const cJSON *error = json_get(result, "ErrorRecordData");
@@ -61,6 +63,7 @@ bool cau_report_read(struct cau_report *ret, cJSON *tree)
     JSON_FOR_EACH (note, json_get(result, "Notes")) {
         *ARRAY_APPEND(ret->notes, ret->note_count) = (struct cau_report_message){
             json_get_string(note, "Id", ""), json_get_string(note, "Message", ""), NULL};
+        ret->rollback |= streq(json_get_string(note, "Id", ""), cau_word_note(CAU_NOTE_ROLLBACK));
     }
     JSON_FOR_EACH (node, nodes) {
         *ARRAY_APPEND(ret->nodes, ret->node_count) = node_of(node);

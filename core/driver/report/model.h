@@ -34,6 +34,7 @@ struct cau_report {
     struct cau_node_result *nodes;
     size_t note_count, node_count;
     bool has_nodes; /* it has their list, if only an empty one */
+    bool rollback;
     struct cau_downtime downtime;
     struct cau_left_out left_out;
 };

@@ -25,9 +25,14 @@ static bool would_be_updated(const struct cau_node_result *node)
     return streq(node->error.id, cau_word_reason(CAU_WHY_WHAT_IF));
 }
 
+static bool is_bystander(const struct cau_node_result *node)
+{
+    return cau_sentence_canceled(node->status, node->error.id) != NULL;
+}
+
 static void print_node(FILE *file, const struct cau_node_result *node, struct widths widths)
 {
-    const char *error = node->error.id;
+    const char *error = is_bystander(node) ? "(not started)" : node->error.id;
     if (would_be_updated(node)) {
         fprintf(file, "%-*s  " CAU_WOULD_BE_UPDATED "\n", widths.name, node->name);
         return;
@@ -57,7 +62,8 @@ static const char *particulars_of(const struct cau_report_message *error)
 
 static struct widths print_header(FILE *file, const struct cau_report *report, uint32_t columns)
 {
-    static const char counts[] = "Attempts  Restarts  Installed  Failed";
+    const char *counts = report->rollback ? "Attempts  Restarts     Undone  Failed"
+                                          : "Attempts  Restarts  Installed  Failed";
     struct widths widths = {strlen("Node"), strlen("Status"), strlen("service")};
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
@@ -91,7 +97,7 @@ static void print_nodes(FILE *file, const struct cau_report *report, uint32_t co
         const char *more = particulars_of(&node->error);
         int why = cau_word_value(&cau_words_reason, node->error.id);
         print_node(file, node, widths);
-        if (would_be_updated(node)) {
+        if (would_be_updated(node) || is_bystander(node)) {
             continue;
         }
         if (node->service_failure != NULL && !streq(more, node->service_failure)) {
@@ -235,8 +241,11 @@ void cau_summary_what_if(FILE *file, const char *records)
             fprintf(file, "  %2d  ", ++place);
             print_taken(file, offers, node, plain ? "" : error.text);
         } else {
+            const char *canceled =
+                cau_sentence_canceled(json_get_string(result, "Status", ""), error.id);
             fprintf(file, "   -  %s %s%s\n", node,
-                    *error.id == '\0' ? "has no updates" : "is not updated: ", error.text);
+                    *error.id == '\0' ? "has no updates" : "is not updated: ",
+                    canceled != NULL ? canceled : error.text);
         }
     }
 }

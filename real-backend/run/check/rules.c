@@ -145,7 +145,7 @@ static void clocks(struct check *check)
 static void check_marks(struct check *check)
 {
     MARKS marks = {0};
-    marks_parse(&marks, check->snapshot->marks);
+    marks_adopt(&marks, check->snapshot);
     if (marks.unreadable) {
         check_find(check, NULL, "", MARKS_UNREADABLE);
     }

@@ -25,34 +25,56 @@ static bool can_roll_back(const struct marks *marks, const struct mark *mark)
     return false;
 }
 
-char *mark_describe(const struct marks *marks, const struct mark *mark)
+enum selection { SELECT_ALL, SELECT_RETURNED, SELECT_SUPERSEDED };
+
+/* Returns the ids of these suspects of a mark, malloc'd; "" if there is none. */
+static char *list_suspects(const struct marks *marks, const struct mark *mark,
+                           enum selection selection)
 {
-    char age[RUN_AGO];
     uint32_t count = 0;
-    CAU_TEXT(suspects);
+    CAU_TEXT(ids);
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && count++ < SUSPECTS_LISTED) {
-            cau_text_item(&suspects, ", ", "%s", marks->updates[i].id);
+        const struct suspect *suspect = &marks->updates[i];
+        enum wire_suspect state = mark_state(mark, i);
+        const bool selected[] = {[SELECT_ALL] = true,
+                                 [SELECT_RETURNED] = suspect->returned,
+                                 [SELECT_SUPERSEDED] =
+                                     !suspect->returned &&
+                                     (suspect->superseded || state == WIRE_SUSPECT_REPLACED)};
+        if (state != WIRE_SUSPECT_NONE && selected[selection] && count++ < SUSPECTS_LISTED) {
+            cau_text_item(&ids, ", ", "%s", suspect->id);
         }
     }
     if (count > SUSPECTS_LISTED) {
-        cau_text_printf(&suspects, " and %u more", count - SUSPECTS_LISTED);
+        cau_text_printf(&ids, " and %u more", count - SUSPECTS_LISTED);
     }
+    return cau_text_take(&ids);
+}
+
+char *mark_describe(const struct marks *marks, const struct mark *mark)
+{
+    char age[RUN_AGO];
+    CAU_OWNED char *suspects = list_suspects(marks, mark, SELECT_ALL);
     return cau_plain_line(xasprintf("was marked %s ago (%s%s%s, run %.8s); %sheld back: %s",
                                     run_ago(run_now() - mark->since, age),
                                     cau_word_reason(mark->why), *mark->service != '\0' ? ": " : "",
                                     mark->service, mark->run, is_undone(mark) ? "undone and " : "",
-                                    mark->unknown ? "all updates" : suspects.data));
+                                    mark->unknown ? "all updates" : suspects));
+}
+
+static char *format_command(const char *name, const struct run_request *request)
+{
+    CAU_TEXT(command);
+    cau_text_printf(&command, "caucus %s ", name);
+    cau_text_word(&command, request->cluster != NULL ? request->cluster : "CLUSTER");
+    cau_text_say(&command, request->clusterless ? " --backend local" : "");
+    return cau_text_take(&command);
 }
 
 char *mark_next_command(const struct marks *marks, const struct mark *mark,
                         const struct run_request *request)
 {
-    CAU_TEXT(command);
-    cau_text_printf(&command, "caucus %s ", can_roll_back(marks, mark) ? "rollback" : "run");
-    cau_text_word(&command, request->cluster != NULL ? request->cluster : "CLUSTER");
-    cau_text_say(&command, request->clusterless ? " --backend local" : "");
-    return cau_text_take(&command);
+    return format_command(can_roll_back(marks, mark) ? "rollback" : "run", request);
 }
 
 static bool has_several_packages(const struct marks *marks, const struct mark *mark)
@@ -66,12 +88,34 @@ static bool has_several_packages(const struct marks *marks, const struct mark *m
     return names.count > 1;
 }
 
-char *mark_advise(const struct marks *marks, const struct mark *mark,
-                  const struct run_request *request)
+static char *choose_advice(const struct marks *marks, const struct mark *mark,
+                           const struct run_request *request)
 {
-    CAU_OWNED char *command = mark_next_command(marks, mark, request);
+    CAU_OWNED char *command = format_command("run", request);
+    CAU_OWNED char *rollback = format_command("rollback", request);
+    CAU_OWNED char *returned = list_suspects(marks, mark, SELECT_RETURNED);
+    CAU_OWNED char *superseded = list_suspects(marks, mark, SELECT_SUPERSEDED);
+    if (*returned != '\0' && *superseded != '\0') {
+        return xasprintf("`%s --retry-suspects`, with this run's options, tries the updates on %s "
+                         "first; newer versions replace %s; still offered: %s",
+                         command, mark->node, superseded, returned);
+    }
+    if (mark->rollback_failed) {
+        return xasprintf("remove the cause of this rollback's failure, or `%s` after a repair or "
+                         "with a newer version",
+                         command);
+    }
+    if (mark->move != NULL && !is_undone(mark)) {
+        CAU_OWNED char *otherwise = xasprintf("; if not, `%s`", rollback);
+        return xasprintf("if %s is repaired, prove it: `crm_resource --move %s`, then `%s`, then "
+                         "`crm_resource --clear %s`%s",
+                         mark->node, mark->move, command, mark->move,
+                         can_roll_back(marks, mark) ? otherwise : "");
+    }
     if (can_roll_back(marks, mark)) {
-        return xasprintf("`%s`, or run again after a repair or with a newer version", command);
+        return xasprintf(
+            "`%s`%s, or run again after a repair or with a newer version", rollback,
+            request->options.policy.rollback ? " for the suspects that are still installed" : "");
     }
     if (is_undone(mark) && has_several_packages(marks, mark)) {
         return xasprintf("`%s` once all of these packages have newer versions; if the fix replaces "
@@ -81,6 +125,12 @@ char *mark_advise(const struct marks *marks, const struct mark *mark,
     return xasprintf("`%s` %s", command,
                      is_undone(mark) ? "once there is a newer version"
                                      : "after a repair, or with a newer version");
+}
+
+char *mark_advise(const struct marks *marks, const struct mark *mark,
+                  const struct run_request *request)
+{
+    return cau_plain_line(choose_advice(marks, mark, request));
 }
 
 void marks_show(FILE *file, const struct marks *marks, const struct run_request *request)

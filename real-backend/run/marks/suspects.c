@@ -103,12 +103,7 @@ int run_list_history(const struct run *run, const struct real_answer *answer, st
 
 bool run_has_updated(const struct history_run *past, const char *node)
 {
-    for (size_t i = 0; i < past->result.note_count; i++) {
-        if (streq(past->result.notes[i].id, cau_word_note(CAU_NOTE_ROLLBACK))) {
-            return false;
-        }
-    }
-    return cau_report_node(&past->result, node)->succeeded > 0;
+    return !past->result.rollback && cau_report_node(&past->result, node)->succeeded > 0;
 }
 
 void stored_run_clear(struct stored_run *stored)

@@ -6,6 +6,9 @@
 #include "real-backend/seam/marks/marks.h"
 #include "real-backend/seam/snapshot_xml.h"
 
+#define PROMOTED_SINCE                                                                             \
+    3011000u /* from this feature set on, crm_resource has --promoted for certain */
+
 static void add_service(const struct guard *guard, const struct mark *mark, uint32_t index,
                         struct cau_node_facts *facts)
 {
@@ -41,6 +44,33 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
         cau_evidence_add_capability(facts, losses.list[i].capability, losses.list[i].now);
     }
     cau_evidence_add_kernel(facts, runs_newest);
+}
+
+char *mark_find_move(const struct mark *mark, const struct snapshot *snapshot)
+{
+    const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
+    const struct service *service =
+        node != NULL ? services_find(&snapshot->services, mark->service) : NULL;
+    if (service == NULL || mark->why != CAU_WHY_SERVICE_FAILED ||
+        guard_failure(service, mark->node) != CAU_FAILURE_NONE) {
+        return NULL;
+    }
+    const struct service_instance *own = service_instance_on(service, mark->node);
+    bool movable = mark->promotion ? own != NULL && own->role == SERVICE_UNPROMOTED
+                                   : own == NULL && service->kind == SERVICE_PLAIN;
+    if (!movable) {
+        return NULL;
+    }
+    CAU_TEXT(arguments);
+    cau_text_say(&arguments, "--resource ");
+    cau_text_word(&arguments, service->parent);
+    cau_text_say(&arguments, " --node ");
+    cau_text_word(&arguments, mark->node);
+    if (mark->promotion) {
+        cau_text_say(&arguments,
+                     node->facts.feature_set >= PROMOTED_SINCE ? " --promoted" : " --master");
+    }
+    return cau_text_take(&arguments);
 }
 
 /* Would the loss of some capability count as evidence about this mark? */

@@ -34,6 +34,7 @@ void marks_remove(struct marks *marks, struct mark *mark)
     free(mark->service);
     free(mark->run);
     free(mark->baseline);
+    free(mark->move);
     marks->count--;
     memmove(mark, mark + 1, (size_t)(marks->list + marks->count - mark) * sizeof *mark);
 }
@@ -154,7 +155,8 @@ static uint32_t find_update(const struct marks *marks, const char *plugin,
 /* Does it only complete what is on the node already? */
 static bool is_completion(const struct wire_update *update)
 {
-    return streq(update->id, PKG_RESTART_ID) || ends_with(wire_text(update->title), ": repair");
+    return streq(update->id, PKG_RESTART_ID) ||
+           (*wire_text(update->version) != '\0' && streq(update->previous, update->version));
 }
 
 void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugin,
@@ -170,8 +172,10 @@ void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugi
     }
     if (index == marks->update_count) {
         *ARRAY_APPEND(marks->updates, marks->update_count) =
-            (struct suspect){xstrdup(plugin), xstrdup(update->id), xstrdup(wire_text(update->name)),
-                             xstrdup(wire_text(update->version))};
+            (struct suspect){.plugin = xstrdup(plugin),
+                             .id = xstrdup(update->id),
+                             .name = xstrdup(wire_text(update->name)),
+                             .version = xstrdup(wire_text(update->version))};
     }
     enum wire_suspect old = mark_state(mark, index);
     if (old == WIRE_SUSPECT_NONE || old == WIRE_SUSPECT_UNCONFIRMED) {
@@ -216,6 +220,9 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
         return;
     }
     uint32_t index = find_update(marks, plugin, update);
+    for (uint32_t i = 0; index == marks->update_count && i < index; i++) {
+        marks->updates[i].superseded |= is_same_package(&marks->updates[i], update);
+    }
     ret->suspect = marks->unreadable;
     for (uint32_t i = 0; i < marks->count; i++) {
         struct mark *mark = &marks->list[i];
@@ -226,6 +233,7 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
             change_state(mark, index, WIRE_SUSPECT_UNDONE);
             ret->undone = mark_state(mark, index) == WIRE_SUSPECT_UNDONE &&
                           !(was_added(mark, index) && has_upgrades(mark));
+            marks->updates[index].returned |= ret->undone;
         }
     }
 }

@@ -20,6 +20,9 @@
 
 struct suspect {
     char *plugin, *id, *name, *version;
+    /* From this process's scans; not stored. */
+    bool returned;   /* it was offered to a node on which it is undone */
+    bool superseded; /* a version that is not a suspect was offered */
 };
 
 struct mark {
@@ -31,6 +34,9 @@ struct mark {
     uint8_t why, checks; /* as in cau_mark_change */
     bool promotion;      /* the service started, but was not promoted */
     bool unknown;        /* any update may be a suspect */
+    /* For advice; not stored. */
+    char *move; /* the arguments of crm_resource that bring its untried service here, or NULL */
+    bool rollback_failed;
 };
 
 /* A zeroed struct is empty. */
@@ -53,7 +59,7 @@ struct marks {
 /* Replaces `marks`. A value that is damaged, or of a later version, sets only `unreadable`. */
 void marks_parse(struct marks *marks, const char *value);
 
-/* The same with a snapshot's value, unless this process has written a later one. */
+/* The same with a snapshot's value, unless this process has written a later one. Sets `move`. */
 void marks_adopt(struct marks *marks, const struct snapshot *snapshot);
 
 /* Returns the value to store, malloc'd. */
@@ -92,6 +98,9 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
  * kernel. */
 void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
                       enum cau_fact runs_newest, struct cau_node_facts *facts);
+
+/* Returns mark->move, malloc'd. */
+char *mark_find_move(const struct mark *mark, const struct snapshot *snapshot);
 
 /* Stores in a mark what later evidence must be compared with. */
 void mark_record_cause(struct mark *mark, const struct snapshot *snapshot, uint32_t service_id);

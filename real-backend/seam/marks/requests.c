@@ -157,23 +157,23 @@ bool marks_on_note(struct real_backend *backend, const struct op *op, const stru
     return true;
 }
 
-void marks_on_result(struct real_backend *backend, struct op *op)
+void marks_on_result(struct real_backend *backend, const struct op *op, enum cau_result_code code)
 {
     const struct real_options *options = &backend->options;
-    struct marks *marks = real_view_marks(backend->view);
-    bool rollback = options->plan->policy.rollback;
-    if ((marks->count == 0 && !marks->unreadable) || op->action.kind == CAU_ACT_STAGE) {
+    bool rollback = options->plan->policy.rollback, install = op->action.kind == CAU_ACT_INSTALL;
+    struct mark *mark =
+        install || op->action.kind == CAU_ACT_SCAN ? mark_of(backend, op->action.node) : NULL;
+    if (mark == NULL) {
         return;
     }
+    if (rollback && (install || code == CAU_RC_FAILED)) {
+        mark->rollback_failed = code == CAU_RC_FAILED;
+    }
     for (uint32_t i = 0; i < op->update_count; i++) {
-        const struct wire_update *update = real_texts_get(options->texts, op->updates[i].id);
-        const char *plugin = options->plugin_programs[op->action.plugin];
-        struct mark *mark = mark_of(backend, op->action.node);
-        if (op->updates[i].outcome == CAU_UPDATE_OFFERED && !rollback) {
-            marks_on_offer(marks, options->names->nodes[op->action.node], plugin, update,
-                           &op->updates[i]);
-        } else if (op->updates[i].outcome == CAU_UPDATE_SUCCEEDED && mark != NULL) {
-            marks_on_install(marks, mark, plugin, update, rollback);
+        if (op->updates[i].outcome == CAU_UPDATE_SUCCEEDED) {
+            marks_on_install(real_view_marks(backend->view), mark,
+                             options->plugin_programs[op->action.plugin],
+                             real_texts_get(options->texts, op->updates[i].id), rollback);
         }
         backend->dirty = true;
     }

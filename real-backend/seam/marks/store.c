@@ -55,8 +55,10 @@ static bool parse_value(struct marks *marks, const char *value)
     }
     JSON_FOR_EACH (update, updates) {
         *ARRAY_APPEND(marks->updates, marks->update_count) =
-            (struct suspect){copy_string(update, "plugin"), copy_string(update, "id"),
-                             copy_string(update, "name"), copy_string(update, "version")};
+            (struct suspect){.plugin = copy_string(update, "plugin"),
+                             .id = copy_string(update, "id"),
+                             .name = copy_string(update, "name"),
+                             .version = copy_string(update, "version")};
     }
     JSON_FOR_EACH (mark, list) {
         if (!parse_mark(marks, mark)) {
@@ -81,6 +83,9 @@ void marks_adopt(struct marks *marks, const struct snapshot *snapshot)
     if (marks->epoch != 0 ? snapshot->lock.epoch > marks->epoch
                           : !streq(marks->stored, wire_text(snapshot->marks))) {
         marks_parse(marks, snapshot->marks);
+    }
+    for (uint32_t i = 0; i < marks->count; i++) {
+        cau_replace(&marks->list[i].move, mark_find_move(&marks->list[i], snapshot));
     }
 }
 
