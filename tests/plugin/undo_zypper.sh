@@ -19,7 +19,8 @@ cases_of_rpm_undo
 given unmarked
 build unmarked 2
 publish
-ln -sf AutoInstalled "$root/var/lib/zypp/AutoInstalled"
+rm "$root/var/lib/zypp/AutoInstalled"
+mkdir "$root/var/lib/zypp/AutoInstalled"
 stage 7
 notes "unreadable automatic marks are reported" no-undo "cannot read .*AutoInstalled"
 [ "$failed" = 0 ]
