@@ -26,8 +26,7 @@ static void fetch_evidence(struct evidence *ret, const struct run *run,
                            const struct real_answer *answer)
 {
     const cJSON *plan = run->request->plan.json;
-    struct history_source source = {
-        .command = run->request->command->name, .cluster = run->cluster, .answer = *answer};
+    struct history_source source = run_online_nodes(run, answer);
     CAU_AT_END(history_done) struct history all = {0};
     history_gather(&source, NULL, &all);
     for (uint32_t i = 0; i < all.count; i++) {
@@ -40,7 +39,7 @@ static void fetch_evidence(struct evidence *ret, const struct run *run,
         }
     }
     ret->fetched = true;
-    ret->incomplete = source.incomplete;
+    ret->incomplete = source.incomplete || source.silent.count > 0;
     run_pairs_done(&source.silent);
 }
 
@@ -102,7 +101,7 @@ void plan_find_vanished(const struct run *run, const struct real_answer *answer,
     JSON_FOR_EACH (update, json_get(run->request->plan.json, "Updates")) {
         const char *plugin = json_get_string(update, "Plugin", "");
         const char *id = json_get_string(update, "UpdateId", "");
-        if (wire_is_reserved(plugin) || streq(plugin, "dnf") || streq(plugin, "zypper")) {
+        if (wire_is_reserved(plugin) || plugin_can_undo(plugin)) {
             continue; /* a package manager's own scan fails if an approved version is gone */
         }
         CAU_OWNED char *scenario_id = capture_update_id(run->scenario->plugins[0].name, plugin, id);
