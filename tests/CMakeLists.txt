@@ -195,6 +195,9 @@ set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_
 foreach(name IN ITEMS undo_dnf undo_zypper)
     caucus_test_long(plugin.${name} plugin "${CMAKE_CURRENT_SOURCE_DIR}/plugin/${name}.sh")
 endforeach()
+caucus_test_long(plugin.plan_rpm plugin "${CMAKE_CURRENT_SOURCE_DIR}/plugin/plan_rpm.sh")
+caucus_test_long(cli.plan_drift cli "${CMAKE_CURRENT_SOURCE_DIR}/cli/plan_drift.sh")
+set_property(TEST cli.plan_drift APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
 caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
 caucus_test_long(vm.sbd vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/sbd.sh")
 # Tests that take more than about 20 seconds are not for everybody who changes something. .ci/run runs them (test

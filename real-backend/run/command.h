@@ -53,9 +53,11 @@ struct run_setting {
 struct saved_plan {
     const char *dir, *digest; /* --plan and --digest, or NULL */
     char *profile, *updates;  /* paths in that directory */
-    struct cJSON *json;       /* NULL: the run has no plan */
+    struct cJSON *json;       /* NULL: none, or missing */
+    char *missing;            /* the digest of the run's plan, if no node has a copy */
+    char *stopped_for;        /* the difference for which the run was asked to stop, or NULL */
     bool has_run_options;     /* the options are known to be those of the unfinished run */
-    bool uploaded;
+    bool uploaded, verified_at_lock;
 };
 
 struct run_request {

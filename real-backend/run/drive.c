@@ -153,7 +153,13 @@ static void seam_submit(struct cau_backend *backend, const struct cau_action *ac
     if (action->kind == CAU_ACT_SCAN) {
         fetch_due(run); /* it needs the pins of predecessors */
     }
-    inner->ops->submit(inner, action);
+    if (action->kind == CAU_ACT_LOCK_WRITE && action->lock_want.phase != CAU_LOCK_FREE &&
+        run->waiting.exit_code == 0) {
+        run->waiting.exit_code = saved_plan_verify_at_lock(run);
+    }
+    if (run->waiting.exit_code == 0) {
+        inner->ops->submit(inner, action);
+    }
 }
 
 /* What a signal handler said stands below the view, which then is shown anew below that. */
@@ -190,6 +196,9 @@ static int seam_wait(struct cau_backend *backend, cau_msec deadline, struct cau_
 {
     struct run *run = ((struct run_seam *)backend)->run;
     struct cau_backend *inner = real_backend_seam(run->backend);
+    if (run->waiting.exit_code != 0) {
+        return -ECANCELED;
+    }
     do_due(run);
     show(run);
     int rc = inner->ops->wait(inner, deadline, ret);
@@ -406,6 +415,7 @@ int run_connect(struct run *run)
         .looked = run_downtime_look,
         .add_suspects = run_add_suspects,
         .rolls_back = rollback_target(&run->scenario->options),
+        .plan_digest = saved_plan_digest(run),
         .ctx = run,
     };
     char *why = NULL;
@@ -472,7 +482,9 @@ int run_drive(struct run *run, enum cau_event_kind first)
                 run->live.path, strerror(rc < 0 ? -rc : EIO));
         return rc == -ECONNRESET ? CAU_EXIT_UNREACHABLE : CAU_EXIT_INTERNAL;
     }
-    return run_finish(run, &status);
+    int code = run_finish(run, &status);
+    saved_plan_report_stop(run);
+    return code;
 }
 
 void run_done(struct run *run)

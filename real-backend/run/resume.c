@@ -303,8 +303,8 @@ int run_resume(struct run *run)
         return code;
     }
     run_forecast_again(run);
-    code = run_phases(run,
-                      (run_phase *[]){read_journal, read_scripts, run_prepare, run_connect, NULL});
+    code = run_phases(run, (run_phase *[]){read_journal, read_scripts, saved_plan_reload,
+                                           run_prepare, run_connect, NULL});
     code = code != 0 ? code : replay(run, &events);
     if (code != 0 || (code = saved_plan_resume(run)) != 0) {
         return code;

@@ -82,6 +82,19 @@ refused 'plain=2.0'
 mv "$work/plain_2.0_all.deb" "$repo/"
 index_repo
 
+say "a new constraint while the coordinator is dead"
+"$caucus" run --plan "$work/plan" --force --format json >"$work/first" &
+started+=($!)
+until_true 300 "an installation" grep -q '"Installing"' "$work/first"
+kill -KILL $!
+on node1 cibadmin --create --scope constraints --xml-text "$constraint"
+code=0
+"$caucus" run testbed --take-over --force 2>&1 | tee "$work/stopped" || code=$?
+[[ $code = 3 && $(<"$work/stopped") = *'+ constraints/'* ]] || fail "the successor must stop; exit code $code"
+[[ $(versions) = *'kernel 1.0 plain 1.0 slow 1.0'* ]] || fail "both nodes were updated"
+on node1 cibadmin --delete --xml-text "$constraint"
+check_at_rest
+
 say "the coordinator dies, and its successor does not have the plan"
 "$caucus" run --plan "$work/plan" --force --format json >"$work/records" &
 started+=($!)

@@ -2,6 +2,7 @@
  * saved_plan.h. */
 #include "core/driver/exit.h"
 #include "core/driver/plan_file.h"
+#include "core/util/plain.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/trusted.h"
@@ -9,7 +10,7 @@
 #include "scenarios/format/profile.h"
 
 #define FETCH_MS    10000
-#define FETCH_NODES 3 /* if so many have no plan, the run has none */
+#define FETCH_NODES 3 /* to ask for a plan whose digest was not stored */
 
 int saved_plan_keep(struct run *run)
 {
@@ -35,7 +36,7 @@ void saved_plan_upload(struct run *run)
     }
 }
 
-int saved_plan_resume(struct run *run)
+int saved_plan_reload(struct run *run)
 {
     CAU_OWNED char *why = NULL, *text = run_live_text(&run->live, PLAN_FILE);
     if (text == NULL) {
@@ -46,10 +47,13 @@ int saved_plan_resume(struct run *run)
         run_say(run->request, "%s/" PLAN_FILE ": %s, or use --take-over", run->live.path, why);
         return CAU_EXIT_INPUT;
     }
-    saved_plan_approve(run);
-    cau_msec until = run_status(run).rests_until; /* a later window is checked when it opens */
-    return until != 0 && (until <= run_now() || until == CAU_NEVER) ? saved_plan_verify_again(run)
-                                                                    : 0;
+    return 0;
+}
+
+const char *saved_plan_digest(const struct run *run)
+{
+    const struct saved_plan *plan = &run->request->plan;
+    return plan->json != NULL ? plan_file_digest(plan->json) : plan->missing;
 }
 
 struct fetch {
@@ -69,13 +73,13 @@ static void on_reply(void *ctx, const struct wire_said *reply)
     }
 }
 
-static cJSON *fetch_plan(const struct run *run, const struct snapshot *snapshot, struct cau_guid id)
+static cJSON *fetch_plan(const struct run *run, const struct snapshot *snapshot, struct cau_guid id,
+                         uint32_t limit)
 {
     struct fetch fetch = {0};
     char guid[37];
     uint32_t answers = 0;
-    for (uint32_t i = 0; fetch.plan == NULL && answers < FETCH_NODES && i < snapshot->node_count;
-         i++) {
+    for (uint32_t i = 0; fetch.plan == NULL && answers < limit && i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         struct wire_request request = {
             .verb = WIRE_FETCH, .run = cau_word_guid(id, guid), .name = PLAN_FILE};
@@ -132,20 +136,23 @@ int saved_plan_follow(struct run *run, const struct real_answer *answer)
         (!rests && !saved_plan_is_takeover(run, answer))) {
         return 0;
     }
-    RUN_HOLDER holder = run_holder_read(snapshot);
-    bool approved = *holder.approved != '\0'; /* as is every run with a plan */
-    JSON_OWNED *stored = approved ? fetch_plan(run, snapshot, rest.run) : NULL;
+    MARKS marks = {0};
+    marks_parse(&marks, snapshot->marks);
+    bool approved = marks.approved != NULL; /* as is every run with a plan */
+    uint32_t limit = marks.plan != NULL ? UINT32_MAX : FETCH_NODES;
+    JSON_OWNED *stored = approved ? fetch_plan(run, snapshot, rest.run, limit) : NULL;
+    /* Earlier versions stored no digest, and a coordinator may die before it uploads its plan. */
+    const char *digest = marks.plan != NULL ? marks.plan : plan_file_digest(stored);
     if (plan->json != NULL) {
-        plan->has_run_options = streq(plan_file_digest(stored), plan_file_digest(plan->json));
-        /* A coordinator may die before it has uploaded its plan. */
-        if (!plan->has_run_options && (stored != NULL || !approved)) {
+        plan->has_run_options = streq(digest, plan_file_digest(plan->json));
+        if (!plan->has_run_options && (*digest != '\0' || !approved)) {
             run_say(request,
                     "refused: the cluster has an unfinished run that does not follow this plan; "
                     "finish it, or end it with `caucus recover %s`",
                     request->cluster);
             return CAU_EXIT_REFUSED;
         }
-    } else if (stored != NULL) {
+    } else if (stored != NULL && streq(digest, plan_file_digest(stored))) {
         plan->has_run_options =
             adopt_options(&request->options, json_get_string(stored, "SharedProfile", NULL));
         run_say(request, "note: the unfinished run follows the plan %.*s%s", PLAN_SHORT_DIGEST,
@@ -153,6 +160,8 @@ int saved_plan_follow(struct run *run, const struct real_answer *answer)
                 plan->has_run_options ? ", whose options and versions apply" : "");
         plan->json = stored;
         stored = NULL;
+    } else if (*digest != '\0') {
+        plan->missing = cau_plain_line(xstrdup(digest));
     }
     return 0;
 }

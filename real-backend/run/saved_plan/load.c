@@ -77,4 +77,6 @@ void saved_plan_clear(struct saved_plan *plan)
     cJSON_Delete(plan->json);
     free(plan->profile);
     free(plan->updates);
+    free(plan->missing);
+    free(plan->stopped_for);
 }

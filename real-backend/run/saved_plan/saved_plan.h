@@ -18,15 +18,28 @@ void saved_plan_clear(struct saved_plan *plan);
 int saved_plan_verify(struct run *run, const struct real_answer *answer);
 /* The same comparison after a wait for a window. */
 int saved_plan_verify_again(struct run *run);
-/* Only the configuration, before anything depends on the names of nodes and services. */
+/* Adopts the plan's updates after a replay, and compares the cluster if the run goes on at once. */
+int saved_plan_resume(struct run *run);
+
+/* drift.c: compares the configuration, before anything depends on the names of nodes and services.
+ * It only warns if the run must be wound up. */
 int saved_plan_verify_configuration(const struct run *run, const struct real_answer *answer);
+/* The same before the first write of the lock. It requests a stop instead of warning. */
+int saved_plan_verify_at_lock(struct run *run);
+void saved_plan_report_stop(const struct run *run);
+/* Would a refusal abandon a node in its turn, or a run that is stopping? */
+bool saved_plan_must_wind_up(const struct run *run, const struct real_answer *answer);
+/* Each line of `details` starts with a newline. */
+int saved_plan_refuse(const struct run *run, const char *reason, const char *details);
+const struct cau_options *saved_plan_options(const struct run *run);
 /* Does this coordinator replace one that still has the lock? */
 bool saved_plan_is_takeover(const struct run *run, const struct real_answer *answer);
 
 /* follow.c: keeps the plan in the run directory and on the nodes, for later coordinators. */
 int saved_plan_keep(struct run *run);
 void saved_plan_upload(struct run *run);
-int saved_plan_resume(struct run *run);
+int saved_plan_reload(struct run *run);
+const char *saved_plan_digest(const struct run *run); /* or NULL */
 /* If the cluster has an unfinished run, adopts its plan and options, or refuses another plan. */
 int saved_plan_follow(struct run *run, const struct real_answer *answer);
 /* Approves the plan's updates, and pins them for external plug-ins, which get no approved list. */

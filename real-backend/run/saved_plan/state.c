@@ -10,6 +10,8 @@
 #include "real-backend/node/cluster/hold.h"
 #include "real-backend/node/cluster/role.h"
 #include "real-backend/node/cluster/store.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/seam/marks/marks.h"
 #include "real-backend/seam/xml.h"
 
 #define DIFF_LINES_MAX 40
@@ -185,7 +187,29 @@ cJSON *plan_list_placement(const struct snapshot *snapshot)
     return sorted_array(&lines);
 }
 
-char *plan_diff(const cJSON *planned, const cJSON *current)
+cJSON *plan_list_marks(const struct snapshot *snapshot, bool new_run)
+{
+    STRV lines = {0};
+    MARKS marks = {0};
+    char guid[37], digest[SHA256_HEX_SIZE];
+    marks_parse(&marks, snapshot->marks);
+    if (marks.unreadable) {
+        strv_addf(&lines, "unreadable marks (digest %.8s)",
+                  sha256_hex(snapshot->marks, strlen(snapshot->marks), digest));
+    }
+    for (uint32_t i = 0; i < marks.count; i++) {
+        const struct mark *mark = &marks.list[i];
+        strv_addf(&lines, "%s (%s%s%s, run %.8s)", mark->node, cau_word_reason(mark->why),
+                  *mark->service != '\0' ? ": " : "", mark->service, mark->run);
+    }
+    if (new_run && run_lock_is_run(&snapshot->lock)) {
+        strv_addf(&lines, "the nodes of the unfinished run %.8s",
+                  cau_word_guid(snapshot->lock.run, guid));
+    }
+    return sorted_array(&lines);
+}
+
+static char *list_differences(const cJSON *planned, const cJSON *current, bool removals)
 {
     CAU_TEXT(text);
     uint32_t count = 0;
@@ -193,7 +217,7 @@ char *plan_diff(const cJSON *planned, const cJSON *current)
         const char *old = wire_text(cJSON_GetStringValue(a)),
                    *new = wire_text(cJSON_GetStringValue(b));
         int order = a == NULL ? 1 : b == NULL ? -1 : strcmp(old, new);
-        if (order != 0 && count++ < DIFF_LINES_MAX) {
+        if ((order > 0 || (order < 0 && removals)) && count++ < DIFF_LINES_MAX) {
             cau_text_printf(&text, "\n  %c %s", order < 0 ? '-' : '+', order < 0 ? old : new);
         }
         a = order <= 0 ? a->next : a;
@@ -203,4 +227,14 @@ char *plan_diff(const cJSON *planned, const cJSON *current)
         cau_text_printf(&text, "\n  and %u more differences", count - DIFF_LINES_MAX);
     }
     return count > 0 ? xstrdup(text.data) : NULL;
+}
+
+char *plan_diff(const cJSON *planned, const cJSON *current)
+{
+    return list_differences(planned, current, true);
+}
+
+char *plan_additions(const cJSON *planned, const cJSON *current)
+{
+    return list_differences(planned, current, false);
 }

@@ -12,7 +12,13 @@ cJSON *plan_list_configuration(const struct real_answer *answer, const struct ca
 /* Where the resources run, and which nodes are in service. */
 cJSON *plan_list_placement(const struct snapshot *snapshot);
 
+/* The marks that retry_suspects would override. A `new_run` also marks the nodes of an interrupted
+ * run that it replaces. */
+cJSON *plan_list_marks(const struct snapshot *snapshot, bool new_run);
+
 /* The lines that only one of them has, each after a newline and - or +; malloc'd, or NULL. */
 char *plan_diff(const cJSON *planned, const cJSON *current);
+/* The same for the lines that only `current` has. */
+char *plan_additions(const cJSON *planned, const cJSON *current);
 
 #endif

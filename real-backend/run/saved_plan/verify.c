@@ -1,62 +1,15 @@
-/* Does the plan still fit the cluster? See saved_plan.h.
- *
- * A takeover only warns of a changed configuration, because nodes may be out of service. */
+/* Does the plan still fit the cluster? See saved_plan.h. */
 #include "core/driver/exit.h"
 #include "core/driver/plan_file.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
-#include "real-backend/capture/scenario.h"
 #include "real-backend/run/forecast.h"
+#include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/saved_plan/state.h"
 #include "real-backend/run/saved_plan/vanished.h"
 
 #include <math.h>
-
-/* Each line of `details` starts with a newline. */
-static int refuse(const struct run *run, const char *reason, const char *details)
-{
-    run_say(run->request, "refused: %s:", reason);
-    fprintf(stderr, "%s\nRestore the planned state, or make a new plan.\n",
-            details + (*details == '\n'));
-    return CAU_EXIT_REFUSED;
-}
-
-static const struct cau_options *options_of(const struct run *run)
-{
-    return run->request->resume ? &run->scenario->options : &run->request->options;
-}
-
-bool saved_plan_is_takeover(const struct run *run, const struct real_answer *answer)
-{
-    const struct run_request *request = run->request;
-    return answer->snapshot.lock.phase != CAU_LOCK_FREE &&
-           (request->take_over || request->when_expired || request->as_role != NULL);
-}
-
-int saved_plan_verify_configuration(const struct run *run, const struct real_answer *answer)
-{
-    const cJSON *plan = run->request->plan.json;
-    const char *planned = json_get_string(plan, "Cluster", "");
-    if (plan == NULL) {
-        return 0;
-    }
-    if (!streq(planned, capture_name(answer))) {
-        run_say(run->request, "refused: the plan is for cluster %s, but this is cluster %s",
-                planned, capture_name(answer));
-        return CAU_EXIT_REFUSED;
-    }
-    JSON_OWNED *current = plan_list_configuration(answer, options_of(run));
-    CAU_OWNED char *diff = plan_diff(json_get(plan, "Configuration"), current);
-    if (diff != NULL && !saved_plan_is_takeover(run, answer)) {
-        return refuse(run, "the cluster differs from the plan (- planned, + now)", diff);
-    }
-    if (diff != NULL) {
-        run_say(run->request, "warning: the cluster differs from the plan (- planned, + now):");
-        fprintf(stderr, "%s\n", diff + 1);
-    }
-    return 0;
-}
 
 static int check_requirements(const struct run *run, const char *scenario)
 {
@@ -90,8 +43,9 @@ static int check_requirements(const struct run *run, const char *scenario)
     JSON_FOR_EACH (reason, json_get(again, "Obstacles")) {
         cau_text_printf(&reasons, "\n  %s", wire_text(cJSON_GetStringValue(reason)));
     }
-    return again != NULL ? refuse(run, "the plan's requirements no longer pass", reasons.data)
-                         : refuse(run, "the plan's requirements cannot be checked", why);
+    return again != NULL
+               ? saved_plan_refuse(run, "the plan's requirements no longer pass", reasons.data)
+               : saved_plan_refuse(run, "the plan's requirements cannot be checked", why);
 }
 
 /* Scans all nodes first, since a run would go on past one that lacks a planned version. */
@@ -99,7 +53,10 @@ static int verify_updates_and_placement(struct run *run, const struct real_answe
 {
     const cJSON *plan = run->request->plan.json;
     RUN_CAPTURED captured = {0};
-    run_capture(&captured, run, options_of(run), answer);
+    if (saved_plan_must_wind_up(run, answer)) {
+        return 0; /* a node that installs or restarts cannot be scanned */
+    }
+    run_capture(&captured, run, saved_plan_options(run), answer);
     if (captured.scenario == NULL) {
         run_say(run->request, "refused: the plan cannot be checked: %s", captured.why);
         return CAU_EXIT_REFUSED;
@@ -110,7 +67,7 @@ static int verify_updates_and_placement(struct run *run, const struct real_answe
     if (captured.failures.count > 0) {
         CAU_OWNED char *list = strv_join(&captured.failures, "\n  ");
         cau_replace(&list, xasprintf("\n  %s", list));
-        return refuse(run, "the planned updates are not all available", list);
+        return saved_plan_refuse(run, "the planned updates are not all available", list);
     }
     cau_replace(&run->foreseen, xstrdup(captured.scenario));
     JSON_OWNED *placement = plan_list_placement(&answer->snapshot);
@@ -182,7 +139,7 @@ int saved_plan_verify(struct run *run, const struct real_answer *answer)
     }
     adopt_forecast(run, plan->json);
     saved_plan_approve(run);
-    return saved_plan_is_takeover(run, answer) ? 0 : verify_updates_and_placement(run, answer);
+    return verify_updates_and_placement(run, answer);
 }
 
 int saved_plan_verify_again(struct run *run)
@@ -195,4 +152,22 @@ int saved_plan_verify_again(struct run *run)
         return code;
     }
     return verify_updates_and_placement(run, &answer);
+}
+
+int saved_plan_resume(struct run *run)
+{
+    RUN_ANSWER answer = {0};
+    struct cau_status_run status = run_status(run);
+    if (run->request->plan.json == NULL) {
+        return 0;
+    }
+    saved_plan_approve(run);
+    if (status.rests_until != 0) { /* a later window is checked when it opens */
+        bool due = status.rests_until <= run_now() || status.rests_until == CAU_NEVER;
+        return due ? saved_plan_verify_again(run) : 0;
+    }
+    /* The run waits for a cluster that is still booting, and ends if its lock was freed. */
+    bool continues = status.state < CAU_RUN_REPORTING && run_try_refresh(&run->cluster, &answer) &&
+                     (!status.touched || run_lock_is_run(&answer.snapshot.lock));
+    return continues ? saved_plan_verify_again(run) : 0;
 }

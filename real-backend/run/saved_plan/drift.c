@@ -1,0 +1,165 @@
+/* What a run does if its cluster is no longer configured as planned. See saved_plan.h.
+ *
+ * It refuses, unless a predecessor has left a node in its turn. Then it stores a stop request
+ * before it claims the lock. Every drain needs a view younger than the claim, so none can begin,
+ * and the stop returns the node to service. */
+#include "core/driver/exit.h"
+#include "core/driver/plan_file.h"
+#include "real-backend/capture/scenario.h"
+#include "real-backend/run/holder.h"
+#include "real-backend/run/saved_plan/saved_plan.h"
+#include "real-backend/run/saved_plan/state.h"
+
+int saved_plan_refuse(const struct run *run, const char *reason, const char *details)
+{
+    run_say(run->request, "refused: %s:", reason);
+    fprintf(stderr, "%s\n%s, or make a new plan.\n", details + (*details == '\n'),
+            run->request->plan.missing != NULL ? "Add --plan DIR" : "Restore the planned state");
+    return CAU_EXIT_REFUSED;
+}
+
+const struct cau_options *saved_plan_options(const struct run *run)
+{
+    return run->request->resume ? &run->scenario->options : &run->request->options;
+}
+
+bool saved_plan_is_takeover(const struct run *run, const struct real_answer *answer)
+{
+    const struct run_request *request = run->request;
+    const struct snapshot *snapshot = &answer->snapshot;
+    if (request->resume && run_lock_is_owned(&snapshot->lock, run->plan.orchestrator)) {
+        return true;
+    }
+    return run_lock_is_run(&snapshot->lock) &&
+           (request->take_over || request->when_expired ||
+            run->plan.takeover != CAU_TAKEOVER_REFUSE ||
+            (request->as_role != NULL && run_holder_is_role(snapshot)));
+}
+
+bool saved_plan_must_wind_up(const struct run *run, const struct real_answer *answer)
+{
+    const struct snapshot *snapshot = &answer->snapshot;
+    bool asked = snapshot->request.id != 0 && snapshot->request.kind == CAU_REQUEST_STOP;
+    if (!saved_plan_is_takeover(run, answer)) {
+        return asked && run_rests(snapshot, NULL);
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (snapshot->nodes[i].facts.standby == CAU_STANDBY_OURS) {
+            return true;
+        }
+    }
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
+    RUN_HOLDER holder = run_holder_read(snapshot);
+    return asked || holder.node_count > 0 || cau_progress_stopping(progress, size) != CAU_WHY_NONE;
+}
+
+/* Returns why the run cannot go on, or NULL. `*ret_details` is as for plan_diff. */
+static const char *find_drift(const struct run *run, const struct real_answer *answer,
+                              char **ret_details)
+{
+    const struct saved_plan *plan = &run->request->plan;
+    const struct cau_options *options = saved_plan_options(run);
+    if (plan->missing != NULL) {
+        *ret_details =
+            xasprintf("\n  no node has a copy of the plan %.*s", PLAN_SHORT_DIGEST, plan->missing);
+        return "the cluster cannot be compared with the run's plan";
+    }
+    JSON_OWNED *current = plan_list_configuration(answer, options);
+    *ret_details = plan_diff(json_get(plan->json, "Configuration"), current);
+    if (*ret_details != NULL) {
+        return "the cluster differs from the plan (- planned, + now)";
+    }
+    if (options->policy.retry_suspects) {
+        JSON_OWNED *marks =
+            plan_list_marks(&answer->snapshot, !saved_plan_is_takeover(run, answer));
+        *ret_details = plan_additions(json_get(plan->json, "OverriddenMarks"), marks);
+    }
+    return *ret_details != NULL ? "the plan's --retry-suspects does not cover these new marks"
+                                : NULL;
+}
+
+/* Refuses, or sets `*ret_stop` (malloc'd) if there is a difference and the run must be wound up. */
+static int compare(const struct run *run, const struct real_answer *answer, char **ret_stop)
+{
+    CAU_OWNED char *details = NULL;
+    const char *reason = find_drift(run, answer, &details);
+    if (reason == NULL) {
+        return 0;
+    }
+    if (!saved_plan_must_wind_up(run, answer)) {
+        return saved_plan_refuse(run, reason, details);
+    }
+    *ret_stop = xasprintf("%s:%s", reason, details);
+    return 0;
+}
+
+int saved_plan_verify_configuration(const struct run *run, const struct real_answer *answer)
+{
+    const char *planned = json_get_string(run->request->plan.json, "Cluster", NULL);
+    if (planned != NULL && !streq(planned, capture_name(answer))) {
+        run_say(run->request, "refused: the plan is for cluster %s, but this is cluster %s",
+                planned, capture_name(answer));
+        return CAU_EXIT_REFUSED;
+    }
+    CAU_OWNED char *stop = NULL;
+    int code = saved_plan_digest(run) != NULL ? compare(run, answer, &stop) : 0;
+    if (stop != NULL) {
+        run_say(run->request,
+                "warning: the run will return its nodes to service and stop, because");
+        fprintf(stderr, "%s\n", stop);
+    }
+    return code;
+}
+
+/* The node by which the cluster was named may be the one that is restarting. */
+static int refresh_from_any_node(const struct run *run, struct real_answer *answer)
+{
+    if (run_try_refresh(&run->cluster, answer)) {
+        return 0;
+    }
+    STRV contacts = {0};
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
+        strv_add(&contacts, real_cluster_destination(&run->cluster, run->names.nodes[i]));
+    }
+    struct real_cluster cluster = run->cluster;
+    cluster.contacts = contacts.list;
+    cluster.contact_count = contacts.count;
+    return run_refresh(run->request, &cluster, answer);
+}
+
+int saved_plan_verify_at_lock(struct run *run)
+{
+    struct saved_plan *plan = &run->request->plan;
+    if (saved_plan_digest(run) == NULL || plan->verified_at_lock) {
+        return 0;
+    }
+    plan->verified_at_lock = true;
+    RUN_ANSWER answer = {0};
+    int code;
+    if ((code = refresh_from_any_node(run, &answer)) != 0 ||
+        (code = compare(run, &answer, &plan->stopped_for)) != 0 || plan->stopped_for == NULL) {
+        return code;
+    }
+    CAU_OWNED char *who = run_who();
+    const struct wire_request stop = {
+        .verb = WIRE_ASK, .name = cau_word(&cau_words_request, CAU_REQUEST_STOP), .text = who};
+    RUN_REPLY reply = {0};
+    code = run_send(run->request, &run->cluster, answer.contact, stop, &reply);
+    if (code == 0 && reply.code != CAU_RC_OK) {
+        run_say(run->request,
+                "the run must stop, but the request could not be written (%s); try again",
+                cau_word(&cau_words_result, reply.code));
+        return CAU_EXIT_UNREACHABLE;
+    }
+    return code;
+}
+
+void saved_plan_report_stop(const struct run *run)
+{
+    if (run->request->plan.stopped_for != NULL) {
+        fflush(stdout);
+        run_say(run->request, "the run was stopped, because");
+        fprintf(stderr, "%s\n", run->request->plan.stopped_for);
+    }
+}

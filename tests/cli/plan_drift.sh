@@ -1,0 +1,102 @@
+#!/bin/sh
+# No successor of a planned run drains a node of a changed cluster, or leaves one out of service. A plan's
+# retry_suspects covers only the marks that it shows.
+. tests/cli/paper_plan.sh
+constrain="s|<constraints/>|<constraints>$(location web n2 5)</constraints>|"
+difference='+ constraints/rsc_location web-on-n2'
+echo 'app 2' >"$paper/repo"
+
+# interrupt [OPTION]...: on a new cluster, the plan's coordinator dies while n1 installs.
+interrupt() {
+    cluster_with_repo 3
+    [ -e "$plan" ] || make_plan 0 --node-order n1,n2,n3 --runs 10
+    echo "until [ -e $tmp/go ]; do sleep 0.2; done" >"$paper/installer"
+    coordinate --plan "$plan" --force "$@"
+    await grep -qx n1 "$paper/updated"
+    kill -KILL "$coordinator"
+    wait "$coordinator" || :
+    touch "$tmp/go"
+}
+
+add_constraint() {
+    cibadmin --create --scope constraints --xml-text "$(location web n2 5)"
+}
+
+# stops MESSAGE: the successor only returns n1 to service.
+stops() {
+    exits 3
+    has_logged "$1"
+    has_logged 'the run was stopped'
+    never 'standby@n[23]'
+    updated n1
+}
+
+echo "a takeover without --plan"
+interrupt && add_constraint
+coordinate root@n2 --take-over --force
+stops "$difference"
+
+echo "--resume"
+interrupt && add_constraint
+coordinate --resume
+stops "$difference"
+
+echo "the role"
+interrupt --as-role n3 && add_constraint
+coordinate root@n3 --force --as-role n3
+stops "$difference"
+
+echo "no node has the plan"
+interrupt
+find "$paper" -name 'plan.json*' -delete
+coordinate root@n2 --take-over --force --cau-plugin-name repo
+stops 'no node has a copy of the plan'
+
+echo "no node is out"
+cluster_with_repo 2
+make_plan 0 --node-order n1,n2 --runs 10
+echo "until [ -e $tmp/go ]; do sleep 0.2; done" >"$paper/installer"
+coordinate --plan "$plan" --force --format json
+await grep -qx n1 "$paper/updated"
+ends 0 pause root@n1
+touch "$tmp/go"
+await logged '"NodeResult"'
+ends 0 pause root@n1 # acknowledged after the next write of the lock
+kill -KILL "$coordinator"
+wait "$coordinator" || :
+cp "$paper/cib" "$tmp/cib"
+sed -i "$constrain" "$paper/cib"
+refused 4 "$difference" --take-over
+ends 4 run --resume
+cp "$tmp/cib" "$paper/cib"
+: >"$paper/n2/repo"
+refused 4 'no longer offered' --take-over
+ends 4 run --resume
+
+echo "the cluster changes during the first scan"
+cluster_with_repo 2
+sed -i "/^Scan)/a flock $paper/lock sed -i '$constrain' $paper/cib" "$paper/n2/usr/local/lib/caucus/plugins/repo"
+coordinate --plan "$plan" --force
+exits 4
+has_logged "$difference"
+cib_lacks caucus-lock
+
+echo "a plan with retry_suspects breaks a node"
+cluster_with_repo 2
+move_web n2
+set -- --retry-suspects --canary 1 --canary-soak 1ms --runs 10
+make_plan 0 "$@"
+fails_to_start web n2
+coordinate --plan "$plan" --force
+exits 1
+: >"$paper/broken"
+crm_resource --cleanup --node n2
+refused 4 '+ n2 (.*web'
+move_web n2
+make_plan 0 "$@"
+want "the page must show the mark" grep -q 'Overrides.*n2 (' "$plan/index.html"
+coordinate --plan "$plan" --force
+exits 0
+all_have app=2
+ends 0 run --plan "$plan" --what-if
+finish "$checks checks"
