@@ -32,6 +32,16 @@ has p/plan.json "$(sed 's/,"Digest":"[0-9a-f]*"}$/}/' p/plan.json | tr -d '\n' |
 ends 0 forecast pair.json "$@" --format json
 figures='{DurationSeconds, Order, Services, Windows}'
 want "the forecast must agree" [ "$(jq "$figures" out)" = "$(jq ".Forecast | $figures" p/plan.json)" ]
+has p/index.html '"row">Sat 2027-01-09 22:0' '<td>web</td><td>30s</td>'
+
+echo "a long summary still fits a screen, and a replaced plan is named"
+old=$(jq -r '.Digest[:16]' p/plan.json)
+# shellcheck disable=SC2046 # one word each
+ends 0 plan pair.json "$@" $(seq -f '--require=out<=%g' 2 9) --out p
+want "it must fit a screen: $(cat out)" awk 'length > 80 || NR > 24 { exit 1 }' out
+has out 'out<=9: PASS' Downtime 'Worst case'
+has p/index.html '<dt>Order'
+has err "replaced the plan $old with $(jq -r '.Digest[:16]' p/plan.json)"
 
 echo "the risk to a database, and what cannot be undone"
 jq '.roles += [{name: "db1", node: "node1", promoted: true}, {name: "db2", node: "node2"}
@@ -40,6 +50,9 @@ jq '.roles += [{name: "db1", node: "node1", promoted: true}, {name: "db2", node:
 ends 1 plan db.json --runs 10 --require 'down:db<=1s' --out db
 has out 'interrupts db' 'db has no spare copy for' 'one fault can' '--assume typical'
 has db/index.html 'Worst found with one fault' 'it: tool cannot be undone' 'running kernel' 'Tool &lt;2' '1 node out of service'
+has db/index.html 'after the start</th><td>db'
+ends 0 plan db.json --runs 10 --nodes node1 --failback-mode NoFailback --out db
+has db/index.html 'db</th><td>node1</td><td>node2<'
 
 echo "not ready"
 jq '.updates[0].breaks = ["ip"] | .roles[0] = {name: "ip", node: "node1", with_promoted: true}' db.json >broken.json

@@ -21,13 +21,17 @@ echo "does it fit into four hours, and with how many nodes at once?"
 ends 0 forecast $clinic --vary max_parallel_nodes=1..3 --require "$in_time"
 prints '^Choose max_parallel_nodes=2'
 prints '^  1 .*FAIL'
+slow=$(awk '$1 == "*" { print $3; exit }' "$tmp/out")
 
 echo "what is the worst case, and what goes into the ticket?"
+COLUMNS=80
 ends 0 plan $clinic --max-failed-nodes 2 --max-lost-nodes 1 --max-parallel-nodes 2 --require "$in_time" \
     --window 'Sat 22:00-02:00' --set start=2027-01-04 --out "$tmp/plan"
 prints '^Ready: takes about 2h'
 prints "^$in_time: PASS"
-prints '^Worst case .*site fra loses power'
+prints "90th percentile $slow\$"
+prints 'site fra'
+want "it must fit a screen: $(cat "$tmp/out")" awk 'length > 80 || NR > 24 { exit 1 }' "$tmp/out"
 for text in firmware 'Sat 2027-01-09 22:00' 'vm-licence for 5m30s' 'site fra loses power' 'caucus rollback' max_parallel_nodes=2; do
     want "the page must have '$text'" grep -q "$text" "$tmp/plan/index.html"
 done

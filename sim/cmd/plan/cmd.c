@@ -211,7 +211,7 @@ static void put_worst_cases(const struct plan *plan)
 static void make_json(struct plan *plan)
 {
     static const char *const captured[] = {"ReachedBy", "SharedProfile", "Configuration",
-                                           "Placement"};
+                                           "Placement", "OverriddenMarks"};
     CAU_OWNED char *options = question_options(&plan->question),
                    *skip = strv_join(&plan->skip, ",");
     char now[32];
@@ -240,6 +240,15 @@ static void make_json(struct plan *plan)
     plan_file_seal(json);
 }
 
+/* Returns the plan that --out holds now, or NULL. */
+static cJSON *read_previous(const struct plan *plan)
+{
+    size_t size = 0;
+    CAU_OWNED char *path = xasprintf("%s/" PLAN_FILE, plan->question.out);
+    CAU_OWNED char *why = NULL, *text = cau_read_file(path, &size, &why);
+    return text != NULL ? json_parse(text, size, &why) : NULL;
+}
+
 /* If this is interrupted, the digests keep a mixture of two plans from being run. */
 static int save(const struct plan *plan, const char *json, const char *page)
 {
@@ -252,6 +261,7 @@ static int save(const struct plan *plan, const char *json, const char *page)
         {PLAN_PROFILE_FILE, json_get_string(plan->captured, "Profile", NULL), 0600},
         {PLAN_UPDATES_FILE, plan->captured != NULL ? plan->update_records : NULL, 0644},
     };
+    JSON_OWNED *previous = read_previous(plan);
     for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
         CAU_OWNED char *path = xasprintf("%s/%s", plan->question.out, files[i].name);
         if (files[i].text == NULL) {
@@ -264,6 +274,10 @@ static int save(const struct plan *plan, const char *json, const char *page)
                             strerror(-rc));
         }
     }
+    if (previous != NULL && !streq(plan_file_digest(previous), plan_file_digest(plan->json))) {
+        cau_say(PLAN_COMMAND, "note: replaced the plan %.*s with %.*s", PLAN_SHORT_DIGEST,
+                plan_file_digest(previous), PLAN_SHORT_DIGEST, plan_file_digest(plan->json));
+    }
     return 0;
 }
 
@@ -274,7 +288,7 @@ static int deliver(struct plan *plan)
     make_json(plan);
     OUTPUT *out = output_new("Update plan for cluster %s", question->scenario->cluster);
     plan_output(out, plan);
-    CAU_OWNED char *json = json_print(plan->json), *text = xstrdup(output_text(out));
+    CAU_OWNED char *json = json_print(plan->json), *text = plan_fit_screen(output_text(out));
     CAU_OWNED char *page = output_page(out);
     cau_replace(&json, xasprintf("%s\n", json));
     int code = question->out != NULL ? save(plan, json, page) : 0;
@@ -381,6 +395,7 @@ int sim_cmd_plan(char **argv)
     cJSON_Delete(plan.json);
     free(plan.update_records);
     free(plan.bars);
+    free(plan.promoted_on);
     free(plan.worst_down);
     free(plan.no_spare);
     return code;

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #define OBSTACLES_MAX 3u /* before the details */
+#define SCREEN_LINES  24u
 
 /* Which service does a summary name first? One that stays down, then a promotable one, which
  * usually holds data, then the one with the longer time. */
@@ -79,6 +80,15 @@ static void output_decision(struct output *out, const struct plan *plan)
             output_field(out, "Marked", "%s", json_get_string(finding, "Message", ""));
             break; /* the table of findings has the others */
         }
+    }
+    CAU_TEXT(marks);
+    JSON_FOR_EACH (mark, json_get(plan->json, "OverriddenMarks")) {
+        cau_text_item(&marks, ", ", "%s", mark->valuestring);
+    }
+    if (marks.size > 0) {
+        output_field(out, "Overrides",
+                     "suspect updates are installed despite these marks, but no later ones: %s",
+                     marks.data);
     }
     required_output(out, &plan->required, &plan->answer.assessment);
 }
@@ -275,6 +285,8 @@ static void output_details(struct output *out, const struct plan *plan)
     if (plan->question.scenario->service_count > 0) {
         output_heading(out, "Downtime of each service");
         forecast_output_services(out, &plan->answer, plan->worst_down);
+        plan_output_outages(out, plan);
+        plan_output_primaries(out, plan);
     }
     output_findings(out, plan);
     if (plan->worst.cases.count > 0) {
@@ -311,4 +323,30 @@ void plan_output(struct output *out, const struct plan *plan)
                  question->subject);
     output_field(out, "Digest", "%s", plan_file_digest(plan->json));
     output_details(out, plan);
+}
+
+static uint32_t count_lines(const char *text)
+{
+    uint32_t count = 0;
+    for (; *text != '\0'; text++) {
+        count += *text == '\n';
+    }
+    return count;
+}
+
+char *plan_fit_screen(const char *text)
+{
+    static const char *const minor[] = {"Waits", "Order", "Redundancy", "Windows", "Duration"};
+    char *screen = xstrdup(text);
+    for (size_t i = 0; i < ARRAY_SIZE(minor) && count_lines(screen) > SCREEN_LINES; i++) {
+        CAU_OWNED char *label = xasprintf("\n%-10s ", minor[i]);
+        char *from = strstr(screen, label), *to = from;
+        while (to != NULL && (to == from || to[1] == ' ')) {
+            to = strchr(to + 1, '\n');
+        }
+        if (to != NULL) {
+            memmove(from, to, strlen(to) + 1);
+        }
+    }
+    return screen;
 }

@@ -40,6 +40,7 @@ struct plan {
     uint64_t faults_tried, fault_count;
     uint32_t hidden_faults; /* of the scenario */
     struct plan_bar *bars;
+    uint32_t *promoted_on; /* by role: its node after the typical run; CAU_NO_NODE: not promoted */
     uint32_t bar_count, restarts;
     bool removes, leaves_out; /* packages, according to the dry run */
     cau_msec begins, ends;    /* the typical run */
@@ -64,8 +65,14 @@ void plan_output_coverage(struct output *out, const struct plan *plan);
 int plan_replay(struct plan *plan);
 void plan_output_timeline(struct output *out, const struct plan *plan);
 
+/* services.c: when each service is interrupted, and where promoted roles end up. */
+void plan_output_outages(struct output *out, const struct plan *plan);
+void plan_output_primaries(struct output *out, const struct plan *plan);
+
 /* page.c: the screen and, with --out, the page. */
 void plan_output(struct output *out, const struct plan *plan);
+/* Drops minor fields from its text until it fits a screen; malloc'd. */
+char *plan_fit_screen(const char *text);
 
 static inline const char *plan_plural(size_t count)
 {

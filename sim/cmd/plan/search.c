@@ -161,7 +161,8 @@ void plan_output_coverage(struct output *out, const struct plan *plan)
                      "exist; `--full-search` tries the rest",
                      plan->faults_tried, plan->fault_count);
     } else if (plan->fault_count > 0) {
-        output_field(out, "Searched", "all %" PRIu64 " single faults", plan->fault_count);
+        output_field(out, "Searched", "all %" PRIu64 " single faults, counted over all timings",
+                     plan->fault_count);
     } else if (plan->answer.forecast.order_count > 0) {
         output_field(out, "Worst case",
                      "not known: above %u nodes, faults are tried only with --full-search",

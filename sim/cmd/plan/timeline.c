@@ -63,12 +63,23 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     }
 }
 
+static void record_promoted(struct plan *plan, const struct sim_world *world, uint32_t index)
+{
+    const struct scenario_service *service = &plan->question.scenario->services[index];
+    for (uint32_t i = 0; service->promotable && i < service->role_count; i++) {
+        struct sim_role_truth role;
+        sim_world_role(world, service->roles[i], &role);
+        plan->promoted_on[service->roles[i]] = role.promoted ? role.node : CAU_NO_NODE;
+    }
+}
+
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
 {
     struct recorder *recorder = ctx;
     const struct scenario *scenario = recorder->meter.scenario;
     service_meter_event(&recorder->meter, world, event);
     if (event->kind == SIM_SERVICE_CHANGED) {
+        record_promoted(recorder->plan, world, event->value);
         enter(recorder, scenario->node_count + event->value,
               recorder->meter.services[event->value].down ? (enum cau_part)SERVICE_DOWN
                                                           : CAU_PART_IDLE,
@@ -115,6 +126,10 @@ int plan_replay(struct plan *plan)
     struct sim_outcome outcome;
     char *why = NULL;
     plan->begins = CAU_NEVER;
+    plan->promoted_on = xcalloc(scenario->role_count + 1, sizeof *plan->promoted_on);
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        plan->promoted_on[i] = scenario->roles[i].promoted ? scenario->roles[i].node : CAU_NO_NODE;
+    }
     service_meter_init(&recorder.meter, scenario);
     int rc = sim_run(&run, &outcome, &why);
     service_meter_clear(&recorder.meter);
