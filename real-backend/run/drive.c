@@ -17,6 +17,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
+#include <termios.h>
 #include <unistd.h>
 
 static struct real_backend *volatile asked; /* whom a signal tells */
@@ -42,8 +43,10 @@ static void on_signal(int number)
         say_in_signal("\ncaucus run: no longer waiting; `caucus run --resume` waits again\n");
         _exit(CAU_EXIT_RESTING);
     } else if (signals == 1 && asked != NULL) {
-        say_in_signal("\ncaucus run: stopping: nothing new is started, nodes return to service. "
-                      "Press Ctrl-C again to quit immediately.\n");
+        say_in_signal("\ncaucus run: stopping: nothing new is started, nodes return to service.");
+        bool terminal = tcgetattr(STDERR_FILENO, &(struct termios){0}) == 0; /* signal-safe */
+        say_in_signal(terminal ? "\n" : " ");
+        say_in_signal("Press Ctrl-C again to quit immediately.\n");
         real_backend_ask(asked, CAU_REQUEST_STOP); /* it allows that in a signal handler */
     } else if (signals > 1) {
         say_in_signal("\ncaucus run: aborted; `caucus run --resume` continues the run\n");
