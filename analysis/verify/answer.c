@@ -19,8 +19,8 @@ const struct harm_style harm_styles[HARM_STYLES] = {
     {"Outage", "long outage because of the run", 0xee9a4d, 0.9},
     {"QuorumLost", "quorum lost because of the run", 0x9a5bb5, 1},
     {"Defect", "a defect of Caucus", 0x000000, 1},
-    {NULL, "permanent, also without a run", 0x30343a, 0.3},
-    {NULL, "permanent because of the run", 0x8b0000, 1.3},
+    {NULL, "still down, also without a run", 0x30343a, 0.3},
+    {NULL, "still down because of the run", 0x8b0000, 1.3},
 };
 
 size_t harm_find(const char *word)
@@ -51,7 +51,7 @@ double answer_number(const cJSON *object, const char *key)
 const char *answer_duration(const cJSON *seconds, char buf[CAU_UNIT_MAX])
 {
     if (!cJSON_IsNumber(seconds)) {
-        return "indefinitely";
+        return "permanently";
     }
     return cau_format_duration(llround(fmin(fmax(seconds->valuedouble, 0), SECONDS_MAX) * 1000),
                                buf);

@@ -27,7 +27,7 @@ const char *answer_text(const struct answer *answer, const cJSON *object, const 
 /* From 0 to 2^53; 0 if there is none. */
 double answer_number(const cJSON *object, const char *key);
 
-/* "1m59s"; "indefinitely" if the item is no number. */
+/* "1m59s"; "permanently" if the item is no number. */
 const char *answer_duration(const cJSON *seconds, char buf[CAU_UNIT_MAX]);
 
 /* The sum of the moments, which leaves out waits for a window. */

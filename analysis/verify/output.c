@@ -75,9 +75,11 @@ static void add_no_fault(struct output *out, const cJSON *run)
         append_member(&text, " (", run, "Error", ")");
     }
     JSON_FOR_EACH (down, json_get(run, "DownSeconds")) {
-        if (down->string != NULL && (cJSON_IsNull(down) || down->valuedouble > 0)) {
-            cau_text_printf(&text, "; %s is down %s%s", down->string,
-                            cJSON_IsNull(down) ? "" : "for ", answer_duration(down, span));
+        if (down->string != NULL && cJSON_IsNull(down)) {
+            cau_text_printf(&text, "; %s is still down at the end", down->string);
+        } else if (down->string != NULL && down->valuedouble > 0) {
+            cau_text_printf(&text, "; %s is down for %s", down->string,
+                            answer_duration(down, span));
         }
     }
     output_field(out, "No fault", "%s", json_get_string(run, "Text", text.data));

@@ -4,6 +4,7 @@
 
 #include "core/caucus.h"
 #include "core/driver/exit.h"
+#include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/plain.h"
 #include "real-backend/seam/marks/marks.h"
@@ -213,7 +214,7 @@ void run_holder_put(const struct run_holder *holder, struct json_writer *json)
 
 const char *run_ago(cau_msec span, char buf[RUN_AGO])
 {
-    return cau_duration_write(cau_msec_max(span, 0) / 1000 * INT64_C(1000000000), buf);
+    return cau_format_duration(cau_msec_max(span, 0) / 1000 * 1000, buf);
 }
 
 void run_holder_print(const struct run_request *request, const char *prefix,

@@ -55,7 +55,7 @@ static void append_outage(struct cau_text *text, const char *before,
     char span[CAU_UNIT_MAX], low[CAU_UNIT_MAX];
     bool varies = service->high > service->low + service->low / 4 + 2 * SECOND;
     if (service->down == SIM_NEVER) {
-        cau_text_say(text, "stays down");
+        cau_text_say(text, "still down at the end");
     } else if (service->at_most == SIM_NEVER) {
         cau_text_say(text, "unknown");
     } else if (varies && service->at_most == service->down) {
@@ -135,7 +135,7 @@ static void output_worst_cell(struct output *out, const sim_nsec *worst, uint32_
                     down < 0            ? "not measured"
                     : down == 0         ? "none"
                     : down < SECOND     ? "under 1s"
-                    : down == SIM_NEVER ? "stays down"
+                    : down == SIM_NEVER ? "still down at the end"
                                         : forecast_span(down, span));
     }
 }

@@ -338,7 +338,7 @@ static void say_risks(const struct answer *answer)
     char share[MEASURE_TEXT_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i <= CAMPAIGN_EVENTS; i++) {
-        const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is left down";
+        const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is still down at the end";
         uint32_t hits = i < CAMPAIGN_EVENTS ? estimate->events[i].hits : estimate->services_lost;
         if (what != NULL && hits > 0) {
             cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",

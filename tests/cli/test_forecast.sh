@@ -20,7 +20,7 @@ Quorum     holds, with no spare vote while anna is out
 Waits      the run waits up to 5s at each of anna, bert, until all instances of pg are ready again
 Fails      cora: the cluster would lose quorum without this node; `caucus check` shows which votes are missing
 Risk       how often your nodes fail is not known; see `caucus forecast --assume typical`
-Worst case with or without a run, quorum is lost permanently and pg is down permanently if site east loses power permanently
+Worst case with or without a run, quorum is still lost at the end and pg is still down at the end if site east loses power permanently
            quorum is lost for 1m34s and shop is down for 2m10s if anna hangs permanently while bert restarts
            quorum can be lost if one of these fails during the run: anna, bert, cora, site east, site west
            N permanent faults of nodes and of any sites or witness were tried; `caucus verify` also tries bad updates, short faults and pairs

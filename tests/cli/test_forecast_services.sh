@@ -36,7 +36,7 @@ holds forecast.json '.Services | map([.Name, .Unknown, .DownSecondsAtMost]) ==
     [["helper", false, 0], ["db", true, 170], ["address", true, 210]]'
 sed -i 's/"unmeasured": true/"unmeasured": false/' c.json # now a replica needs a primary to get its score
 again
-has '^Worst case .*db is down permanently'
+has '^Worst case .*db is still down at the end'
 
 # PostgreSQL is probed. Its replica does not replicate, so the primary waits and stays.
 running 'a=1001 b=-1000' "$(database heartbeat:pgsqlms)" "$with_primary" >cib.xml

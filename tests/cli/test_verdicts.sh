@@ -109,7 +109,7 @@ line 1 '^Choose max_parallel_nodes=1: there is less time without a spare copy'
 ends 0 verify "$@" --fault-kinds no_return --format json
 is '[.Rows[].NoSpareCopySeconds > 120]' '[false,true]'
 ends 0 forecast "$@" --require 'P(longer:20m)<30%'
-line 1 '^Choose max_parallel_nodes=2: .* The worst case is worse .*: a service stays down'
+line 1 '^Choose max_parallel_nodes=2: .* The worst case is worse .*: a service is still down at the end'
 
 if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
     echo "shared links: one rule for the engine, and no PASS for a duration that leaves them out"

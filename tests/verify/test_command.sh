@@ -86,7 +86,7 @@ want "the earlier cases are gone" [ "$(find found -name 'case-*' | wc -l)" -eq \
 jq '.sites = [{name: "east"}, {name: "west"}] |
     .nodes = [range(4) | {name: "node\(. + 1)", site: (["east", "west"][. % 2])}]' five.json >sites.json
 ends 0 verify sites.json --faults 1 --fault-kinds site_power,site_link
-says "not the run's fault" '^Worst case after one fault, with or without a run, quorum is lost permanently'
+says "not the run's fault" '^Worst case after one fault, with or without a run, quorum is still lost at the end'
 says "its remedy" 'whole run .* May help .not simulated.: a witness'
 jq '.cluster.quorum.witness = {algorithm: "ffsplit"}' sites.json >witness.json
 ends 0 verify witness.json --faults 1 --fault-kinds site_power --format json
@@ -114,7 +114,7 @@ has "fewer durations" '.Covered.DurationSeconds == [30, 4560, null]'
 jq '.updates = [{id: "one", nodes: ["node1"]}, {id: "all", restart: true, nodes: [range(5) | "node\(. + 1)"]}]' \
     five.json >two.json
 ends 1 verify two.json --faults 1 --fault-kinds update_breaks --drain-only-for-restart --require 'down<=1m'
-says "the second update" 'db is down permanently if the update "all" breaks db'
+says "the second update" 'db is still down at the end if the update "all" breaks db'
 
 # What is wrong without any fault comes first.
 jq '.nodes = 2' five.json >pair.json
@@ -125,7 +125,7 @@ ends 0 verify nothing.json --faults 1 --fault-kinds stop
 says "a scenario without updates" '^Worst case the run has nothing to update'
 jq '.updates[1].breaks = ["db"]' two.json >broken.json
 ends 0 verify broken.json --faults 1 --fault-kinds stop --drain-only-for-restart
-says "an outage without a fault" '^Worst case even without a fault, db is down permanently'
+says "an outage without a fault" '^Worst case even without a fault, db is still down at the end'
 
 # Nobody would continue a paused run.
 ends 0 verify five.json --faults 1 --fault-kinds no_return --step --format json

@@ -30,7 +30,7 @@ has "only the overlap loses quorum" '.Covered.Singles.ByHarm.QuorumLost == 0 and
 has "its long restarts are no downtime" '.Requirements[1] | .Verdict == "PASS" and (.Detail | test("can cost quorum"))'
 has "a simulated remedy with its price" '.Cases[0] | .RemedySimulated and
     (.Remedy | test("^.--min-spare-votes 1. avoids this loss of quorum; the run takes 1h[0-9]+m instead of [0-9]+m$"))'
-has "the headline has a realistic downtime" '.WorstCase | test("quorum is lost; a different fault takes app down for")'
+has "the headline has a realistic downtime" '.WorstCase | test("quorum is lost; after a different fault, app is down for")'
 has "a case omits defaults" '.Requirements[0].Case.Scenario.policy | has("install_limit") | not'
 loses_quorum
 search 0 lucky.json witness_lost --require quorum --min-spare-votes 1
@@ -103,7 +103,7 @@ jq '.nodes = [range(4) | {name: "n\(.)"}] | .updates[0].install = "10m" | del(.p
     lucky.json >replicas.json
 search 0 replicas.json hang,crash
 has "the exposure is that of the effect shown" '.NoFault.DurationSeconds as $all | .Cases[0] |
-    (.Row.Effect | startswith("db down permanently")) and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
+    (.Row.Effect | startswith("db still down at the end")) and .DangerSeconds > 0.9 * $all and (.ExposureSeconds / $all - 0.5 | fabs) < 0.1'
 
 jq 'del(.roles[].promoted)' replicas.json >headless.json
 search 0 headless.json no_return --require 'down:db<=1s'

@@ -16,7 +16,7 @@ static void append_own_harm(struct cau_text *text, const struct verify_space *sp
     const struct verify_measures *planned = &space->judge.planned;
     uint32_t longest = verify_longest_down(scenario, planned);
     if (scenario->service_count > 0 && planned->down[longest] == SIM_NEVER) {
-        cau_text_printf(text, "even without a fault, %s is down permanently; beyond that, ",
+        cau_text_printf(text, "even without a fault, %s is still down at the end; beyond that, ",
                         scenario->services[longest].name);
     } else if (planned->status != CAU_STATUS_SUCCEEDED) {
         cau_text_say(text, "even without a fault, the run does not succeed; beyond that, ");
@@ -66,9 +66,9 @@ static void append_longer_outage(struct cau_text *text, const struct verify_answ
     if (one != NULL) {
         const struct verify_result *longest = &one->result;
         sim_nsec down = longest->with_run.down;
-        cau_text_printf(text, "; a different fault takes %s down %s%s",
+        cau_text_printf(text, "; after a different fault, %s is %s%s",
                         answer->search->space->base.scenario.services[longest->service].name,
-                        down == SIM_NEVER ? "permanently" : "for ",
+                        down == SIM_NEVER ? "still down at the end" : "down for ",
                         down == SIM_NEVER ? "" : forecast_span(down, span));
     }
 }

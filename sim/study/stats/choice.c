@@ -319,7 +319,7 @@ static char *compare_worst(const struct choice_worst *a, const struct choice_wor
         return NULL;
     }
     return xasprintf("%s after %" PRIu32 " of the single faults, against %" PRIu32,
-                     quorum ? "quorum is lost" : "a service stays down", more, fewer);
+                     quorum ? "quorum is lost" : "a service is still down at the end", more, fewer);
 }
 
 bool choice_append_worst_case(struct cau_text *text, const struct choice *choice)

@@ -171,12 +171,12 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
             !is_known(faults, space->base.timing, placement->faults, what, losses[what]) &&
             !(losses[what] == FOR_A_WHILE && what != quorum &&
               is_known_elsewhere(faults, space->base.timing, placement->faults->kind, what))) {
-            cau_text_printf(&text, "%s is %s%s",
-                            what == quorum ? "quorum" : scenario->services[what].name,
-                            what == quorum ? "lost" : "down",
-                            losses[what] == FOR_GOOD ? " permanently"
-                            : what == quorum         ? ""
-                                                     : " for several minutes longer");
+            cau_text_printf(
+                &text, "%s is %s%s%s", what == quorum ? "quorum" : scenario->services[what].name,
+                losses[what] == FOR_GOOD ? "still " : "", what == quorum ? "lost" : "down",
+                losses[what] == FOR_GOOD ? " at the end"
+                : what == quorum         ? ""
+                                         : " for several minutes longer");
         }
     }
     if (text.size == 0) {

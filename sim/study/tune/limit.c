@@ -49,7 +49,7 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
     ret->event_count = ret->count;
     add_measure(ret, "the worst downtime", MEASURE_DOWNTIME, TUNE_NOT_MORE);
     add_measure(ret, "the total downtime", MEASURE_TOTAL_DOWNTIME, TUNE_NOT_MORE);
-    add_measure(ret, "services left down", MEASURE_SERVICE_LOST, TUNE_NOT_SIGNIFICANTLY);
+    add_measure(ret, "services still down", MEASURE_SERVICE_LOST, TUNE_NOT_SIGNIFICANTLY);
     /* Two faults at once are too rare to be sampled. The time in which a first one has left no vote
      * to spare is not, and the chance that a second one costs quorum is proportional to it. */
     if (!may_risk_quorum) {

@@ -11,11 +11,22 @@ static void append_duration(struct cau_text *text, sim_nsec duration)
 {
     char span[CAU_UNIT_MAX];
     if (duration < VERIFY_SECOND) {
-        cau_text_say(text, " for less than 1s");
+        cau_text_say(text, " for under 1s");
     } else if (duration == SIM_NEVER) {
         cau_text_say(text, " permanently");
     } else {
         cau_text_printf(text, " for %s", forecast_span(duration, span));
+    }
+}
+
+/* "down for 3m". The simulation cannot tell how long an outage lasts beyond its end. */
+static void append_outage(struct cau_text *text, const char *state, sim_nsec duration)
+{
+    if (duration == SIM_NEVER) {
+        cau_text_printf(text, "still %s at the end", state);
+    } else {
+        cau_text_say(text, state);
+        append_duration(text, duration);
     }
 }
 
@@ -130,17 +141,17 @@ static void append_joint(struct cau_text *text, uint32_t all, uint32_t *left)
 
 static void append_downtime(struct cau_text *text, const char *service, sim_nsec down)
 {
-    cau_text_printf(text, "%s %s", service, down > 0 ? "is down" : "stays up");
+    cau_text_printf(text, "%s %s", service, down > 0 ? "is " : "stays up");
     if (down > 0) {
-        append_duration(text, down);
+        append_outage(text, "down", down);
     }
 }
 
 static void append_quorum(struct cau_text *text, sim_nsec no_quorum)
 {
-    cau_text_say(text, no_quorum > 0 ? "quorum is lost" : "quorum holds");
+    cau_text_say(text, no_quorum > 0 ? "quorum is " : "quorum holds");
     if (no_quorum > 0) {
-        append_duration(text, no_quorum);
+        append_outage(text, "lost", no_quorum);
     }
 }
 
@@ -241,11 +252,11 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
 {
     struct cau_text text;
     cau_text_init(&text);
-    if (cost->no_quorum > 0) {
+    if (cost->no_quorum > 0 && has_unrealistic_length(result)) {
         cau_text_say(&text, "quorum lost");
-        if (!has_unrealistic_length(result)) {
-            append_duration(&text, cost->no_quorum);
-        }
+    } else if (cost->no_quorum > 0) {
+        cau_text_say(&text, "quorum ");
+        append_outage(&text, "lost", cost->no_quorum);
     } else if (result->with_run.no_quorum > 0) {
         cau_text_say(&text, "quorum holds");
     }
@@ -254,8 +265,8 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
         if (cost->down == SIM_NEVER && cost->lost_services > 1) {
             cau_text_printf(&text, " and %" PRIu32 " more", cost->lost_services - 1);
         }
-        cau_text_say(&text, " down");
-        append_duration(&text, cost->down);
+        cau_text_say(&text, " ");
+        append_outage(&text, "down", cost->down);
     }
     if (mentions_nodes(result) && cost->out > 0) {
         cau_text_item(&text, "; ", "%" PRIu32 " node%s out of service", cost->out,
@@ -281,11 +292,11 @@ static char *exposure_cell(const struct verify_case *one)
     for (uint32_t i = 0; i < moments->count; i++) {
         all += moments->list[i].width;
     }
-    return exposure == all
-               ? xstrdup("whole run")
-               : xasprintf("%s of %s",
-                           exposure < VERIFY_SECOND ? "<1s" : forecast_span(exposure, spans[0]),
-                           forecast_span(all, spans[1]));
+    return exposure == all ? xstrdup("whole run")
+                           : xasprintf("%s of %s",
+                                       exposure < VERIFY_SECOND ? "under 1s"
+                                                                : forecast_span(exposure, spans[0]),
+                                       forecast_span(all, spans[1]));
 }
 
 void verify_cells_init(struct verify_cells *ret, const struct verify_case *one)
