@@ -132,10 +132,10 @@ static void put_set(struct json_writer *json, const char *key, const struct meas
     json_begin_object(json, key);
     json_put_uint(json, "Samples", set->count);
     if (set->count >= least) {
-        uint32_t last = set->count - 1;
-        json_put_raw(json, "Seconds5", "%.3f", (double)set->values[last / 20] / 1e9);
+        uint32_t last = set->count - 1, tail = last / 20;
+        json_put_raw(json, "Seconds5", "%.3f", (double)set->values[tail] / 1e9);
         json_put_raw(json, "MedianSeconds", "%.3f", (double)measured_median(set) / 1e9);
-        json_put_raw(json, "Seconds95", "%.3f", (double)set->values[last - last / 20] / 1e9);
+        json_put_raw(json, "Seconds95", "%.3f", (double)set->values[last - tail] / 1e9);
     }
     if (set->count >= MEASURED_LEAST && fit_lognormal(set->values, set->count, &fit)) {
         json_put_bool(json, "FitIsGood", fit.good);
