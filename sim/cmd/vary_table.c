@@ -20,7 +20,9 @@ int vary_table_init(struct vary_table *table, const char **engine, struct cau_te
         if (code != 0) {
             return code;
         }
-        question_choose_engine(table->question, row->scenario, engine, notes);
+        table->engines[i] = "heap";
+        question_choose_engine(table->question, row->scenario, &table->engines[i], notes);
+        *engine = streq(*engine, "heap") ? table->engines[i] : *engine;
         row->row.preferred = true; /* among equals, the policy stays as it is */
         for (uint32_t k = 0; row->row.preferred && k < vary->axis_count; k++) {
             row->row.preferred =
@@ -28,6 +30,18 @@ int vary_table_init(struct vary_table *table, const char **engine, struct cau_te
         }
     }
     return code;
+}
+
+const char *vary_table_engine(const struct vary_table *table, uint32_t row)
+{
+    uint32_t parallel = table->rows[row].scenario->options.policy.max_parallel_nodes;
+    for (uint32_t i = 0; i < table->vary->row_count; i++) {
+        if (table->rows[i].scenario->options.policy.max_parallel_nodes == parallel &&
+            !streq(table->engines[i], "heap")) {
+            return table->engines[i];
+        }
+    }
+    return "heap";
 }
 
 void vary_table_clear(struct vary_table *table)
