@@ -166,11 +166,12 @@ cases_of_rpm_undo() {
     cases_of_rpm_suspects
 }
 
+has_state() { base64 -d "$root/srv/node/var/lib/caucus/marks" | jq -e ".marks[0].states == \"$1\""; }
+
 # The scan of a marked node looks up what has become of its suspects.
 cases_of_rpm_suspects() {
     night() { run "$1" --cau-plugin-name "$manager" --cau-plugin-arguments "NeedRestart=false;${2-}" \
         --gate 'command=grep -qvx 2 /usr/share/daemon/version'; }
-    has_state() { base64 -d "$root/srv/node/var/lib/caucus/marks" | jq -e ".marks[0].states == \"$1\""; }
     prepare_runs
     rm -f "$root/srv/bin/caucus-report"
     given daemon
