@@ -11,6 +11,7 @@
 #include "analysis/tune/cmd.h"
 #include "analysis/verify/cmd.h"
 #include "core/cli/command.h"
+#include "core/cli/wrap.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 
@@ -74,6 +75,7 @@ static int print(const struct request *request)
     if (strcmp(request->format, "json") == 0) {
         code = print_json(request->dir);
     } else if (strcmp(request->format, "text") == 0) {
+        cau_wrap_stream(&stdout);
         text_write(stdout, run);
     } else if (strcmp(request->format, "junit") == 0) {
         junit_write(stdout, run);
