@@ -88,28 +88,39 @@ const char *cau_check(const struct cau_plan *plan)
     return check_policy(plan);
 }
 
-#define IMPLIES(a, b) (!(a) || (b))
+#define IMPLIES(a, b) ((a) <= (b))
 
-/* Asserts the legal combinations of a node's flags. */
+static void check_rare_flags(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_stored *stored = &node->stored;
+    const uint8_t state = node->state;
+    assert(IMPLIES(node->epoch.dropped, state == CAU_NODE_WAITING && node->queue.listed));
+    assert(IMPLIES(node->attempt.inherited, node->attempt.install_unknown));
+    assert(IMPLIES(node->attempt.drain_unproven, node->attempt.inherited));
+    assert(IMPLIES(node->step.stack_stopped, state == CAU_NODE_INSTALLING && node->epoch.op != 0));
+    assert(IMPLIES(node->local.result_owed, cau_final(state) && node->queue.listed));
+    assert(IMPLIES(stored->left_suspended,
+                   (stored->suspended && cau_final(state)) || core->lock.took_over));
+    assert(IMPLIES(stored->stopped, cau_stopping(core) || core->lock.took_over));
+}
+
+/* Asserts the legal combinations of a node's flags. Anybody may have edited those that came from a
+ * progress record. This runs in every step, so it avoids branches that are hard to predict. */
 void cau_check_node(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_node_stored *stored = &node->stored;
     const struct cau_node_epoch *epoch = &node->epoch;
     const uint8_t state = node->state;
-    assert(IMPLIES(epoch->in_turn, node->queue.listed && state != CAU_NODE_WAITING));
-    assert(IMPLIES(epoch->first_scan, !epoch->in_turn && state <= CAU_NODE_STAGING));
-    assert(IMPLIES(epoch->dropped, state == CAU_NODE_WAITING && node->queue.listed));
-    assert(IMPLIES(node->attempt.inherited, node->attempt.install_unknown));
-    assert(IMPLIES(node->attempt.drain_unproven, node->attempt.inherited));
-    assert(IMPLIES(node->step.stack_stopped, state == CAU_NODE_INSTALLING && epoch->op != 0));
-    assert(IMPLIES(node->step.returned, state == CAU_NODE_RESUMING && !stored->suspended));
-    assert(IMPLIES(node->local.result_owed, cau_final(state) && node->queue.listed));
-    /* Anybody may have edited the flags that came from a progress record. */
-    assert(IMPLIES(stored->left_suspended,
-                   (stored->suspended && cau_final(state)) || core->lock.took_over));
-    assert(IMPLIES(stored->restart_given || stored->gates_owed,
-                   stored->begun || core->lock.took_over));
-    assert(IMPLIES(stored->stopped, cau_stopping(core) || core->lock.took_over));
+    assert(IMPLIES(epoch->in_turn, node->queue.listed & (state != CAU_NODE_WAITING)));
+    assert(IMPLIES(epoch->first_scan, (!epoch->in_turn) & (state <= CAU_NODE_STAGING)));
+    assert(IMPLIES(node->step.returned, (state == CAU_NODE_RESUMING) & !stored->suspended));
+    assert(
+        IMPLIES(stored->restart_given | stored->gates_owed, stored->begun | core->lock.took_over));
+    if (epoch->dropped | node->attempt.inherited | node->attempt.drain_unproven |
+        node->step.stack_stopped | node->local.result_owed | stored->left_suspended |
+        stored->stopped) {
+        check_rare_flags(core, node);
+    }
 }
 
 /* Asserted over what can have changed: the nodes in their turn. The simulation sweeps the truth

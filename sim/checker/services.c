@@ -437,6 +437,9 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
     struct sim_role_truth actual;
 
     sim_world_node(world, event->node, &node);
+    if (node.first_role == CAU_NO_NODE) {
+        return;
+    }
     drain->entries = xcalloc(node.roles + 1, sizeof *drain->entries);
     for (uint32_t i = node.first_role; i != CAU_NO_NODE; i = actual.next) {
         const struct scenario_role *role = &c->scenario->roles[i];

@@ -95,6 +95,9 @@ static void poll_spare(struct meter *m, const struct sim_world *world, uint32_t 
 {
     struct spare_meter *spare = &m->spares[service];
     struct sim_service_truth state;
+    if (m->scenario->services[service].role_count == 1) {
+        return; /* it never has a spare copy */
+    }
     sim_world_service(world, service, &state);
     spare->total = time_without_spare(spare, m->at);
     spare->since = m->at;

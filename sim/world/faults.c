@@ -65,6 +65,7 @@ void sim_world_schedule_fault(struct sim_world *w, uint32_t fault)
     const struct scenario_fault *f = &w->scenario->faults[fault];
 
     faults(w)[fault].armed = by_state(&f->when);
+    w->has_triggers |= faults(w)[fault].armed;
     for (uint32_t i = 0; i < targets(f); i++) {
         if (by_rate(f)) {
             again(w, fault, target(f, i));
@@ -108,6 +109,7 @@ void sim_world_schedule_request(struct sim_world *w, uint32_t request)
 {
     sim_nsec at = w->scenario->requests[request].at;
 
+    w->has_triggers |= at == SIM_NEVER;
     if (at != SIM_NEVER) {
         sim_timer_put(w, at, TIMER_REQUEST, request, CAU_NO_NODE, 0);
     }
@@ -126,6 +128,7 @@ void sim_faults_init(struct sim_world *w)
     }
     for (uint32_t c = 0; c < s->coordinator_count; c++) {
         sim_due_set(w, c, TIMER_START, s->coordinators[c].start);
+        w->has_triggers |= s->coordinators[c].start == SIM_NEVER;
     }
 }
 
@@ -173,7 +176,9 @@ static void seen(struct sim_world *w, bool run, uint32_t node, uint8_t state)
 
 void sim_world_state_seen(struct sim_world *w, uint32_t node, uint8_t state)
 {
-    seen(w, false, node, state);
+    if (w->has_triggers) {
+        seen(w, false, node, state);
+    }
 }
 
 void sim_world_run_state_seen(struct sim_world *w, uint8_t state)

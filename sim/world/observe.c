@@ -379,6 +379,8 @@ static bool same_facts(const struct cau_node_facts *a, const struct cau_node_fac
     uint64_t differ = 0;
 
     _Static_assert(sizeof *a % sizeof differ == 0, "facts are whole words");
+
+#pragma GCC unroll 16
     for (size_t at = 0; at < sizeof *a; at += sizeof differ) {
         uint64_t x, y;
 

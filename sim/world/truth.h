@@ -97,35 +97,7 @@ struct mark {
 };
 
 struct node {
-    struct role_queue queues[2];
-    uint32_t last_role; /* if it has a first one */
-    uint64_t boot_id;
-    uint64_t known_epoch;
-    struct cau_guid known_owner;
-    sim_nsec slow;       /* the next boot takes so much longer */
-    sim_nsec missed_at;  /* the end of the detection time after its last loss */
-    cau_msec fenced_at;  /* last, by the cluster's clock; 0: never */
-    uint64_t noted_at;   /* the world's `sequence` when its baseline was written; 0: it has none */
-    uint32_t drained_by; /* the coordinator whose may_stop counts here, or NONE */
-    uint32_t roles, promoted, away, planned, acting;
-    uint32_t ops;        /* first operation here, in order of arrival; linked by node_next */
-    uint32_t copy;       /* of the store, while it is in no partition */
-    uint32_t first_role; /* on it, in any state; in ascending order, linked by `next` */
-    uint32_t restarts;
-    uint32_t isolated;     /* faults that cut it off */
-    uint32_t degraded;     /* faults that degrade its storage */
-    uint32_t full;         /* faults that fill its disk */
-    uint32_t feature_set;  /* as it runs, or ran last */
-    uint32_t feature_next; /* installed: as it will run after the next start */
-    uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
-        timer_repair, timer_impaired;
-    uint32_t holds;    /* its replicas for which a primary is held */
-    uint32_t last_run; /* that installed something on it */
-    struct mark mark;
-    bool as_given;  /* the scenario's mark_state still holds */
-    bool fell_back; /* its newest kernel has failed to boot */
-    uint32_t draws[SIM_PURPOSES];
-    struct sim_answer answers[SIM_QUESTIONS];
+    /* What loops over all nodes read comes first, to share a cache line. */
     uint8_t power, standby;
     bool running;    /* the cluster stack, and not hung */
     bool left_clean; /* not running, and known to hold nothing */
@@ -150,6 +122,35 @@ struct node {
     bool reports_corrupt;
     bool path_open;                   /* its firewall lets it be restarted from outside */
     uint8_t impaired, noted_impaired; /* a bit per enum scenario_impairment: now, and in its note */
+    uint32_t isolated;                /* faults that cut it off */
+    uint32_t roles, promoted, away, planned, acting;
+    uint32_t ops; /* first operation here, in order of arrival; linked by node_next */
+    struct role_queue queues[2];
+    uint32_t last_role; /* if it has a first one */
+    uint64_t boot_id;
+    uint64_t known_epoch;
+    struct cau_guid known_owner;
+    sim_nsec slow;       /* the next boot takes so much longer */
+    sim_nsec missed_at;  /* the end of the detection time after its last loss */
+    cau_msec fenced_at;  /* last, by the cluster's clock; 0: never */
+    uint64_t noted_at;   /* the world's `sequence` when its baseline was written; 0: it has none */
+    uint32_t drained_by; /* the coordinator whose may_stop counts here, or NONE */
+    uint32_t copy;       /* of the store, while it is in no partition */
+    uint32_t first_role; /* on it, in any state; in ascending order, linked by `next` */
+    uint32_t restarts;
+    uint32_t degraded;     /* faults that degrade its storage */
+    uint32_t full;         /* faults that fill its disk */
+    uint32_t feature_set;  /* as it runs, or ran last */
+    uint32_t feature_next; /* installed: as it will run after the next start */
+    uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
+        timer_repair, timer_impaired;
+    uint32_t holds;    /* its replicas for which a primary is held */
+    uint32_t last_run; /* that installed something on it */
+    struct mark mark;
+    bool as_given;  /* the scenario's mark_state still holds */
+    bool fell_back; /* its newest kernel has failed to boot */
+    uint32_t draws[SIM_PURPOSES];
+    struct sim_answer answers[SIM_QUESTIONS];
     sim_nsec impaired_until[SCENARIO_IMPAIRMENTS];
 };
 
@@ -380,6 +381,7 @@ struct sim_world {
     uint32_t roles_queued;
     uint32_t marked_nodes;
     bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
+    bool has_triggers; /* a fault, request or coordinator waits for a state */
 };
 
 /* The table that is used most follows the head, and needs no offset. */
