@@ -70,6 +70,7 @@ static void (*const core_checks[SIM_EVENTS])(struct sim_checker *, const struct 
     [SIM_ROLE_STOPPED] = checker_note_role_stop, [SIM_LEVEL_RAISED] = check_level_raised,
     [SIM_COORDINATOR_ENDED] = check_lock_freed,  [SIM_SERVICE_CHANGED] = check_primary_stays,
     [SIM_INSTALLED] = check_bad_update,          [SIM_LOCK_CHANGED] = checker_note_marks,
+    [SIM_CLEANED_UP] = checker_note_cleanup,
 };
 
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)

@@ -42,6 +42,8 @@ struct known_harm {
     uint32_t node;      /* 1 + the node, or 0: nothing is known */
     uint32_t installer; /* 1 + the coordinator that installed it first, or 0 */
     bool undone;
+    bool freed;  /* that run has freed its lock, so it could store its marks */
+    bool erased; /* it could not, and the node's failures were cleaned up */
 };
 
 /* What one coordinator has reported of one node. */
@@ -356,6 +358,8 @@ void check_turn_begins(struct sim_checker *c, const struct cau_record *record);
 /* bad_updates.c */
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event);
+void checker_note_cleanup(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *event);
 void checker_note_harm(struct sim_checker *c, const struct sim_world *world);
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event);

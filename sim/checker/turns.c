@@ -140,15 +140,15 @@ static void on_finished(struct sim_checker *c, const struct cau_record *record)
 }
 
 /* A crash did the restart that the node owed: in standby before the order arrived, or while storage
- * held up its drain. */
+ * held up its drain. A marked node passes PostGate in any case. */
 static bool was_restarted_by_a_fault(const struct sim_checker *c, const struct cau_record *record)
 {
     const struct turn_state *turn = &c->turns[record->node];
     if (record->state == CAU_NODE_VERIFYING) {
         return turn->state == CAU_NODE_RESTARTING;
     }
-    return record->state == CAU_NODE_POST_GATE && turn->degraded_at > 0 &&
-           c->nodes[record->node].lost_at > turn->degraded_at;
+    return record->state == CAU_NODE_POST_GATE && !c->nodes[record->node].was_marked &&
+           turn->degraded_at > 0 && c->nodes[record->node].lost_at > turn->degraded_at;
 }
 
 /* Follows the node's attempts. The scan and download that follow each locking are no turn. */

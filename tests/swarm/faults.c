@@ -211,6 +211,17 @@ static struct scenario_coordinator *add_coordinator(struct scenario *s, const st
     return c;
 }
 
+/* A journal has one writer, so it is resumed once. */
+static bool is_resumed(const struct scenario *s, uint32_t coordinator)
+{
+    for (uint32_t i = 0; i < s->coordinator_count; i++) {
+        if (s->coordinators[i].resumes && s->coordinators[i].predecessor == coordinator) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the coordinator that later faults hit. */
 static uint32_t add_successor(struct scenario *s, const struct placed *p, uint32_t before)
 {
@@ -221,7 +232,8 @@ static uint32_t add_successor(struct scenario *s, const struct placed *p, uint32
     }
     struct scenario_coordinator *c = add_coordinator(s, p, start);
     c->options = old->options;
-    if (p->successor == SUCCESSOR_JOURNAL && old->node == CAU_NO_NODE && old->start < p->at) {
+    if (p->successor == SUCCESSOR_JOURNAL && old->node == CAU_NO_NODE && old->start < p->at &&
+        !is_resumed(s, before)) {
         c->resumes = true;
         c->predecessor = before;
         c->site = old->site;
