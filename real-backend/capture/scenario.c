@@ -285,7 +285,7 @@ static void say_bits(struct json_writer *json, const char *key, uint32_t bits)
     json_end(json);
 }
 
-/* A mark that needs a gate or script counts as broken, because only a run calls those. */
+/* A mark that needs a gate or script counts as unproven, because only a run calls those. */
 static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
                      const struct snapshot_node *node)
 {
@@ -306,9 +306,10 @@ static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
         json_put_string(json, "mark_service", mark->service);
     }
     json_put_string(json, "mark_state",
-                    facts.suspects == CAU_SUSPECTS_UNDONE ? "undone"
-                    : repaired                            ? "repaired"
-                                                          : "broken");
+                    facts.suspects == CAU_SUSPECTS_UNDONE    ? "undone"
+                    : repaired                               ? "repaired"
+                    : facts.evidence >= CAU_EVIDENCE_UNTRIED ? "unproven"
+                                                             : "broken");
 }
 
 static void say_node(struct cau_text *text, const struct snapshot *snapshot,

@@ -126,7 +126,7 @@ static const struct scn_table network = {ROWS("network", network_rows, scenario)
 #define NO         UNLESS("false", 0)
 #define IMPAIRMENT UNLESS("\"none\"", IMPAIRED_NONE), .words = &impairment_words
 
-static WORDS(mark_state, "state of a mark", "broken", "repaired", "undone");
+static WORDS(mark_state, "state of a mark", "broken", "repaired", "undone", "unproven");
 static const struct scn_row node_rows[] = {
     NEEDED(scenario_node, name, NAME),
     KEY(scenario_node, site, SITE, NULL),

@@ -78,7 +78,7 @@ enum scenario_impairment {
     SCENARIO_IMPAIRMENTS
 };
 
-enum scenario_mark_state { MARK_BROKEN, MARK_REPAIRED, MARK_UNDONE };
+enum scenario_mark_state { MARK_BROKEN, MARK_REPAIRED, MARK_UNDONE, MARK_UNPROVEN };
 
 struct scenario_node {
     char *name;

@@ -49,4 +49,13 @@ done <<END
 broken still does not work
 undone is still offered
 END
+
+# The fix for a clone instance that the capture omits, and a retry after a cleanup.
+jq '.roles[] += {service: "web", clone: true} | .roles[0].name = "web0" |
+    .updates = [{id: "bad", suspect: true}, {id: "fix", replaces: ["bad"]}] |
+    .nodes[2] += {mark: "ServiceFailed", mark_service: "web"}' s.json >fix.json
+ends 0 plan fix.json --runs 10
+jq '.nodes[2].mark_state = "unproven"' marked.json >unproven.json
+ends 1 plan unproven.json --runs 10
+ends 0 plan unproven.json --runs 10 --retry-suspects
 finish "forecasts of bad updates: $checks checks"

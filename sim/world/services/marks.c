@@ -123,6 +123,19 @@ static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t n
     return replaced && !installed ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
 }
 
+/* A capture omits the clone instance that has failed on a marked node, so it cannot be judged. */
+static bool is_omitted(const struct scenario *s, uint32_t service, uint32_t node)
+{
+    for (uint32_t i = 0; i < s->services[service].role_count; i++) {
+        const struct scenario_role *role = &s->roles[s->services[service].roles[i]];
+
+        if (!role->clone || role->node == node) {
+            return false;
+        }
+    }
+    return s->nodes[node].mark != CAU_WHY_NONE && s->nodes[node].mark_state == MARK_BROKEN;
+}
+
 void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret)
 {
     const struct node *n = &nodes(w)[ret->node];
@@ -132,9 +145,12 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
     ret->mark_checks = n->mark.checks;
     ret->suspects = (uint8_t)state_of_suspects(w, ret->node);
     if (n->as_given) {
-        bool broken = w->scenario->nodes[ret->node].mark_state == MARK_BROKEN;
+        uint8_t state = w->scenario->nodes[ret->node].mark_state;
+        bool broken = state == MARK_BROKEN;
 
-        ret->evidence = broken ? CAU_EVIDENCE_FAILED : CAU_EVIDENCE_GOOD;
+        ret->evidence = broken                   ? CAU_EVIDENCE_FAILED
+                        : state == MARK_UNPROVEN ? CAU_EVIDENCE_UNTRIED
+                                                 : CAU_EVIDENCE_GOOD;
         ret->evidence_service = broken ? n->mark.service : 0;
         return;
     }
@@ -143,6 +159,9 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
         bool failed = n->has_failures && (sim_failures_of(w, ret->node)[i] & START_FAILED);
         struct cau_service row;
 
+        if (!failed && is_omitted(w->scenario, i, ret->node)) {
+            continue;
+        }
         sim_baseline_describe(w, coordinator, i, &row);
         cau_evidence_add_service(ret, &row,
                                  &(struct cau_service_evidence){
