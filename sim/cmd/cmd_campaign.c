@@ -374,7 +374,8 @@ static const struct cau_command command = {
         "identical to that in results.db. Without CELL, it also checks results.csv.\n"
         "columns\tDescribes the columns of results.csv.\n"
         "deciders\tLists the other tools that Caucus can be compared with, and their settings.\n"
-        "report\tRecommends a policy and draws charts; see `caucus campaign report --help`.",
+        "report\tRecommends a policy and draws charts.\n"
+        "--help\tAfter `report`, prints the options of that command.",
     .exit_codes =
         "0 success; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 invalid "
         "plan, scenario, profile or directory; 70 Caucus violated an invariant or crashed, which "

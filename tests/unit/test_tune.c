@@ -267,7 +267,7 @@ static void test_a_fault_may_not_cost_a_service(void)
         "\"promotable\": true, \"promoted\": true}, {\"name\": \"b\", \"service\": \"db\", "
         "\"node\": \"node2\", \"promotable\": true}], " UPDATE;
     CU_ASSERT_TRUE(is_message(new_loss(pair, "policy.exclude=node1,node2", "policy.exclude=node1"),
-                              "db is down"));
+                              "db is still down"));
 }
 
 /* ---- the search ---- */
