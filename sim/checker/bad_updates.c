@@ -24,8 +24,11 @@ void checker_note_cleanup(struct sim_checker *c, const struct sim_world *world,
     uint8_t mark = actual_node(world, event->node).mark;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         struct known_harm *harm = &c->harms[u];
-        harm->erased |= harm->node == 1 + event->node && !harm->freed && !harm->undone &&
-                        (mark == CAU_WHY_NONE || mark == CAU_WHY_UNCHECKED);
+        if (harm->node == 1 + event->node && !harm->freed && !harm->undone &&
+            (mark == CAU_WHY_NONE || mark == CAU_WHY_UNCHECKED) &&
+            !violates_unless(c, RULE_S63, true, EXEMPT_ERASED_FAILURE)) {
+            harm->node = 0; /* until it breaks another node */
+        }
     }
 }
 
@@ -73,13 +76,10 @@ static bool is_known_to(const struct sim_checker *c, uint32_t coordinator, uint3
            !cau_guid_equal(c->harms[update].run, c->coordinators[coordinator].run);
 }
 
-/* Has the cluster no trace of the harm, or of its cause? */
-static enum sim_exemption exempt_if_untraceable(const struct sim_checker *c, uint32_t update)
+/* After a rollback: did another run install the update than the one that found its harm? */
+static enum sim_exemption exempt_if_earlier(const struct sim_checker *c, uint32_t update)
 {
     const struct known_harm *harm = &c->harms[update];
-    if (harm->erased) {
-        return EXEMPT_ERASED_FAILURE;
-    }
     return exempt_if(c->any_undone && harm->node != 0 && harm->installer != 0 && !harm->undone &&
                          !cau_guid_equal(c->coordinators[harm->installer - 1].run, harm->run),
                      EXEMPT_EARLIER_CAUSE);
@@ -102,7 +102,7 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     } else if (violates_unless(c, RULE_S62,
                                is_known_to(c, event->coordinator, event->value) &&
                                    c->coordinators[event->coordinator].epoch >= c->epoch,
-                               exempt_if_untraceable(c, event->value))) {
+                               exempt_if_earlier(c, event->value))) {
         checker_violation(c, event->at, "S62: %s gets the update %s, which is known to be bad",
                           node_name(c, event->node), c->scenario->updates[event->value].id);
     }
@@ -115,7 +115,7 @@ void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint
         if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
             is_known_to(c, claim->coordinator, u) &&
             violates_unless(c, RULE_S63, sim_world_update_harms(world, node, u),
-                            exempt_if_untraceable(c, u))) {
+                            exempt_if_earlier(c, u))) {
             checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",
                               node_name(c, node), c->scenario->updates[u].id);
         }

@@ -42,8 +42,7 @@ struct known_harm {
     uint32_t node;      /* 1 + the node, or 0: nothing is known */
     uint32_t installer; /* 1 + the coordinator that installed it first, or 0 */
     bool undone;
-    bool freed;  /* that run has freed its lock, so it could store its marks */
-    bool erased; /* it could not, and the node's failures were cleaned up */
+    bool freed; /* that run has freed its lock, so it could store its marks */
 };
 
 /* What one coordinator has reported of one node. */
