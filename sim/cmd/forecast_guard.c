@@ -122,7 +122,7 @@ void forecast_output_downtime(struct output *out, const struct forecast_answer *
     append_names(
         &text, "", &restarted,
         ": also on nodes that stay in service, because of an order constraint or a clone without "
-        "interleave");
+        "interleave, or after a failed move");
     output_field(out, "Restarts", "%s", text.data);
 }
 

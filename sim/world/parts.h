@@ -184,6 +184,7 @@ bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, ui
 bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);
 void sim_failures_clear(struct sim_world *w, uint32_t node);
 void sim_failures_clean_up(struct sim_world *w, uint32_t node); /* likewise, while it runs */
+bool sim_service_is_broken_on(const struct sim_world *w, uint32_t service, uint32_t node);
 
 /* promotion.c */
 void sim_promotion_init(struct sim_world *w);

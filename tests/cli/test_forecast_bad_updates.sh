@@ -55,6 +55,14 @@ jq '.roles[] += {service: "web", clone: true} | .roles[0].name = "web0" |
     .updates = [{id: "bad", suspect: true}, {id: "fix", replaces: ["bad"]}] |
     .nodes[2] += {mark: "ServiceFailed", mark_service: "web"}' s.json >fix.json
 ends 0 plan fix.json --runs 10
+has out '^Assumed'
+for change in 'del(.updates[1].replaces)' '.updates[1].breaks = ["web"]'; do
+    jq "$change" fix.json >no-fix.json
+    ends 1 plan no-fix.json --runs 10
+    has out 'not shown to work'
+done
+jq '.coordinators = [{name: "update"}, {name: "undo", start: "2h", policy: {rollback: true}}]' s.json >undo.json
+ends 1 plan undo.json --runs 10
 jq '.nodes[2].mark_state = "unproven"' marked.json >unproven.json
 ends 1 plan unproven.json --runs 10
 ends 0 plan unproven.json --runs 10 --retry-suspects

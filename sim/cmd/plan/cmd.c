@@ -132,6 +132,13 @@ static void add_simulated_obstacles(struct plan *plan)
                       scenario->services[i].name);
         }
     }
+    for (uint32_t i = 1; i < scenario->coordinator_count; i++) {
+        if (scenario->coordinators[i].options.policy.rollback) {
+            strv_add_once(
+                &plan->obstacles,
+                "the scenario rolls the updates back; rehearse that with `caucus simulate`");
+        }
+    }
     if (plan->worst.defect) {
         strv_add(&plan->obstacles,
                  "a simulated fault reveals a bug in Caucus; `caucus verify` has the details");

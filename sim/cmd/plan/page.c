@@ -78,8 +78,6 @@ static void output_decision(struct output *out, const struct plan *plan)
     JSON_FOR_EACH (finding, plan->findings) {
         if (streq(json_get_string(finding, "Rule", ""), "marks")) {
             output_field(out, "Marked", "%s", json_get_string(finding, "Message", ""));
-            output_field(out, "Assumed",
-                         "newer versions cure a marked node; if not, the run stops there");
             break; /* the table of findings has the others */
         }
     }

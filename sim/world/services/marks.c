@@ -123,9 +123,17 @@ static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t n
     return replaced && !installed ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
 }
 
-/* A capture omits the clone instance that has failed on a marked node, so it cannot be judged. */
-static bool is_omitted(const struct scenario *s, uint32_t service, uint32_t node)
+/* A capture omits the clone instance that has failed on a marked node. It is assumed to work once
+ * all suspects are replaced, unless the scenario says that it does not. */
+static bool is_assumed_cured(const struct sim_world *w, uint32_t service, uint32_t node)
 {
+    const struct scenario *s = w->scenario;
+
+    for (uint32_t u = 0; u < s->update_count; u++) {
+        if (s->updates[u].suspect && !(sim_have_of(w, node)[u] & HAVE_REPLACED)) {
+            return false;
+        }
+    }
     for (uint32_t i = 0; i < s->services[service].role_count; i++) {
         const struct scenario_role *role = &s->roles[s->services[service].roles[i]];
 
@@ -133,7 +141,7 @@ static bool is_omitted(const struct scenario *s, uint32_t service, uint32_t node
             return false;
         }
     }
-    return s->nodes[node].mark != CAU_WHY_NONE && s->nodes[node].mark_state == MARK_BROKEN;
+    return s->nodes[node].mark != CAU_WHY_NONE && !sim_service_is_broken_on(w, service, node);
 }
 
 void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret)
@@ -159,7 +167,7 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
         bool failed = n->has_failures && (sim_failures_of(w, ret->node)[i] & START_FAILED);
         struct cau_service row;
 
-        if (!failed && is_omitted(w->scenario, i, ret->node)) {
+        if (!failed && is_assumed_cured(w, i, ret->node)) {
             continue;
         }
         sim_baseline_describe(w, coordinator, i, &row);

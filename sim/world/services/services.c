@@ -145,7 +145,7 @@ bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, ui
 
 /* ---- failed starts ---- */
 
-static bool is_broken_on(const struct sim_world *w, uint32_t service, uint32_t node)
+bool sim_service_is_broken_on(const struct sim_world *w, uint32_t service, uint32_t node)
 {
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         const struct scenario_update *update = &w->scenario->updates[u];
@@ -163,8 +163,8 @@ bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    if (!w->starts_can_fail ||
-        !((roles(w)[role].replaced && !s->rejoins) || is_broken_on(w, s->service, node))) {
+    if (!w->starts_can_fail || !((roles(w)[role].replaced && !s->rejoins) ||
+                                 sim_service_is_broken_on(w, s->service, node))) {
         return false;
     }
     sim_failures_of(w, node)[s->service] |= START_FAILED;
