@@ -81,6 +81,13 @@ static void output_decision(struct output *out, const struct plan *plan)
             break; /* the table of findings has the others */
         }
     }
+    for (uint32_t i = 0; ready && i < plan->question.scenario->node_count; i++) {
+        if (plan->question.scenario->nodes[i].mark != CAU_WHY_NONE) {
+            output_field(out, "Assumed",
+                         "marked nodes work with these updates; if not, the run stops there");
+            break;
+        }
+    }
     CAU_TEXT(marks);
     JSON_FOR_EACH (mark, json_get(plan->json, "OverriddenMarks")) {
         cau_text_item(&marks, ", ", "%s", mark->valuestring);
