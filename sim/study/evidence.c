@@ -23,10 +23,23 @@ bool sim_lacks_rates(const struct scenario *scenario)
     return scenario->captured && !sim_can_lose_votes(scenario);
 }
 
+bool sim_has_later_rollback(const struct scenario *scenario)
+{
+    for (uint32_t i = 1; i < scenario->coordinator_count; i++) {
+        if (scenario->coordinators[i].options.policy.rollback) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_evidence evidence)
 {
     if (!evidence.took_node_out) {
         return SIM_MISSING_RUN;
+    }
+    if (sim_has_later_rollback(scenario)) {
+        return SIM_MISSING_UPDATE;
     }
     if (evidence.needs_rates && sim_lacks_rates(scenario)) {
         return SIM_MISSING_RATES;
@@ -98,6 +111,10 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
     case SIM_MISSING_RUN:
         what = xstrdup("a run that takes a node out of service; this one takes none");
         command = xasprintf("caucus %s %s", subject.live ? "check" : "simulate", name.data);
+        break;
+    case SIM_MISSING_UPDATE:
+        what = xstrdup("the outcome of the update, because a rollback follows it");
+        command = xasprintf("caucus simulate %s", name.data);
         break;
     case SIM_MISSING_RATES:
         what = xstrdup("failure rates, which a capture does not have. Add yours to its \"faults\", "

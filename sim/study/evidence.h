@@ -8,6 +8,7 @@
 enum sim_missing {
     SIM_MISSING_NOTHING,
     SIM_MISSING_RUN,        /* no node was taken out of service */
+    SIM_MISSING_UPDATE,     /* see sim_has_later_rollback */
     SIM_MISSING_RATES,      /* see sim_lacks_rates */
     SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
     SIM_MISSING_VOTES,      /* captured without a corosync.conf */
@@ -27,6 +28,9 @@ bool sim_can_lose_votes(const struct scenario *scenario);
 
 /* Is it a captured cluster in which none does? */
 bool sim_lacks_rates(const struct scenario *scenario);
+
+/* A study reports the outcome of the last run. Does a rollback hide that of the first? */
+bool sim_has_later_rollback(const struct scenario *scenario);
 
 /* What the simulations behind one verdict have seen, and what that verdict depends on. */
 struct sim_evidence {

@@ -63,6 +63,8 @@ for change in 'del(.updates[1].replaces)' '.updates[1].breaks = ["web"]'; do
 done
 jq '.coordinators = [{name: "update"}, {name: "undo", start: "2h", policy: {rollback: true}}]' s.json >undo.json
 ends 1 plan undo.json --runs 10
+ends 1 forecast undo.json --runs 100 --require 'P(failed)<10%'
+has out INCONCLUSIVE
 jq '.nodes[2].mark_state = "unproven"' marked.json >unproven.json
 ends 1 plan unproven.json --runs 10
 ends 0 plan unproven.json --runs 10 --retry-suspects

@@ -132,12 +132,9 @@ static void add_simulated_obstacles(struct plan *plan)
                       scenario->services[i].name);
         }
     }
-    for (uint32_t i = 1; i < scenario->coordinator_count; i++) {
-        if (scenario->coordinators[i].options.policy.rollback) {
-            strv_add_once(
-                &plan->obstacles,
-                "the scenario rolls the updates back; rehearse that with `caucus simulate`");
-        }
+    if (sim_has_later_rollback(scenario)) {
+        strv_add(&plan->obstacles,
+                 "the scenario rolls the updates back; rehearse that with `caucus simulate`");
     }
     if (plan->worst.defect) {
         strv_add(&plan->obstacles,
