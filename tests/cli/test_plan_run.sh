@@ -65,6 +65,7 @@ wait "$coordinator" || :
 touch "$tmp/go"
 coordinate root@n2 --take-over --force --out "$tmp/second"
 exits 0
+has_logged 'requirements are not checked again'
 all_have app=2
 has_logged 'not approved: lib=5'
 digest=$(jq -r .Digest "$plan/plan.json")

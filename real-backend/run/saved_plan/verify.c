@@ -54,6 +54,8 @@ static int verify_updates_and_placement(struct run *run, const struct real_answe
     const cJSON *plan = run->request->plan.json;
     RUN_CAPTURED captured = {0};
     if (saved_plan_must_wind_up(run, answer)) {
+        run_say(run->request, "warning: the plan's versions and requirements are not checked "
+                              "again, because a node is being updated or the run is stopping");
         return 0; /* a node that installs or restarts cannot be scanned */
     }
     run_capture(&captured, run, saved_plan_options(run), answer);
