@@ -88,6 +88,7 @@ const char *cau_check(const struct cau_plan *plan)
     return check_policy(plan);
 }
 
+/* Both operands must be 0 or 1, and both are evaluated. */
 #define IMPLIES(a, b) ((a) <= (b))
 
 static void check_rare_flags(const struct cau_core *core, const struct cau_node *node)

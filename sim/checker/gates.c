@@ -16,7 +16,8 @@ void check_gates_before(struct sim_checker *c, const struct sim_world *world,
 {
     const struct cau_policy *policy = policy_of(c, event->coordinator);
     const struct turn_state *turn = &c->turns[event->node];
-    sim_nsec since = turn->worked ? turn->worked_at : c->run.began_at - MS; /* rounded up */
+    /* The core rounds the run's start up to a millisecond. */
+    sim_nsec since = turn->worked ? turn->worked_at : c->run.began_at - MS;
     if (policy->gates &&
         violates(c, RULE_S23, !has_passed(world, event->node, SIM_GATE_BEFORE, since))) {
         checker_violation(c, event->at, "S23: work on %s begins although the gates have not opened",

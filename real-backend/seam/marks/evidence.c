@@ -6,8 +6,8 @@
 #include "real-backend/seam/marks/marks.h"
 #include "real-backend/seam/snapshot_xml.h"
 
-#define PROMOTED_SINCE                                                                             \
-    3011000u /* from this feature set on, crm_resource has --promoted for certain */
+/* From this feature set on, crm_resource has --promoted. */
+#define PROMOTED_SINCE 3011000u
 
 static void add_service(const struct guard *guard, const struct mark *mark, uint32_t index,
                         struct cau_node_facts *facts)
