@@ -6,7 +6,8 @@
 mkfifo "$tmp/port" "$tmp/ended" "$tmp/go"
 python3 tests/cli/receiver.py "$tmp/port" "$tmp/posted" &
 receiver=$!
-trap 'kill $receiver; rm -rf "$tmp"' EXIT
+# A delivery that still hangs logs its failure below $tmp, so the directory is renamed before it is removed.
+trap 'mv "$tmp" "$tmp.ended"; kill $receiver; rm -rf "$tmp.ended"' EXIT
 read -r port <"$tmp/port"
 for kind in good bad hangs; do
     printf '\357\273\277http://127.0.0.1:%s/%s/s3cret \r\nAuthorization: Bearer s3cret\r\n' "$port" $kind >"$tmp/$kind"
