@@ -92,13 +92,15 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
         return;
     }
     bool due = had_last_try(c, node);
-    bool behind_canary = false;
+    bool behind_trial = false;
     for (uint32_t n = 0; rests && !due && n < c->scenario->node_count; n++) {
         due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
-        behind_canary |= c->turns[n].canary && !c->turns[n].finished && !c->turns[node].canary &&
-                         c->run.worked == run_options(c)->policy.canary;
+        behind_trial |= c->turns[n].canary && !c->turns[n].finished && !c->turns[node].canary &&
+                        c->run.worked == run_options(c)->policy.canary;
+        behind_trial |= n != node && c->nodes[n].was_marked && c->turns[n].answered != CAU_NEVER &&
+                        c->turns[n].answered >= c->turns[node].answered;
     }
-    if (violates_unless(c, RULE_S20, !due, exempt_if(behind_canary, EXEMPT_BEHIND_CANARY))) {
+    if (violates_unless(c, RULE_S20, !due, exempt_if(behind_trial, EXEMPT_BEHIND_TRIAL))) {
         checker_violation(c, c->now, "S20: %s was not asked again while it had time",
                           node_name(c, node));
     }
