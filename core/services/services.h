@@ -142,11 +142,12 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
 struct cau_drain_verdict {
     enum cau_reason why;
     uint32_t service; /* the backend's index */
+    /* It needs another, promotable service, or a node attribute that an agent may change. */
+    bool follows_replica;
 };
 
 /* Keeps the objection that best explains the refusal. The verdict starts as all zero. */
-void cau_drain_verdict_add(struct cau_drain_verdict *verdict, enum cau_reason why,
-                           uint32_t service);
+void cau_drain_verdict_add(struct cau_drain_verdict *verdict, struct cau_drain_verdict objection);
 
 /* ---- note.c: when a drain begins ---- */
 

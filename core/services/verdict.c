@@ -52,24 +52,29 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
     return promotion != CAU_WHY_NONE ? promotion : budget;
 }
 
-/* An address stops because its database has no primary, so the database's reasons rank higher. */
-static size_t precedence(enum cau_reason why)
+static size_t precedence(const struct cau_drain_verdict *objection)
 {
-    static const enum cau_reason rising[] = {
-        CAU_WHY_NONE,           CAU_WHY_LAST_SPARE,         CAU_WHY_SERVICE_WOULD_STOP,
-        CAU_WHY_REPLICA_BEHIND, CAU_WHY_NOTHING_TO_PROMOTE, CAU_WHY_TOO_FEW_INSTANCES,
-        CAU_WHY_ROLE_FIXED};
+    static const enum cau_reason rising[] = {CAU_WHY_NONE,
+                                             CAU_WHY_LAST_SPARE,
+                                             CAU_WHY_REPLICA_BEHIND,
+                                             CAU_WHY_NOTHING_TO_PROMOTE,
+                                             CAU_WHY_SERVICE_WOULD_STOP,
+                                             CAU_WHY_TOO_FEW_INSTANCES,
+                                             CAU_WHY_ROLE_FIXED};
+    /* An address may stop only because its database has no primary yet. It then ranks just below
+     * the reasons for which a replica is waited for. */
+    bool follows = objection->why == CAU_WHY_SERVICE_WOULD_STOP && objection->follows_replica;
     size_t rank = 0;
-    while (rising[rank] != why) {
+    while (rising[rank] != (follows ? CAU_WHY_LAST_SPARE : objection->why)) {
         rank++;
         assert(rank < sizeof rising / sizeof *rising);
     }
-    return rank;
+    return 2 * rank + follows;
 }
 
-void cau_drain_verdict_add(struct cau_drain_verdict *verdict, enum cau_reason why, uint32_t service)
+void cau_drain_verdict_add(struct cau_drain_verdict *verdict, struct cau_drain_verdict objection)
 {
-    if (precedence(why) > precedence(verdict->why)) {
-        *verdict = (struct cau_drain_verdict){why, service};
+    if (precedence(&objection) > precedence(verdict)) {
+        *verdict = objection;
     }
 }

@@ -44,6 +44,7 @@ struct guard_note {
 enum guard_mark {
     GUARD_STOPPED = 1,  /* an administrator stopped or demoted it, or what it needs */
     GUARD_ELECTING = 2, /* it awaits a late election, its own or that of what it needs */
+    GUARD_FOLLOWER = 4, /* cau_drain_verdict.follows_replica */
 };
 
 /* One snapshot, prepared for the questions below. It borrows the rules and the snapshot. */

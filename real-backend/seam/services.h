@@ -129,6 +129,9 @@ const struct service *services_find(const struct services *services, const char 
 /* Is `name` the service's own, or that of its primitive, group, clone or bundle? */
 bool service_is_named(const struct service *service, const char *name);
 
+/* Does a location rule on a node attribute decide where it may run? */
+bool services_placed_by_attribute(const struct services *services, const struct service *service);
+
 /* All zero for NULL. */
 struct service_counts service_count(const struct service *service);
 

@@ -105,15 +105,22 @@ static void test_objections(void)
 
 static void test_precedence(void)
 {
-    static const enum cau_reason rising[] = {ALLOWED, WOULD_STOP, BEHIND, NO_REPLICA,
-                                             CAU_WHY_ROLE_FIXED};
+    static const struct cau_drain_verdict rising[] = {{ALLOWED, 0, false},
+                                                      {CAU_WHY_LAST_SPARE, 1, false},
+                                                      {WOULD_STOP, 2, true},
+                                                      {BEHIND, 3, true},
+                                                      {NO_REPLICA, 4, false},
+                                                      {WOULD_STOP, 5, false},
+                                                      {CAU_WHY_TOO_FEW_INSTANCES, 6, true},
+                                                      {CAU_WHY_ROLE_FIXED, 7, false}};
     for (size_t a = 0; a < COUNT(rising); a++) {
         for (size_t b = 0; b < COUNT(rising); b++) {
-            struct cau_drain_verdict verdict = {0};
-            cau_drain_verdict_add(&verdict, rising[a], 0);
-            cau_drain_verdict_add(&verdict, rising[b], 1);
-            CU_ASSERT_EQUAL(verdict.why, rising[b > a ? b : a]);
-            CU_ASSERT_EQUAL(verdict.service, b > a);
+            struct cau_drain_verdict verdict = {0}, second = rising[b];
+            second.service += 10;
+            cau_drain_verdict_add(&verdict, rising[a]);
+            cau_drain_verdict_add(&verdict, second);
+            CU_ASSERT_EQUAL(verdict.why, rising[b > a ? b : a].why);
+            CU_ASSERT_EQUAL(verdict.service, b > a ? b + 10 : a);
         }
     }
 }

@@ -42,7 +42,7 @@
 
 struct cluster {
     const char *now, *planned; /* resources; planned is as now unless given */
-    const char *config, *status, *guests;
+    const char *config, *status, *guests, *bans;
     const char *notes[3]; /* without the run */
     bool out[3], dead[3];
 };
@@ -82,8 +82,9 @@ static void load(struct cluster c)
     CAU_OWNED char *cib = xasprintf(
         "<cib><configuration><nodes>%s</nodes>%s</configuration><status>%s</status></cib>",
         nodes.data, wire_text(c.config), wire_text(c.status));
-    CAU_OWNED char *mon = xasprintf("<r><nodes>%s%s</nodes><resources>%s</resources></r>",
-                                    states.data, wire_text(c.guests), c.now);
+    CAU_OWNED char *mon =
+        xasprintf("<r><nodes>%s%s</nodes><resources>%s</resources><bans>%s</bans></r>", states.data,
+                  wire_text(c.guests), c.now, wire_text(c.bans));
     CAU_OWNED char *planned = what_if_xml(c.planned != NULL ? c.planned : c.now);
     unload();
     const struct wire_cluster texts = {.cib = cib, .mon = mon, .simulate = planned};
@@ -264,8 +265,15 @@ static void test_promotions(void)
     escape(&options.elects_late, &options.elects_late_count, names);
     CU_ASSERT(verdict_is(unelected, CAU_WHY_NONE, NULL));
     CU_ASSERT(verdict_is(RUNS("ip", "n2") DB(STOPPED("db", "")), CAU_WHY_SERVICE_WOULD_STOP, "db"));
+    c.config = "<constraints><rsc_location id='l' rsc='ip'><rule id='r' score='-INFINITY'>"
+               "<expression attribute='db-status' "
+               "operation='not_defined'/></rule></rsc_location></constraints>";
+    c.bans = "<ban id='r' resource='ip' node='n2'/>";
+    load(c); /* the agent may yet set the attribute */
+    CU_ASSERT(verdict_is(unelected, CAU_WHY_NOTHING_TO_PROMOTE, "db"));
     c.config = NULL; /* the address stops for a reason of its own */
     load(c);
+    CU_ASSERT(verdict_is(unelected, CAU_WHY_SERVICE_WOULD_STOP, "ip"));
     escape(&options.elects_late, &options.elects_late_count, names);
     CU_ASSERT(verdict_is(unelected, CAU_WHY_SERVICE_WOULD_STOP, "ip"));
     c.status = SCORE("n2", "5"); /* a constraint forbids it: waiting does not help */

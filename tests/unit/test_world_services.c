@@ -89,7 +89,7 @@ static void test_catching_up(void)
         database(SEC(100), probed);
         rig_begin(&rig, 1);
         drain(1);
-        CU_ASSERT(is_refused(0, CAU_WHY_SERVICE_WOULD_STOP, 0));
+        CU_ASSERT(is_refused(0, CAU_WHY_SERVICE_WOULD_STOP, 1));
         act(CAU_ACT_RESUME, 1, CAU_FAILBACK_LATER, 5);
         CU_ASSERT(is_refused(0, CAU_WHY_NOTHING_TO_PROMOTE, 1));
         wait_for(10);

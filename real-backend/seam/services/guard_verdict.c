@@ -18,7 +18,7 @@ struct trial {
     const struct guard *guard;
     const struct snapshot_node *node;
     const struct services *after;
-    uint8_t *marks; /* GUARD_ELECTING, as it would be after the drain */
+    uint8_t *marks; /* GUARD_FOLLOWER, and GUARD_ELECTING as it would be after the drain */
 };
 
 bool guard_is_single(const struct snapshot *snapshot)
@@ -107,6 +107,23 @@ static void mark_elections(const struct trial *trial)
         struct cau_counts after = guard_count_in(trial->after, &services->list[i]);
         if (cau_service_awaits_election(&trial->guard->rows[i], &after)) {
             guard_mark_with_dependents(services, i, trial->marks, GUARD_ELECTING);
+        }
+    }
+}
+
+/* Marks the services that may find a node once a replica has caught up. */
+static void mark_followers(const struct trial *trial)
+{
+    const struct services *services = &trial->guard->snapshot->services;
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service *service = &services->list[i];
+        if (objection(trial, i) == CAU_WHY_SERVICE_WOULD_STOP &&
+            services_placed_by_attribute(services, service)) {
+            guard_mark_with_dependents(services, i, trial->marks, GUARD_FOLLOWER);
+        } else if (service->promotable) {
+            uint8_t own = trial->marks[i];
+            guard_mark_with_dependents(services, i, trial->marks, GUARD_FOLLOWER);
+            trial->marks[i] = own;
         }
     }
 }
@@ -311,9 +328,12 @@ struct guard_verdict guard_judge(const struct guard *guard, const struct snapsho
     CAU_OWNED uint8_t *marks = xcalloc(services->count + 1, sizeof *marks);
     struct trial trial = {guard, node, guard_is_single(guard->snapshot) ? NULL : after, marks};
     mark_elections(&trial);
+    mark_followers(&trial);
     struct cau_drain_verdict verdict = {0};
     for (uint32_t i = 0; i < services->count; i++) {
-        cau_drain_verdict_add(&verdict, objection(&trial, i), i);
+        bool follows = (marks[i] & GUARD_FOLLOWER) != 0;
+        cau_drain_verdict_add(&verdict,
+                              (struct cau_drain_verdict){objection(&trial, i), i, follows});
     }
     if (verdict.why == CAU_WHY_NONE) {
         return (struct guard_verdict){0};

@@ -137,6 +137,18 @@ static bool applies_to(const struct services *services, const struct service_obs
            (member != NULL && strcmp(member->parent, service->parent) == 0);
 }
 
+bool services_placed_by_attribute(const struct services *services, const struct service *service)
+{
+    for (uint32_t i = 0; i < services->obstacle_count; i++) {
+        const struct service_obstacle *obstacle = &services->obstacles[i];
+        if (*obstacle->resource != '\0' && *obstacle->attributes != '\0' &&
+            applies_to(services, obstacle, service)) {
+            return true;
+        }
+    }
+    return service->follows_attribute;
+}
+
 bool services_append_obstacles(const struct services *services, const struct service *service,
                                const char *host, struct cau_text *text)
 {

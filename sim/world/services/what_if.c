@@ -197,7 +197,13 @@ static void judge(struct sim_world *w, uint32_t coordinator, const struct questi
     drain.fixed = w->has_unmanaged && sim_fixed_service(w, q->out) == service;
     drain.electing = w->has_replicas && !cau_service_is_up(&row, &drain.after) &&
                      would_elect(w, coordinator, q, service);
-    cau_drain_verdict_add(verdict, cau_drain_objection(&row, &drain), service);
+    enum cau_reason why = cau_drain_objection(&row, &drain);
+
+    if (why != CAU_WHY_NONE) {
+        bool follows = sim_role_followed(w, w->scenario->services[service].roles[0]) != NONE;
+
+        cau_drain_verdict_add(verdict, (struct cau_drain_verdict){why, service, follows});
+    }
 }
 
 enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint32_t node,
