@@ -97,7 +97,7 @@ publish
 upgrade 0
 mv "$root/var/lib/dpkg/info/linux-image-9.9.list" "$root/srv/"
 backward Scan 0
-refuses "so does a kernel whose files are not known" "may be the running kernel"
+fails "so does a kernel whose files are not known" "may be the running kernel"
 mv "$root/srv/linux-image-9.9.list" "$root/var/lib/dpkg/info/"
 
 pending unkept

@@ -31,6 +31,16 @@ while_failing() { # PROGRAM PATTERN COMMAND...
     rm "$shim"
 }
 
+while_unreadable() { # FILE COMMAND...
+    hidden=$1
+    shift
+    mv "$hidden" "$BOX/hidden"
+    mkdir "$hidden"
+    "$@"
+    rmdir "$hidden"
+    mv "$BOX/hidden" "$hidden"
+}
+
 cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     withdraw
     conffile=one needs='libold, common' build app 1
@@ -61,6 +71,13 @@ cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     backward Scan 1
     refuses "a damaged file is refused" "common.* is damaged"
     mv "$BOX/file" "$file"
+    for unreadable in "$file"* "$(store 1)/record.json"; do
+        [ -f "$unreadable" ] || continue
+        while_unreadable "$unreadable" backward Scan 1
+        fails "a read error in ${unreadable##*/} can be retried" "cannot read"
+    done
+    while_failing "$(echo "$manager" | sed s/apt/apt-get/)" '*' backward Scan 1
+    fails "and so can a failed dry run" "exit code 2"
 
     mv "$root/srv/$repository_name" "$root/srv/gone"
     backward Scan 1
@@ -87,6 +104,12 @@ cases_of_undo() { # COMMAND: what happens to the old versions in the repository
     by_hand later 1
     backward Scan 2
     refuses "so is a rollback that would take another package with it" "later"
+    newer='app >= 3'
+    [ "$manager" != apt ] || newer='app (>= 3)'
+    needs=$newer build later 2
+    by_hand later 2
+    backward Scan 2
+    refuses "or break its dependencies" "later"
 }
 
 scan_approved() { # NAME=VERSION...
@@ -128,7 +151,7 @@ cases_of_rpm_undo() {
     publish
     upgrade 3
     while_failing rpm '*--list* | */lib/modules/*' backward Scan 3
-    refuses "a kernel whose files are not known stays" "may be the running kernel"
+    fails "a kernel whose files are not known stays" "may be the running kernel"
     while_failing rpm '*" -a"' backward Scan 3
     fails "a failed query is not an empty list" "cannot read its database"
     touch "$root/srv/fail"

@@ -114,11 +114,13 @@ bool apt_inventory_save(const struct apt_package *package, const char *deb)
     return cau_file_replace(path, 0600, text.data, text.size) == 0;
 }
 
-char *apt_inventory_check(const char *deb)
+char *apt_inventory_check(const char *deb, bool *ret_unreadable)
 {
     STRV saved = {0};
     if (!read_inventory(deb, KIND_CONFFILE, &saved)) {
-        return xasprintf("%s.files is missing", deb);
+        CAU_OWNED char *path = xasprintf("%s.files", deb);
+        *ret_unreadable = !is_absent(path);
+        return xasprintf(*ret_unreadable ? "cannot read %s" : "%s is missing", path);
     }
     for (uint32_t i = 0; i < saved.count; i++) {
         CAU_OWNED char *copy = xasprintf("%s.conffiles%s", deb, saved.list[i]);

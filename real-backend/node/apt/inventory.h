@@ -20,8 +20,9 @@ bool apt_list_files(const struct apt_package *package, struct strv *ret);
 /* Lists the files of an installed package, and copies its conffiles. */
 bool apt_inventory_save(const struct apt_package *package, const char *deb);
 
-/* Returns NULL if the inventory and its copies are there, or else a malloc'd message. */
-char *apt_inventory_check(const char *deb);
+/* Returns NULL if the inventory and its copies are there, or else a malloc'd message. Sets
+ * *ret_unreadable if it exists but cannot be read. */
+char *apt_inventory_check(const char *deb, bool *ret_unreadable);
 
 /* Copies back the conffiles that an update has moved or removed. `package` is dpkg's current entry,
  * or NULL. Returns NULL or a malloc'd message. */

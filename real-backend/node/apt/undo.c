@@ -247,21 +247,30 @@ static void run_transaction(struct node_tool *ret, const struct apt_work *work,
     apt_call(ret, &argv, work->options, NULL, NULL);
 }
 
+/* apt-get has one exit code for all errors. The second text is about held and essential packages.
+ */
+static bool is_rejection(const struct node_tool *tool)
+{
+    return strstr(tool->output, "have unmet dependencies") != NULL ||
+           strstr(tool->errors, "-y was used without") != NULL;
+}
+
 static char *simulate(void *context, const struct undo_plan *plan, struct strv *installs,
-                      struct strv *removals)
+                      struct strv *removals, bool *ret_retryable)
 {
     const struct apt_work *work = context;
     CAU_AT_END(apt_changes_done) struct apt_changes changes = {0};
     NODE_TOOL tool = {0};
     for (uint32_t i = 0; i < plan->restore.count; i++) {
         CAU_OWNED char *path = undo_file(&plan->record, &plan->restore.items[i]);
-        char *why = apt_inventory_check(path);
+        char *why = apt_inventory_check(path, ret_retryable);
         if (why != NULL) {
             return why;
         }
     }
     run_transaction(&tool, work, plan, "-s install");
     if (tool.status != 0) {
+        *ret_retryable = !is_rejection(&tool);
         return apt_sentence("apt-get -s install", &tool);
     }
     apt_parse_simulation(&changes, tool.output);

@@ -335,6 +335,7 @@ static bool restore(struct rpm_task *task, const struct rpm_restore *transaction
          &more);
     if (ret != NULL) {
         read_table(ret, task->output.data);
+        ret->rejected = strstr(task->errors, " Problem") != NULL;
     }
     bool ok = ret != NULL ? ret->changes.count + ret->removed.count > 0
                           : strstr(task->output.data, "\nComplete!") != NULL;

@@ -4,13 +4,14 @@
 
 #include <errno.h>
 #include <sys/utsname.h>
+#include <unistd.h>
 
 struct rollback {
     const struct undo *undo;
     struct undo_plan plan;
     struct undo_list installed;
-    struct strv ids; /* of plan.restore, then of plan.remove */
-    bool unlisted;   /* the installed packages could not be listed */
+    struct strv ids;   /* of plan.restore, then of plan.remove */
+    bool query_failed; /* the error is not a refusal, and `ids` may be incomplete */
 };
 
 static void clear_difference(struct rollback *rollback)
@@ -28,7 +29,7 @@ static char *find_difference(struct rollback *rollback)
     const struct undo_list *before = &plan->record.before, *installed = &rollback->installed;
     clear_difference(rollback);
     char *why = rollback->undo->manager->list(rollback->undo->context, &rollback->installed);
-    rollback->unlisted = why != NULL;
+    rollback->query_failed = why != NULL;
     if (why != NULL) {
         return why;
     }
@@ -81,7 +82,7 @@ static char *check_unchanged(const struct rollback *rollback)
     return NULL;
 }
 
-static char *check_restorable(const struct rollback *rollback, const struct undo_package *old)
+static char *check_restorable(struct rollback *rollback, const struct undo_package *old)
 {
     const struct undo *undo = rollback->undo;
     const struct undo_package *now = undo_find(&rollback->installed, old->name, NULL);
@@ -89,6 +90,10 @@ static char *check_restorable(const struct rollback *rollback, const struct undo
         return xasprintf("the package file of %s %s was not kept", old->name, old->version);
     }
     CAU_OWNED char *path = undo_file(&rollback->plan.record, old), *digest = undo_digest(path);
+    if (digest == NULL && (access(path, F_OK) == 0 || errno != ENOENT)) {
+        rollback->query_failed = true;
+        return xasprintf("cannot read %s", path);
+    }
     if (!streq(digest, old->digest)) {
         return xasprintf("%s is %s", path, digest == NULL ? "missing" : "damaged");
     }
@@ -113,11 +118,12 @@ static char *check_subset(const struct strv *ids, const struct strv *allowed, co
     return others.count == 0 ? NULL : xasprintf("%s %s", message, names);
 }
 
-static char *check_transaction(const struct rollback *rollback)
+static char *check_transaction(struct rollback *rollback)
 {
     const struct undo *undo = rollback->undo;
     STRV ids = {0}, removals = {0};
-    char *why = undo->manager->simulate(undo->context, &rollback->plan, &ids, &removals);
+    char *why = undo->manager->simulate(undo->context, &rollback->plan, &ids, &removals,
+                                        &rollback->query_failed);
     for (uint32_t i = 0; i < rollback->plan.restore.count; i++) {
         if (rollback->plan.restore.items[i].unfinished) { /* simulations do not list repairs */
             strv_add(&ids, rollback->ids.list[i]);
@@ -131,13 +137,15 @@ static char *check_transaction(const struct rollback *rollback)
     return why;
 }
 
-static char *check_removable(const struct undo *undo, const struct undo_package *new)
+static char *check_removable(struct rollback *rollback, const struct undo_package *new)
 {
+    const struct undo *undo = rollback->undo;
     struct utsname running;
     STRV files = {0};
     uname(&running);
     CAU_OWNED char *error = undo->manager->kernel_files(undo->context, new, &files);
     if (error != NULL) {
+        rollback->query_failed = true;
         return xasprintf("%s %s may be the running kernel: %s", new->name, new->version, error);
     }
     for (const char *const *prefix = undo->manager->kernel_paths; *prefix != NULL; prefix++) {
@@ -150,16 +158,15 @@ static char *check_removable(const struct undo *undo, const struct undo_package 
     return NULL;
 }
 
-static char *check_plan(const struct rollback *rollback)
+static char *check_plan(struct rollback *rollback)
 {
-    const struct undo *undo = rollback->undo;
     const struct undo_plan *plan = &rollback->plan;
     char *why = check_unchanged(rollback);
     for (uint32_t i = 0; why == NULL && i < plan->restore.count; i++) {
         why = check_restorable(rollback, &plan->restore.items[i]);
     }
     for (uint32_t i = 0; why == NULL && i < plan->remove.count; i++) {
-        why = check_removable(undo, &plan->remove.items[i]);
+        why = check_removable(rollback, &plan->remove.items[i]);
     }
     return why != NULL || rollback->ids.count == 0 ? why : check_transaction(rollback);
 }
@@ -179,6 +186,10 @@ static char *make_plan(struct rollback *rollback)
     }
     if (rc == -ENOENT) {
         return xstrdup("its old packages were not kept, or have been deleted");
+    }
+    if (rc == -EIO) {
+        rollback->query_failed = true;
+        return xasprintf("cannot read %s/record.json", plan->record.directory);
     }
     if (rc < 0) {
         return xasprintf("%s/record.json is damaged, or from a newer version of Caucus",
@@ -265,8 +276,8 @@ void undo_answer(const struct undo *undo)
     }
     for (uint32_t i = 0; i < request->update_count; i++) {
         const char *id = request->updates[i].id;
-        bool done =
-            why == NULL || (attempted && !rollback.unlisted && !strv_contains(&rollback.ids, id));
+        bool done = why == NULL ||
+                    (attempted && !rollback.query_failed && !strv_contains(&rollback.ids, id));
         plugin_say_update(
             &(struct wire_update){.id = id,
                                   .outcome = done ? CAU_UPDATE_SUCCEEDED : CAU_UPDATE_FAILED,
@@ -278,7 +289,7 @@ void undo_answer(const struct undo *undo)
                   attempted ? "was not completely" : "cannot be", wire_text(why));
     if (why == NULL) {
         plugin_say_ok();
-    } else if (request->verb == PLUGIN_SCAN && !rollback.unlisted) {
+    } else if (request->verb == PLUGIN_SCAN && !rollback.query_failed) {
         plugin_say_unfit(message); /* a refusal, which is not retried */
     } else {
         plugin_say_failed(1, "%s", message);

@@ -29,9 +29,10 @@ struct undo_manager {
     char *(*automatic)(void *context, struct strv *ret);
     /* Writes the undo_file of as many `wanted` packages as it can, and no incomplete ones. */
     void (*fetch)(void *context, const struct undo_record *record, const struct undo_list *wanted);
-    /* Adds NAME=VERSION of what the transaction would install, and of what it would remove. */
+    /* Adds NAME=VERSION of what the transaction would install, and of what it would remove. Sets
+     * *ret_retryable if the tool failed without rejecting the transaction. */
     char *(*simulate)(void *context, const struct undo_plan *plan, struct strv *installs,
-                      struct strv *removals);
+                      struct strv *removals, bool *ret_retryable);
     /* Runs it, and restores the marks. Sets *ret_restart if the node must restart. */
     char *(*apply)(void *context, const struct undo_plan *plan, bool *ret_restart);
     bool (*wants_restart)(void *context, const char *name);

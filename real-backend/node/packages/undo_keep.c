@@ -229,8 +229,7 @@ void undo_prepare(const struct undo *undo, const struct undo_staged *staged)
     if (!request->packages.keep_earlier) {
         undo_store_prune(request->run);
     }
-    bool lost =
-        rc == -EBADMSG || (rc == -ENOENT && plugin_kept_changes(request->run, undo->plugin));
+    bool lost = rc == -ENOENT ? plugin_kept_changes(request->run, undo->plugin) : rc < 0;
     CAU_OWNED char *why = lost ? xstrdup("the record of its earlier installations is lost")
                                : prepare(undo, staged, &record);
     if (why != NULL && request->packages.keep_old) {

@@ -65,7 +65,7 @@ int undo_record_load(struct undo_record *ret, const char *run)
     ret->directory = directory;
     CAU_OWNED char *text = node_read(UNDO_ROOT "/%s/record.json", run);
     if (text == NULL) {
-        return node_has(UNDO_ROOT "/%s/record.json", run) ? -EBADMSG : -ENOENT;
+        return node_has(UNDO_ROOT "/%s/record.json", run) ? -EIO : -ENOENT;
     }
     CAU_OWNED char *why =
         wire_read_object(text, strlen(text), &cau_fields_undo, &stored, &ret->pool);

@@ -49,7 +49,8 @@ struct undo_record {
 };
 #define UNDO_RECORD CAU_AT_END(undo_record_clear) struct undo_record
 
-/* Returns 0, or with an empty record -EINVAL (not a run's id), -ENOENT or -EBADMSG (unreadable). */
+/* Returns 0, or with an empty record -EINVAL (not a run's id), -ENOENT, -EIO (unreadable) or
+ * -EBADMSG (damaged). */
 int undo_record_load(struct undo_record *ret, const char *run);
 int undo_record_save(struct undo_record *record); /* 0 or -errno */
 void undo_record_clear(struct undo_record *record);

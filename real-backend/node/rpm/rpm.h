@@ -154,6 +154,7 @@ struct rpm_plan {
     uint64_t download;       /* bytes */
     uint64_t growth;         /* bytes; 0 where the tool does not say */
     bool would_download;     /* an installation would fetch what is not staged */
+    bool rejected;           /* of `restore`: the solver found a conflict */
 };
 #define RPM_PLAN CAU_AT_END(rpm_plan_done) struct rpm_plan
 void rpm_plan_done(struct rpm_plan *plan);

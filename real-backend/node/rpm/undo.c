@@ -132,11 +132,12 @@ static bool run_transaction(struct rpm_task *task, const struct undo_plan *plan,
 }
 
 static char *simulate(void *context, const struct undo_plan *plan, struct strv *installs,
-                      struct strv *removals)
+                      struct strv *removals, bool *ret_retryable)
 {
     struct rpm_task *task = context;
     RPM_PLAN result = {0};
     if (!run_transaction(task, plan, &result)) {
+        *ret_retryable = !result.rejected;
         return take_error(task);
     }
     for (uint32_t i = 0; i < result.changes.count; i++) {

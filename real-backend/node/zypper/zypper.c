@@ -461,6 +461,7 @@ static bool restore(struct rpm_task *task, const struct rpm_restore *transaction
     call(task, "--no-refresh", &more);
     if (ret != NULL) {
         read_summary(ret, task->output.data);
+        ret->rejected = strstr(task->output.data, "<description>Problem: ") != NULL;
     }
     return succeeded(task, "zypper");
 }
