@@ -181,12 +181,24 @@ while_failing md5sum '*' stage 30
 notes "no package is rebuilt without its checksums" no-undo "obtained: queried"
 while_failing apt-cache '*" show "*' forward Stage 31
 notes "unknown replacements are announced" no-undo "apt-cache"
-upgrade 32
+for tool in apt-cache apt-mark; do
+    printf '#!/bin/sh\nrm "$0"\nexit 2\n' | install /dev/stdin "$root/srv/$tool"
+done
+forward Stage 31
+check "a query that fails once is repeated, and lifts that obstacle" 'all(.[]; .note != "no-undo")'
+forward Install 31
+backward Scan 31
+offers "so the run can be undone" queried=1
 for lost in conffiles/etc/queried.conf files; do
-    rm "$(store 32)/queried_1-1.deb.$lost"
-    backward Scan 32
+    rm "$(store 31)/queried_1-1.deb.$lost"
+    backward Scan 31
     refuses "an incomplete inventory is refused" "$lost is missing"
 done
+pending unknown
+while_failing apt-cache '*" show "*' upgrade 32
+pending known
+stage 32
+notes "the obstacle stays once the update is installed" no-undo "apt-cache"
 
 # ---- staging again, on a drained node ----
 

@@ -217,14 +217,20 @@ static bool read_metadata(const struct apt_work *work, struct apt_changes *chang
                           struct strv *ret_donors)
 {
     STRV ids = {0};
-    CAU_OWNED char *output = NULL;
+    uint32_t failures = 0;
     for (uint32_t i = 0; i < changes->count; i++) {
         strv_addf(&ids, "%s=%s", changes->list[i].name, changes->list[i].version);
     }
-    CAU_OWNED char *error = apt_cache_query(&output, work->options, "show", &ids);
-    apt_parse_show(output, changes);
-    find_donors(&work->state, output, ret_donors);
-    return error == NULL;
+    do {
+        CAU_OWNED char *output = NULL;
+        CAU_OWNED char *error = apt_cache_query(&output, work->options, "show", &ids);
+        if (error == NULL) {
+            apt_parse_show(output, changes);
+            find_donors(&work->state, output, ret_donors);
+            return true;
+        }
+    } while (undo_retry_query(&failures));
+    return false;
 }
 
 /* ---- restoring them ---- */
@@ -411,7 +417,7 @@ void apt_undo_prepare(struct apt_work *work, struct apt_changes *changes)
     struct undo undo = undo_of(work);
     if (staged.obstacle == NULL && changes->count > 0 &&
         !read_metadata(work, changes, &staged.donors)) {
-        staged.obstacle = "apt-cache could not show what the updates replace";
+        staged.obstacle = UNDO_UNKNOWN_DONORS;
     }
     for (uint32_t i = 0; i < changes->count; i++) {
         const struct apt_change *change = &changes->list[i];

@@ -61,6 +61,10 @@ void undo_staged_clear(struct undo_staged *staged);
 /* Records it and keeps the old files, or sends the note "no-undo". */
 void undo_prepare(const struct undo *undo, const struct undo_staged *staged);
 
+/* Call after a query has failed. Pauses and returns true if it should be repeated. Staging succeeds
+ * without these queries, so the coordinator does not retry them. */
+bool undo_retry_query(uint32_t *failures);
+
 /* Has the run installed here before? Then the node may be drained, and must not wait long. */
 bool undo_is_follow_on(const struct plugin_request *request);
 
@@ -77,8 +81,9 @@ char *undo_check_vendor(const char *plugin, const struct plugin_request *request
 /* Should this scan set wire_update.undo_obstacle? In a run, staging finds out for certain. */
 bool undo_is_predicted(const struct plugin_request *request);
 
-#define UNDO_RELEASE    "a release upgrade has no way back"
-#define UNDO_NEW_KERNEL "a new kernel can be removed only after the node has booted another one"
+#define UNDO_UNKNOWN_DONORS "apt-cache could not show what the updates replace"
+#define UNDO_RELEASE        "a release upgrade has no way back"
+#define UNDO_NEW_KERNEL     "a new kernel can be removed only after the node has booted another one"
 
 /* ---- in a rollback (undo.c) ---- */
 

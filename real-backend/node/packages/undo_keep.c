@@ -4,11 +4,15 @@
 #include "core/util/file.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
 #define STORE_MAX ((uint64_t)4 << 30)   /* bytes of all kept files */
 #define MARGIN    ((uint64_t)512 << 20) /* for the node's services, and for building an initrd */
+
+#define QUERY_ATTEMPTS 3
+#define QUERY_PAUSE_MS 200
 
 char *undo_check_vendor(const char *plugin, const struct plugin_request *request, const char *name,
                         const char *old, const char *version)
@@ -51,6 +55,15 @@ bool undo_is_predicted(const struct plugin_request *request)
 bool undo_is_follow_on(const struct plugin_request *request)
 {
     return undo_phase_began(request->run, UNDO_INSTALLING) != 0;
+}
+
+bool undo_retry_query(uint32_t *failures)
+{
+    if (++*failures >= QUERY_ATTEMPTS || node_canceled()) {
+        return false;
+    }
+    poll(NULL, 0, QUERY_PAUSE_MS);
+    return true;
 }
 
 bool undo_has_space(const char *directory, uint64_t bytes)
@@ -180,19 +193,52 @@ static bool lacks_files(const struct undo_record *record)
     return false;
 }
 
+static char *query_packages(const struct undo *undo, struct undo_list *installed,
+                            struct strv *automatic)
+{
+    for (uint32_t failures = 0;;) {
+        char *why = undo->manager->list(undo->context, installed);
+        if (why == NULL) {
+            why = undo->manager->automatic(undo->context, automatic);
+        }
+        if (why == NULL || !undo_retry_query(&failures)) {
+            return why;
+        }
+        free(why);
+        undo_list_clear(installed);
+        strv_clear(automatic);
+    }
+}
+
+/* Is every recorded update staged again, and none of them unpacked yet? */
+static bool restages_all(const struct undo_record *record, const struct undo_staged *staged,
+                         const struct undo_list *installed)
+{
+    for (uint32_t i = 0; i < record->after.count; i++) {
+        const struct undo_package *new = &record->after.items[i];
+        if (undo_find(&staged->installs, new->name, new->version) == NULL ||
+            undo_find(installed, new->name, new->version) != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static char *prepare(const struct undo *undo, const struct undo_staged *staged,
                      struct undo_record *record)
 {
     UNDO_LIST installed = {0};
     STRV automatic = {0};
-    char *why = NULL;
-    if (!pkg_keep_first(&why, undo->manager->list(undo->context, &installed)) ||
-        !pkg_keep_first(&why, undo->manager->automatic(undo->context, &automatic))) {
+    char *why = query_packages(undo, &installed, &automatic);
+    if (why != NULL) {
         cau_remove_tree(record->directory, false);
         return why;
     }
     record->extension = undo->manager->extension;
-    record->obstacle = staged->obstacle != NULL ? staged->obstacle : record->obstacle;
+    if (staged->obstacle != NULL || (streq(record->obstacle, UNDO_UNKNOWN_DONORS) &&
+                                     restages_all(record, staged, &installed))) {
+        record->obstacle = staged->obstacle;
+    }
     bool too_late = undo_is_follow_on(undo->request) && lacks_files(record);
     extend_record(record, staged, &installed, &automatic);
     why = save_record(record);
