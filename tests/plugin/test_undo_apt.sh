@@ -159,6 +159,17 @@ cases_of_donor() { # RUN COMMAND [CONFFILE]
 cases_of_donor 22 withdraw
 cases_of_donor 23 true one
 
+given replacer upgraded removed robbed
+place=usr/share/robbed package main replacer 2-1 'Replaces: upgraded, removed, robbed'
+publish
+upgrade 25
+build upgraded 2
+by_hand upgraded 2
+inside dpkg -r removed >/dev/null
+rollback 25
+succeeds "packages that lost no files may change later"
+holds "and are left alone" eval 'is replacer 1 && is robbed 1 && is upgraded 2 && absent removed'
+
 conffile=one given owner claimant
 package main claimant 2-1 'Replaces: owner'
 mkdir "$tree/etc"

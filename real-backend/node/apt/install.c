@@ -240,6 +240,7 @@ void apt_install(const struct plugin_request *request, const struct apt_options 
         struct before before = {.required = access(REQUIRED, F_OK) == 0,
                                 .release = options->release != NULL || apt_release_begun(options)};
         install_all(&work);
+        apt_undo_forget_unchanged(&work);
         apt_undo_report_removals(request, options);
         work.ended = pkg_asked_to_end();
         report_installed(&work, &before);

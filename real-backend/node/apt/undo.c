@@ -431,6 +431,39 @@ void apt_undo_prepare(struct apt_work *work, struct apt_changes *changes)
     undo_prepare(&undo, &staged);
 }
 
+static bool all_unpacked(const struct apt_state *state, const struct undo_list *packages)
+{
+    for (uint32_t i = 0; i < packages->count; i++) {
+        const struct apt_package *now = apt_state_find(state, packages->items[i].name);
+        if (!apt_is_present(now) || !streq(now->version, packages->items[i].version) ||
+            streq(now->status, "half-installed")) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void apt_undo_forget_unchanged(const struct apt_work *work)
+{
+    UNDO_RECORD record;
+    uint32_t kept = 0;
+    if (undo_record_load(&record, work->request->run) < 0 ||
+        !all_unpacked(&work->state, &record.after)) {
+        return; /* the remaining updates may still take files over */
+    }
+    for (uint32_t i = 0; i < record.before.count; i++) {
+        struct undo_package old = record.before.items[i];
+        if (!apt_state_has(&work->state, old.name, old.version) ||
+            is_unfinished(&record, apt_state_find(&work->state, old.name), true)) {
+            record.before.items[kept++] = old;
+        }
+    }
+    if (kept < record.before.count) {
+        record.before.count = kept;
+        undo_record_save(&record); /* a failure leaves the longer record */
+    }
+}
+
 void apt_undo_report_removals(const struct plugin_request *request,
                               const struct apt_options *options)
 {

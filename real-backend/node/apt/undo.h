@@ -11,6 +11,9 @@ void apt_undo_report_removals(const struct plugin_request *request,
                               const struct apt_options *options);
 void apt_undo_answer(const struct plugin_request *request, const struct apt_options *options);
 
+/* After an installation, removes from the run's record the packages that have lost no files. */
+void apt_undo_forget_unchanged(const struct apt_work *work);
+
 /* Returns wire_update.undo_obstacle for a change, malloc'd. */
 char *apt_undo_predict(const struct plugin_request *request, const struct apt_options *options,
                        const struct apt_change *change);
