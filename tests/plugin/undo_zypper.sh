@@ -19,8 +19,9 @@ cases_of_rpm_undo
 given unmarked
 build unmarked 2
 publish
-rm "$root/var/lib/zypp/AutoInstalled"
-mkdir "$root/var/lib/zypp/AutoInstalled"
-stage 7
-notes "unreadable automatic marks are reported" no-undo "cannot read .*AutoInstalled"
+while_unreadable "$root/var/lib/zypp/AutoInstalled" stage 7
+fails "unreadable automatic marks fail an update before the drain" "cannot read .*AutoInstalled"
+upgrade 7
+while_unreadable "$root/var/lib/zypp/AutoInstalled" backward Scan 7
+fails "and a rollback" "cannot read .*AutoInstalled"
 [ "$failed" = 0 ]

@@ -376,12 +376,6 @@ static bool test_downloads(struct rpm_task *task, const struct rpm_list *package
     return task->status == 0 || rpm_fail(task, "rpm --test", task->errors);
 }
 
-static bool stage(struct rpm_task *task, const struct rpm_batch *batch)
-{
-    call_batch(task, "install --download-only", batch);
-    return succeeded(task, "zypper") && test_downloads(task, &batch->packages);
-}
-
 static bool list_dependencies(struct rpm_task *task, struct strv *ret)
 {
     STRV names = {0};
@@ -396,6 +390,23 @@ static bool list_dependencies(struct rpm_task *task, struct strv *ret)
         }
     }
     return true;
+}
+
+/* An installation needs the automatic marks, so find out before the drain if they are unreadable.
+ */
+static bool check_marks(struct rpm_task *task)
+{
+    STRV automatic = {0};
+    return list_dependencies(task, &automatic);
+}
+
+static bool stage(struct rpm_task *task, const struct rpm_batch *batch)
+{
+    if (!check_marks(task)) {
+        return false;
+    }
+    call_batch(task, "install --download-only", batch);
+    return succeeded(task, "zypper") && test_downloads(task, &batch->packages);
 }
 
 static void mark_dependencies(struct rpm_task *task, const struct strv *keys)
@@ -451,6 +462,9 @@ static bool restore(struct rpm_task *task, const struct rpm_restore *transaction
                     struct rpm_plan *ret)
 {
     STRV more = {0};
+    if (!check_marks(task)) {
+        return false;
+    }
     strv_split(&more, ret != NULL ? "--xmlout install --dry-run" : "install", " ");
     strv_split(&more, "--oldpackage --allow-unsigned-rpm --no-recommends --no-force-resolution --",
                " ");
