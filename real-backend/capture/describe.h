@@ -2,6 +2,7 @@
 #ifndef CAPTURE_DESCRIBE_H
 #define CAPTURE_DESCRIBE_H
 
+#include "core/util/strv.h"
 #include "core/util/text.h"
 #include "real-backend/capture/scheduler.h"
 #include "real-backend/seam/real.h"
@@ -17,6 +18,7 @@ struct capture_subject {
     const struct wire_request *scans;  /* for updates, one for each plug-in of the run */
     uint32_t scan_count;               /* at least one */
     const struct real_texts *approved; /* limits the updates; or NULL */
+    const struct strv *unscanned;      /* nodes that are not asked for updates; or NULL */
     char **scan_failures;            /* by node of the snapshot: gets a malloc'd message; or NULL */
     struct capture_scheduler asking; /* its budget and progress; who is asked is chosen later */
     cau_msec fencing_time;           /* of a fence device; 0: not known */

@@ -194,7 +194,8 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     all->plugin_index = (uint8_t)(scan - subject->scans);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
-        if (node->facts.member && node->facts.kind == CAU_KIND_MEMBER) {
+        if (node->facts.member && node->facts.kind == CAU_KIND_MEMBER &&
+            (subject->unscanned == NULL || !strv_contains(subject->unscanned, node->name))) {
             asking[count] = (struct asking){.all = all, .node = i};
             asked[count] = (struct real_asked){
                 .destination = real_cluster_destination(subject->cluster, node->name),

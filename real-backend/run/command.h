@@ -57,6 +57,8 @@ struct saved_plan {
     char *missing;            /* the digest of the run's plan, if no node has a copy */
     char *stopped_for;        /* the difference for which the run was asked to stop, or NULL */
     bool has_run_options;     /* the options are known to be those of the unfinished run */
+    struct strv installed_on; /* nodes with an installation result, which may not be stored yet */
+    bool postponed;           /* versions and requirements are still to be checked */
     bool uploaded, verified_at_lock;
 };
 

@@ -158,7 +158,7 @@ static void seam_submit(struct cau_backend *backend, const struct cau_action *ac
     }
     if (action->kind == CAU_ACT_LOCK_WRITE && action->lock_want.phase != CAU_LOCK_FREE &&
         run->waiting.exit_code == 0) {
-        run->waiting.exit_code = saved_plan_verify_at_lock(run);
+        run->waiting.exit_code = saved_plan_verify_at_lock(run, &action->lock_expect);
     }
     if (run->waiting.exit_code == 0) {
         inner->ops->submit(inner, action);
@@ -271,6 +271,7 @@ static void on_record(struct run *run, const struct cau_record *record)
         break;
     case CAU_REC_UPDATE_INSTALL_RESULT: /* a successor's scan would not find it any more */
         run->records_due = true;
+        strv_add_once(&run->request->plan.installed_on, run->names.nodes[record->node]);
         break;
     case CAU_REC_UPDATE_INFO:
     case CAU_REC_UPDATE_STAGING_RESULT:
@@ -486,7 +487,7 @@ int run_drive(struct run *run, enum cau_event_kind first)
         return rc == -ECONNRESET ? CAU_EXIT_UNREACHABLE : CAU_EXIT_INTERNAL;
     }
     int code = run_finish(run, &status);
-    saved_plan_report_stop(run);
+    saved_plan_finish(run);
     return code;
 }
 

@@ -174,12 +174,15 @@ static void capture(struct run_captured *ret, const struct cau_options *options,
 }
 
 void run_capture(struct run_captured *ret, const struct run *run, const struct cau_options *options,
-                 const struct real_answer *answer)
+                 const struct real_answer *answer, const struct strv *unscanned)
 {
     CAU_TEXT(notes);
     CAU_OWNED char *cib = capture_cib_of(answer, &notes);
-    const struct capture_subject subject = {
-        .answer = answer, .cluster = &run->cluster, .cib = cib, .approved = run->texts};
+    const struct capture_subject subject = {.answer = answer,
+                                            .cluster = &run->cluster,
+                                            .cib = cib,
+                                            .approved = run->texts,
+                                            .unscanned = unscanned};
     capture(ret, options, run->scenario->plugins[0].name, subject, &notes);
 }
 
@@ -245,7 +248,7 @@ int run_cmd_capture(struct run_request *request)
 void run_forecast(struct run *run, const struct real_answer *answer)
 {
     RUN_CAPTURED captured = {0};
-    run_capture(&captured, run, &run->request->options, answer);
+    run_capture(&captured, run, &run->request->options, answer, NULL);
     run->foreseen = captured.scenario;
     captured.scenario = NULL;
     if (run->foreseen != NULL) {

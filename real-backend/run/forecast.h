@@ -14,7 +14,7 @@ struct run_captured {
 void run_captured_clear(struct run_captured *captured);
 
 void run_capture(struct run_captured *ret, const struct run *run, const struct cau_options *options,
-                 const struct real_answer *answer);
+                 const struct real_answer *answer, const struct strv *unscanned);
 /* The same without a run. Returns 0, or an exit code after a message. */
 int run_capture_request(struct run_captured *ret, struct run_request *request,
                         const struct real_cluster *cluster, struct real_answer *answer);

@@ -10,6 +10,10 @@ echo 'app 2' >"$paper/repo"
 interrupt() {
     cluster_with_repo 3
     [ -e "$plan" ] || make_plan 0 --node-order n1,n2,n3 --runs 10
+    interrupt_here "$@"
+}
+
+interrupt_here() {
     echo "until [ -e $tmp/go ]; do sleep 0.2; done" >"$paper/installer"
     coordinate --plan "$plan" --force "$@"
     await grep -qx n1 "$paper/updated"
@@ -46,11 +50,53 @@ interrupt --as-role n3 && add_constraint
 coordinate root@n3 --force --as-role n3
 stops "$difference"
 
+echo "a version is gone from the last node"
+interrupt && : >"$paper/n3/repo"
+coordinate root@n2 --take-over --force
+stops 'n3: app=2 is no longer offered'
+
+echo "it is gone from both, so that no drain follows"
+interrupt && : >"$paper/n2/repo" && : >"$paper/n3/repo"
+coordinate root@n2 --take-over --force
+exits 0
+has_logged 'n2: app=2 is no longer offered'
+
+echo "--resume before the cluster answers, and another version is offered"
+interrupt && echo 'app 3' >"$paper/n3/repo"
+: >"$paper/members"
+coordinate --resume
+await logged 'does not answer yet'
+cp "$paper/nodes" "$paper/members"
+stops 'n3: app=3 is offered instead'
+
 echo "no node has the plan"
 interrupt
 find "$paper" -name 'plan.json*' -delete
 coordinate root@n2 --take-over --force --cau-plugin-name repo
 stops 'no node has a copy of the plan'
+
+echo "a service has moved, and a requirement fails"
+cluster_with_repo 3
+move_web n3
+make_plan 0 --nodes n1,n2 --node-order n1,n2 --assume typical --require 'P(down:web>1s)<20%' --runs 100
+interrupt_here && move_web n2
+coordinate root@n2 --take-over --force
+stops 'requirements no longer pass'
+
+echo "a further drain is due while the inherited node still installs"
+cluster_with_repo 5
+make_plan 0 --node-order n1,n2,n3,n4,n5 --max-parallel-nodes 2 --runs 10 --assume typical --require 'P(failed)<90%'
+echo "until [ -e $tmp/go ] || [ -e $tmp/go-\$1 ]; do sleep 0.2; done" >"$paper/installer"
+coordinate --plan "$plan" --force
+await grep -qx n1 "$paper/updated"
+await grep -qx n2 "$paper/updated"
+kill -KILL "$coordinator"
+wait "$coordinator" || :
+touch "$tmp/go-n2"
+coordinate root@n3 --take-over --force
+await logged "warning: work continues on n1.*not the plan's requirements"
+touch "$tmp/go"
+exits 0
 
 echo "no node is out"
 cluster_with_repo 2
@@ -68,6 +114,7 @@ cp "$paper/cib" "$tmp/cib"
 sed -i "$constrain" "$paper/cib"
 refused 4 "$difference" --take-over
 ends 4 run --resume
+want "the advice must free the lock: $(cat "$tmp/err")" grep -q 'caucus recover root@n1. and make a new plan' "$tmp/err"
 cp "$tmp/cib" "$paper/cib"
 : >"$paper/n2/repo"
 refused 4 'no longer offered' --take-over

@@ -65,7 +65,8 @@ wait "$coordinator" || :
 touch "$tmp/go"
 coordinate root@n2 --take-over --force --out "$tmp/second"
 exits 0
-has_logged 'requirements are not checked again'
+has_logged 'checked later'
+has_logged 'requirements still pass'
 all_have app=2
 has_logged 'not approved: lib=5'
 digest=$(jq -r .Digest "$plan/plan.json")

@@ -2,7 +2,11 @@
  *
  * It refuses, unless a predecessor has left a node in its turn. Then it stores a stop request
  * before it claims the lock. Every drain needs a view younger than the claim, so none can begin,
- * and the stop returns the node to service. */
+ * and the stop returns the node to service.
+ *
+ * A node in its turn cannot be scanned, so such a successor postpones the check of versions and
+ * requirements. It is done before the lock write that precedes the next drain [SPEC 4.5], and stops
+ * the run in the same way. If the write times out meanwhile, the core repeats it. */
 #include "core/driver/exit.h"
 #include "core/driver/plan_file.h"
 #include "real-backend/capture/scenario.h"
@@ -10,11 +14,22 @@
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/saved_plan/state.h"
 
-int saved_plan_refuse(const struct run *run, const char *reason, const char *details)
+int saved_plan_refuse(const struct run *run, const struct real_answer *answer, const char *reason,
+                      const char *details)
 {
+    const char *cluster =
+        run->request->cluster != NULL ? run->request->cluster : run->live.manifest.spelled;
     run_say(run->request, "refused: %s:", reason);
-    fprintf(stderr, "%s\n%s, or make a new plan.\n", details + (*details == '\n'),
+    fprintf(stderr, "%s\n%s, or ", details + (*details == '\n'),
             run->request->plan.missing != NULL ? "Add --plan DIR" : "Restore the planned state");
+    if (saved_plan_is_takeover(run, answer) || run_rests(&answer->snapshot, NULL)) {
+        fprintf(stderr, "end the unfinished run with `caucus recover %s` and ", cluster);
+    } else if (run_lock_is_run(&answer->snapshot.lock)) {
+        fprintf(stderr,
+                "wait for the run that holds the lock (if it is dead: `caucus recover %s`) and ",
+                cluster);
+    }
+    fputs("make a new plan.\n", stderr);
     return CAU_EXIT_REFUSED;
 }
 
@@ -88,7 +103,7 @@ static int compare(const struct run *run, const struct real_answer *answer, char
         return 0;
     }
     if (!saved_plan_must_wind_up(run, answer)) {
-        return saved_plan_refuse(run, reason, details);
+        return saved_plan_refuse(run, answer, reason, details);
     }
     *ret_stop = xasprintf("%s:%s", reason, details);
     return 0;
@@ -128,24 +143,64 @@ static int refresh_from_any_node(const struct run *run, struct real_answer *answ
     return run_refresh(run->request, &cluster, answer);
 }
 
-int saved_plan_verify_at_lock(struct run *run)
+static bool is_suspended(const struct snapshot *snapshot, const char *name)
 {
-    struct saved_plan *plan = &run->request->plan;
-    if (saved_plan_digest(run) == NULL || plan->verified_at_lock) {
-        return 0;
+    const struct snapshot_node *node = snapshot != NULL ? snapshot_find_node(snapshot, name) : NULL;
+    return node != NULL && node->facts.standby == CAU_STANDBY_OURS;
+}
+
+static bool is_about_to_drain(const struct run *run)
+{
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
+        struct cau_status_node node;
+        cau_status_of_node(run->driver.state, i, &node);
+        if (node.state == CAU_NODE_SUSPENDING &&
+            !is_suspended(real_backend_snapshot(run->backend), run->names.nodes[i])) {
+            return true;
+        }
     }
-    plan->verified_at_lock = true;
-    RUN_ANSWER answer = {0};
-    int code;
-    if ((code = refresh_from_any_node(run, &answer)) != 0 ||
-        (code = compare(run, &answer, &plan->stopped_for)) != 0 || plan->stopped_for == NULL) {
-        return code;
+    return false;
+}
+
+/* Returns what is wrong (malloc'd), or NULL. Nodes that are at work or have failed are left out. */
+static char *check_postponed(const struct run *run, const struct real_answer *answer)
+{
+    STRV busy = {0}, unscanned = {0};
+    for (uint32_t i = 0; i < run->plan.node_count; i++) {
+        const char *name = run->names.nodes[i];
+        struct cau_status_node node;
+        cau_status_of_node(run->driver.state, i, &node);
+        if (node.state == CAU_NODE_FAILED || node.state == CAU_NODE_PARTIALLY_FAILED) {
+            strv_add(&unscanned, name);
+        } else if (is_suspended(&answer->snapshot, name) ||
+                   cau_state_part(node.state) == CAU_PART_SCAN ||
+                   (cau_state_is_disruptive(node.state) && node.state != CAU_NODE_SUSPENDING)) {
+            strv_add(&busy, name);
+        }
     }
+    strv_add_all(&unscanned, &busy);
+    RUN_CAPTURED captured = {0};
+    CAU_OWNED char *details = NULL, *names = strv_join(&busy, ", ");
+    const char *reason = saved_plan_check_updates(&captured, run, answer, &unscanned, &details);
+    if (reason == NULL && busy.count > 0) {
+        bool required = json_count(json_get(run->request->plan.json, "RequirementArguments")) > 0;
+        run_say(run->request,
+                "%s: work continues on %s, so only the other nodes' versions were checked%s",
+                required ? "warning" : "note", names,
+                required ? ", and not the plan's requirements" : "");
+    } else if (reason == NULL && !run->ended) {
+        reason = saved_plan_check_placement(run, answer, captured.scenario, &details);
+    }
+    return reason != NULL ? xasprintf("%s:%s", reason, details) : NULL;
+}
+
+static int request_stop(const struct run *run, const struct real_answer *answer)
+{
     CAU_OWNED char *who = run_who();
     const struct wire_request stop = {
         .verb = WIRE_ASK, .name = cau_word(&cau_words_request, CAU_REQUEST_STOP), .text = who};
     RUN_REPLY reply = {0};
-    code = run_send(run->request, &run->cluster, answer.contact, stop, &reply);
+    int code = run_send(run->request, &run->cluster, answer->contact, stop, &reply);
     if (code == 0 && reply.code != CAU_RC_OK) {
         run_say(run->request,
                 "the run must stop, but the request could not be written (%s); try again",
@@ -155,11 +210,47 @@ int saved_plan_verify_at_lock(struct run *run)
     return code;
 }
 
-void saved_plan_report_stop(const struct run *run)
+int saved_plan_verify_at_lock(struct run *run, const struct cau_lock *current)
 {
-    if (run->request->plan.stopped_for != NULL) {
-        fflush(stdout);
+    struct saved_plan *plan = &run->request->plan;
+    bool first = !plan->verified_at_lock;
+    bool due = plan->postponed && current->phase == CAU_LOCK_HELD &&
+               run_lock_is_owned(current, run->plan.orchestrator) && is_about_to_drain(run);
+    if (saved_plan_digest(run) == NULL || plan->stopped_for != NULL || !(first || due)) {
+        return 0;
+    }
+    plan->verified_at_lock = true;
+    RUN_ANSWER answer = {0};
+    int code = refresh_from_any_node(run, &answer);
+    if (code != 0) {
+        return code;
+    }
+    if (first) {
+        code = compare(run, &answer, &plan->stopped_for);
+    } else {
+        plan->postponed = false;
+        plan->stopped_for = check_postponed(run, &answer);
+    }
+    return plan->stopped_for != NULL ? request_stop(run, &answer) : code;
+}
+
+void saved_plan_finish(const struct run *run)
+{
+    const struct saved_plan *plan = &run->request->plan;
+    uint8_t status = run_status(run).status;
+    fflush(stdout);
+    if (plan->stopped_for != NULL) {
         run_say(run->request, "the run was stopped, because");
-        fprintf(stderr, "%s\n", run->request->plan.stopped_for);
+        fprintf(stderr, "%s\n", plan->stopped_for);
+    } else if (plan->postponed &&
+               (status == CAU_STATUS_SUCCEEDED || status == CAU_STATUS_PARTIALLY_FAILED)) {
+        RUN_ANSWER answer = {0};
+        CAU_OWNED char *problem = refresh_from_any_node(run, &answer) == 0
+                                      ? check_postponed(run, &answer)
+                                      : xstrdup("the cluster does not answer");
+        if (problem != NULL) {
+            run_say(run->request, "warning: planned updates may be missing, because");
+            fprintf(stderr, "%s\n", problem);
+        }
     }
 }

@@ -79,4 +79,5 @@ void saved_plan_clear(struct saved_plan *plan)
     free(plan->updates);
     free(plan->missing);
     free(plan->stopped_for);
+    strv_clear(&plan->installed_on);
 }

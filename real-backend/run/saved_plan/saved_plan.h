@@ -4,7 +4,7 @@
 #ifndef RUN_SAVED_PLAN_H
 #define RUN_SAVED_PLAN_H
 
-#include "real-backend/run/drive.h"
+#include "real-backend/run/forecast.h"
 
 /* capture.c: `caucus capture --for-plan` prints what `caucus plan` needs, as JSON. */
 int saved_plan_capture(struct run_request *request);
@@ -20,17 +20,27 @@ int saved_plan_verify(struct run *run, const struct real_answer *answer);
 int saved_plan_verify_again(struct run *run);
 /* Adopts the plan's updates after a replay, and compares the cluster if the run goes on at once. */
 int saved_plan_resume(struct run *run);
+/* The two parts of that comparison. Each returns why the run cannot go on and sets `*ret_details`
+ * (malloc'd), or returns NULL. */
+const char *saved_plan_check_updates(struct run_captured *ret, const struct run *run,
+                                     const struct real_answer *answer, const struct strv *unscanned,
+                                     char **ret_details);
+const char *saved_plan_check_placement(const struct run *run, const struct real_answer *answer,
+                                       const char *scenario, char **ret_details);
 
 /* drift.c: compares the configuration, before anything depends on the names of nodes and services.
  * It only warns if the run must be wound up. */
 int saved_plan_verify_configuration(const struct run *run, const struct real_answer *answer);
-/* The same before the first write of the lock. It requests a stop instead of warning. */
-int saved_plan_verify_at_lock(struct run *run);
-void saved_plan_report_stop(const struct run *run);
+/* Is called before each write of the lock, whose value is `current`. It compares the configuration
+ * before the first, and does a postponed check before a drain. It requests a stop if they fail. */
+int saved_plan_verify_at_lock(struct run *run, const struct cau_lock *current);
+/* Logs the reason for that stop, or does a postponed check for which no drain came. */
+void saved_plan_finish(const struct run *run);
 /* Would a refusal abandon a node in its turn, or a run that is stopping? */
 bool saved_plan_must_wind_up(const struct run *run, const struct real_answer *answer);
 /* Each line of `details` starts with a newline. */
-int saved_plan_refuse(const struct run *run, const char *reason, const char *details);
+int saved_plan_refuse(const struct run *run, const struct real_answer *answer, const char *reason,
+                      const char *details);
 const struct cau_options *saved_plan_options(const struct run *run);
 /* Does this coordinator replace one that still has the lock? */
 bool saved_plan_is_takeover(const struct run *run, const struct real_answer *answer);

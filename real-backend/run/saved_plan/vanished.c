@@ -93,7 +93,7 @@ static bool is_offered(const cJSON *scenario, const char *id, const char *node)
 }
 
 void plan_find_vanished(const struct run *run, const struct real_answer *answer,
-                        struct run_captured *captured)
+                        const struct strv *unscanned, struct run_captured *captured)
 {
     CAU_AT_END(evidence_clear) struct evidence evidence = {0};
     CAU_OWNED char *why = NULL;
@@ -111,7 +111,9 @@ void plan_find_vanished(const struct run *run, const struct real_answer *answer,
             CAU_OWNED char *note =
                 xasprintf(CAPTURE_INSTALLED_NOTE, node, json_get_string(update, "PackageName", ""),
                           json_get_string(update, "Version", ""));
-            if (is_offered(scenario, scenario_id, node) || strstr(captured->notes, note) != NULL) {
+            if (strv_contains(unscanned, node) ||
+                strv_contains(&run->request->plan.installed_on, node) ||
+                is_offered(scenario, scenario_id, node) || strstr(captured->notes, note) != NULL) {
                 continue;
             }
             if (!evidence.fetched) {

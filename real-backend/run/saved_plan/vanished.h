@@ -6,8 +6,8 @@
 #include "real-backend/run/forecast.h"
 
 /* Adds to captured->failures each update that a node was to get, is not offered, and has not
- * installed. Only warns where the evidence is incomplete. */
+ * installed. Only warns where the evidence is incomplete. Ignores the nodes in `unscanned`. */
 void plan_find_vanished(const struct run *run, const struct real_answer *answer,
-                        struct run_captured *captured);
+                        const struct strv *unscanned, struct run_captured *captured);
 
 #endif

@@ -11,7 +11,8 @@
 
 #include <math.h>
 
-static int check_requirements(const struct run *run, const char *scenario)
+static const char *check_requirements(const struct run *run, const char *scenario,
+                                      char **ret_details)
 {
     const cJSON *plan = run->request->plan.json;
     STRV argv = {0};
@@ -33,55 +34,83 @@ static int check_requirements(const struct run *run, const char *scenario)
     const cJSON *forecast = json_get(again, "Forecast");
     if (forecast != NULL && json_count(json_get(again, "Updates")) == 0 &&
         json_count(json_get(forecast, "Order")) == 0) {
-        return 0; /* the plan has been carried out, and a run without drains has no verdicts */
+        return NULL; /* the plan has been carried out, and a run without drains has no verdicts */
     }
     if (json_get_bool(again, "Ready")) {
         run_say(run->request, "note: the plan's requirements still pass");
-        return 0;
+        return NULL;
     }
     CAU_TEXT(reasons);
     JSON_FOR_EACH (reason, json_get(again, "Obstacles")) {
         cau_text_printf(&reasons, "\n  %s", wire_text(cJSON_GetStringValue(reason)));
     }
-    return again != NULL
-               ? saved_plan_refuse(run, "the plan's requirements no longer pass", reasons.data)
-               : saved_plan_refuse(run, "the plan's requirements cannot be checked", why);
+    *ret_details = again != NULL ? xstrdup(reasons.data) : xasprintf("\n  %s", why);
+    return again != NULL ? "the plan's requirements no longer pass"
+                         : "the plan's requirements cannot be checked";
 }
 
-/* Scans all nodes first, since a run would go on past one that lacks a planned version. */
-static int verify_updates_and_placement(struct run *run, const struct real_answer *answer)
+const char *saved_plan_check_updates(struct run_captured *ret, const struct run *run,
+                                     const struct real_answer *answer, const struct strv *unscanned,
+                                     char **ret_details)
+{
+    run_capture(ret, run, saved_plan_options(run), answer, unscanned);
+    if (ret->scenario == NULL) {
+        *ret_details = xasprintf("\n  %s", ret->why);
+        return "the plan cannot be checked";
+    }
+    if (ret->failures.count == 0) {
+        plan_find_vanished(run, answer, unscanned, ret);
+    }
+    if (ret->failures.count == 0) {
+        return NULL;
+    }
+    CAU_OWNED char *list = strv_join(&ret->failures, "\n  ");
+    *ret_details = xasprintf("\n  %s", list);
+    return "the planned updates are not all available";
+}
+
+const char *saved_plan_check_placement(const struct run *run, const struct real_answer *answer,
+                                       const char *scenario, char **ret_details)
 {
     const cJSON *plan = run->request->plan.json;
-    RUN_CAPTURED captured = {0};
-    if (saved_plan_must_wind_up(run, answer)) {
-        run_say(run->request, "warning: the plan's versions and requirements are not checked "
-                              "again, because a node is being updated or the run is stopping");
-        return 0; /* a node that installs or restarts cannot be scanned */
-    }
-    run_capture(&captured, run, saved_plan_options(run), answer);
-    if (captured.scenario == NULL) {
-        run_say(run->request, "refused: the plan cannot be checked: %s", captured.why);
-        return CAU_EXIT_REFUSED;
-    }
-    if (captured.failures.count == 0) {
-        plan_find_vanished(run, answer, &captured);
-    }
-    if (captured.failures.count > 0) {
-        CAU_OWNED char *list = strv_join(&captured.failures, "\n  ");
-        cau_replace(&list, xasprintf("\n  %s", list));
-        return saved_plan_refuse(run, "the planned updates are not all available", list);
-    }
-    cau_replace(&run->foreseen, xstrdup(captured.scenario));
     JSON_OWNED *placement = plan_list_placement(&answer->snapshot);
     CAU_OWNED char *diff = plan_diff(json_get(plan, "Placement"), placement);
     if (diff == NULL) {
-        return 0;
+        return NULL;
     }
     bool required = json_count(json_get(plan, "RequirementArguments")) > 0;
     run_say(run->request, "note: services have moved since the plan was made%s:",
             required ? "; checking its requirements again" : ", so its forecast may be off");
     fprintf(stderr, "%s\n", diff + 1);
-    return required ? check_requirements(run, captured.scenario) : 0;
+    return required ? check_requirements(run, scenario, ret_details) : NULL;
+}
+
+static void postpone(struct run *run, const char *reason)
+{
+    run->request->plan.postponed = true;
+    run_say(run->request,
+            "note: %s, so the plan's versions and requirements are checked later, before any "
+            "further drain",
+            reason);
+}
+
+/* Scans all nodes first, since a run would go on past one that lacks a planned version. */
+static int verify_updates_and_placement(struct run *run, const struct real_answer *answer)
+{
+    if (saved_plan_must_wind_up(run, answer)) {
+        postpone(run, "a node is being updated or the run is stopping");
+        return 0;
+    }
+    run->request->plan.postponed = false;
+    RUN_CAPTURED captured = {0};
+    CAU_OWNED char *details = NULL;
+    const char *reason =
+        saved_plan_check_updates(&captured, run, answer, &(struct strv){0}, &details);
+    if (reason == NULL) {
+        cau_replace(&run->foreseen, xstrdup(captured.scenario));
+        reason = saved_plan_check_placement(run, answer, captured.scenario, &details);
+    }
+    return reason != NULL ? saved_plan_refuse(run, answer, reason, details) : 0;
 }
 
 /* The same scan for a new run that has --approved, but no plan. */
@@ -91,7 +120,7 @@ static int verify_approved(const struct run *run, const struct real_answer *answ
     RUN_CAPTURED captured = {0};
     if (request->approved != NULL && request->command->which == RUN_RUN &&
         run->plan.mode == CAU_MODE_RUN && !run->continues && !request->clusterless) {
-        run_capture(&captured, run, &request->options, answer);
+        run_capture(&captured, run, &request->options, answer, NULL);
     }
     for (uint32_t i = 0; i < captured.failures.count; i++) {
         run_say(request, "refused: %s", captured.failures.list[i]);
@@ -168,8 +197,17 @@ int saved_plan_resume(struct run *run)
         bool due = status.rests_until <= run_now() || status.rests_until == CAU_NEVER;
         return due ? saved_plan_verify_again(run) : 0;
     }
+    if (status.state >= CAU_RUN_REPORTING) {
+        return 0;
+    }
     /* The run waits for a cluster that is still booting, and ends if its lock was freed. */
-    bool continues = status.state < CAU_RUN_REPORTING && run_try_refresh(&run->cluster, &answer) &&
-                     (!status.touched || run_lock_is_run(&answer.snapshot.lock));
-    return continues ? saved_plan_verify_again(run) : 0;
+    if (!run_try_refresh(&run->cluster, &answer)) {
+        postpone(run, "the cluster does not answer yet");
+        return 0;
+    }
+    if (status.touched && !run_lock_is_run(&answer.snapshot.lock)) {
+        run->request->plan.postponed = true; /* in case this node's copy of the lock is outdated */
+        return 0;
+    }
+    return saved_plan_verify_again(run);
 }
