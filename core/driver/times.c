@@ -64,6 +64,12 @@ char *cau_format_duration(cau_msec ms, char buf[32])
     return buf;
 }
 
+char *cau_format_estimate(cau_msec ms, char buf[32])
+{
+    cau_msec unit = ms >= 600000 ? 60000 : 1000;
+    return cau_format_duration((cau_msec_min(ms, INT64_MAX - unit) + unit / 2) / unit * unit, buf);
+}
+
 const char *cau_format_stored_duration(const char *stored, char buf[32])
 {
     cau_msec ms;

@@ -105,7 +105,7 @@ jq '.nodes = 7 | .policy.min_instances = ["db=1"] | .roles = [range(1; 4) |
     {name: "db\(.)", service: "db", node: "node\(.)", promotable: true, promoted: (. == 1), catch_up: "1m"}]' three.json >copies.json
 set -- copies.json --vary max_parallel_nodes=1,2 --node-order node2,node3 --runs 10
 ends 0 forecast "$@"
-line 1 '^Choose max_parallel_nodes=1: there is less time without a spare copy'
+line 1 '^Choose max_parallel_nodes=1: services run on their last copy for less time'
 ends 0 verify "$@" --fault-kinds no_return --format json
 is '[.Rows[].NoSpareCopySeconds > 120]' '[false,true]'
 ends 0 forecast "$@" --require 'P(longer:20m)<30%'

@@ -71,10 +71,10 @@ char *cau_downtime_forecast(const struct cau_service_result *service, char buf[C
     char most[32];
     *buf = '\0';
     if (service->forecast_ms != CAU_NO_DURATION) {
-        cau_format_duration(service->forecast_ms, buf);
+        cau_format_estimate(service->forecast_ms, buf);
     } else if (service->forecast_most_ms != CAU_NO_DURATION) {
         snprintf(buf, CAU_FORECAST_MAX, "unknown, at most %s",
-                 cau_format_duration(service->forecast_most_ms, most));
+                 cau_format_estimate(service->forecast_most_ms, most));
     }
     return buf;
 }

@@ -140,7 +140,7 @@ static void adopt_forecast(struct run *run, const cJSON *plan)
     char buf[32];
     CAU_OWNED char *message =
         xasprintf("%.*s of %.10s, which predicted %s", PLAN_SHORT_DIGEST, plan_file_digest(plan),
-                  created, cau_format_duration(duration, buf));
+                  created, cau_format_estimate(duration, buf));
     CAU_OWNED char *text =
         xasprintf("Plan       %s\n%s", message, json_get_string(forecast, "Text", ""));
     cJSON *about = json_set(forecast, "Plan", cJSON_CreateObject());

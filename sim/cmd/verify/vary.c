@@ -114,7 +114,7 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
                  " single faults at every moment. They are not equally likely, so the percentages "
                  "are not probabilities. Node counts are means. The downtime is that of the "
                  "longest outage that ends. All columns except \"Run finishes\" count each fault "
-                 "at its worst moment. Time without a spare copy is for a fault-free run.%s",
+                 "at its worst moment. Time on the last copy is for a fault-free run.%s",
                  faults,
                  search->faults > 1 ? " Combinations of faults count only for the requirements."
                                     : "");

@@ -1,6 +1,8 @@
 /* See measures.h. */
 #include "sim/study/stats/measures.h"
 
+#include "core/driver/times.h"
+
 #include <math.h>
 
 /* clang-format off */
@@ -32,8 +34,8 @@ const struct measure_info measures[MEASURES] = {
         "there is less time without a spare vote",
         "mean time in which one more lost vote would cost quorum",
         MEASURE_MS, false, RESULT_MINUTE, 0.2},
-    [MEASURE_NO_SPARE_COPY] = {"NoSpareCopySeconds", {"No spare", "copy"},
-        "there is less time without a spare copy",
+    [MEASURE_NO_SPARE_COPY] = {"NoSpareCopySeconds", {"On last", "copy"},
+        "services run on their last copy for less time",
         "mean time in which a replicated service is up, but has no second instance to take over",
         MEASURE_MS, false, RESULT_MINUTE, 0.2},
     [MEASURE_OVERRUN] = {"FitsWindow", {"Fits one", "window"}, "more runs fit into one window",
@@ -116,8 +118,7 @@ const char *measure_format(enum measure measure, double value, char buf[MEASURE_
         snprintf(buf, MEASURE_TEXT_MAX, "%.2f", value);
         return buf;
     }
-    double unit = value >= 10 * RESULT_MINUTE ? RESULT_MINUTE : RESULT_SECOND;
-    return cau_duration_write((int64_t)(round(value / unit) * unit) * 1000000, buf);
+    return cau_format_estimate((cau_msec)value, buf);
 }
 
 void measures_put_json(struct json_writer *json, const double figures[MEASURES])

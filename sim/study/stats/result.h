@@ -67,7 +67,7 @@
     X(NODES_LOST, "nodes_lost", "nodes", NUMBER, "nodes_lost", 1,                                  \
       "nodes that the run took out of service and did not bring back")                           \
     X(NO_SPARE_COPY, "no_spare_copy_ms", "ms", NUMBER, "no_spare_copy_s", RESULT_SECOND,           \
-      "time that a replicated service ran without a spare copy; the longest of any service")
+      "time that a replicated service ran on its last copy; the longest of any service")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,
