@@ -27,7 +27,9 @@ struct output {
     char *page_data;
     size_t page_size;
     struct position in_text, in_page;
-    struct output_table table; /* open if it has a name */
+    const struct strv *omitted; /* labels; or NULL */
+    bool omits_field;           /* the current one */
+    struct output_table table;  /* open if it has a name */
 };
 
 static const char *const tone_classes[] = {"Succeeded", "Canceled", "Failed", ""};
@@ -209,10 +211,18 @@ static bool change_label(struct position *position, const char *label)
     return true;
 }
 
+void output_omit(struct output *out, const struct strv *labels)
+{
+    out->omitted = labels;
+}
+
 static void add_field(struct output *out, const char *label, const char *text, bool is_command)
 {
     end_table(out);
-    if (begin_in_text(out, FIELDS)) {
+    if (*label != '\0') {
+        out->omits_field = out->omitted != NULL && strv_contains(out->omitted, label);
+    }
+    if (!out->omits_field && begin_in_text(out, FIELDS)) {
         CAU_OWNED char *prefix =
             xasprintf("%-*s ", LABEL_WIDTH, change_label(&out->in_text, label) ? label : "");
         if (is_command) {

@@ -44,6 +44,9 @@ void output_verdict(struct output *out, const char *requirement, const char *ver
  * nothing. A label that is empty or equals the previous one continues that field. */
 void output_field(struct output *out, const char *label, const char *format, ...) OUTPUT_PRINTF(3);
 
+/* Leaves later fields with these labels out of the text. The list is borrowed. */
+void output_omit(struct output *out, const struct strv *labels);
+
 /* A field with a shell command, which is wrapped so that it can still be pasted. */
 void output_command(struct output *out, const char *label, const char *command);
 

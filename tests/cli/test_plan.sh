@@ -39,7 +39,7 @@ old=$(jq -r '.Digest[:16]' p/plan.json)
 # shellcheck disable=SC2046 # one word each
 ends 0 plan pair.json "$@" $(seq -f '--require=out<=%g' 2 9) --out p
 want "it must fit a screen: $(cat out)" awk 'length > 80 || NR > 24 { exit 1 }' out
-has out 'out<=9: PASS' Downtime 'Worst case'
+has out 'out<=9: PASS' Downtime 'Worst case' 'index.html also has Order'
 has p/index.html '<dt>Order'
 has err "replaced the plan $old with $(jq -r '.Digest[:16]' p/plan.json)"
 

@@ -31,6 +31,7 @@ prints '^Ready: takes about 2h'
 prints "^$in_time: PASS"
 prints "90th percentile $slow\$"
 prints 'site fra'
+prints '^Redundancy'
 want "it must fit a screen: $(cat "$tmp/out")" awk 'length > 80 || NR > 24 { exit 1 }' "$tmp/out"
 for text in firmware 'Sat 2027-01-09 22:00' 'vm-licence for 5m30s' 'site fra loses power' 'caucus rollback' max_parallel_nodes=2; do
     want "the page must have '$text'" grep -q "$text" "$tmp/plan/index.html"

@@ -290,10 +290,8 @@ static int deliver(struct plan *plan)
     const struct question *question = &plan->question;
     add_simulated_obstacles(plan);
     make_json(plan);
-    OUTPUT *out = output_new("Update plan for cluster %s", question->scenario->cluster);
-    plan_output(out, plan);
-    CAU_OWNED char *json = json_print(plan->json), *text = plan_fit_screen(output_text(out));
-    CAU_OWNED char *page = output_page(out);
+    CAU_OWNED char *json = json_print(plan->json), *text = plan_render_screen(plan);
+    CAU_OWNED char *page = question->out != NULL ? plan_render_page(plan) : NULL;
     cau_replace(&json, xasprintf("%s\n", json));
     int code = question->out != NULL ? save(plan, json, page) : 0;
     if (code != 0) {

@@ -309,20 +309,14 @@ static void output_details(struct output *out, const struct plan *plan)
     plan_output_updates(out, plan);
 }
 
-void plan_output(struct output *out, const struct plan *plan)
+char *plan_render_page(const struct plan *plan)
 {
     const struct question *question = &plan->question;
     const char *created = json_get_string(plan->json, "Created", "");
+    OUTPUT *out = output_new("Update plan for cluster %s", question->scenario->cluster);
     output_decision(out, plan);
     output_summary(out, plan);
     output_execution(out, plan);
-    output_select(out, OUTPUT_TEXT);
-    if (question->out == NULL) {
-        output_field(out, "Page", "--out DIR saves the plan, with a page that has all details");
-        return;
-    }
-    output_field(out, "Page", "%s/index.html", question->out);
-    output_select(out, OUTPUT_PAGE);
     question_output_origin(out, question);
     output_field(out, "Approved", plan->approved != NULL ? "only the versions in %s" : "%s",
                  plan->approved != NULL ? plan->approved : "");
@@ -330,6 +324,7 @@ void plan_output(struct output *out, const struct plan *plan)
                  question->subject);
     output_field(out, "Digest", "%s", plan_file_digest(plan->json));
     output_details(out, plan);
+    return output_page(out);
 }
 
 static uint32_t count_lines(const char *text)
@@ -341,18 +336,38 @@ static uint32_t count_lines(const char *text)
     return count;
 }
 
-char *plan_fit_screen(const char *text)
+/* Leaves out the fields in `omitted`, and names those in `named`. */
+static char *render_summary(const struct plan *plan, const struct strv *omitted,
+                            const struct strv *named)
 {
-    static const char *const minor[] = {"Waits", "Order", "Redundancy", "Windows", "Duration"};
-    char *screen = xstrdup(text);
+    OUTPUT *out = output_new(PLAN_COMMAND);
+    CAU_OWNED char *names = strv_join(named, ", ");
+    output_omit(out, omitted);
+    output_decision(out, plan);
+    output_summary(out, plan);
+    output_execution(out, plan);
+    if (plan->question.out != NULL) {
+        output_field(out, "Page", "%s/index.html%s%s", plan->question.out,
+                     named->count > 0 ? " also has " : "", names);
+    } else if (named->count > 0) {
+        output_field(out, "Page", "--out DIR saves a page that also has %s", names);
+    } else {
+        output_field(out, "Page", "--out DIR saves the plan, with a page that has all details");
+    }
+    return xstrdup(output_text(out));
+}
+
+char *plan_render_screen(const struct plan *plan)
+{
+    static const char *const minor[] = {"Waits", "Order", "Starts", "Windows", "Duration"};
+    STRV omitted = {0}, named = {0};
+    char *screen = render_summary(plan, &omitted, &named);
     for (size_t i = 0; i < ARRAY_SIZE(minor) && count_lines(screen) > SCREEN_LINES; i++) {
-        CAU_OWNED char *label = xasprintf("\n%-10s ", minor[i]);
-        char *from = strstr(screen, label), *to = from;
-        while (to != NULL && (to == from || to[1] == ' ')) {
-            to = strchr(to + 1, '\n');
-        }
-        if (to != NULL) {
-            memmove(from, to, strlen(to) + 1);
+        strv_add(&omitted, minor[i]);
+        CAU_OWNED char *shorter = render_summary(plan, &omitted, &named);
+        if (!streq(shorter, screen)) { /* the plan has such a field */
+            strv_add(&named, minor[i]);
+            cau_replace(&screen, render_summary(plan, &omitted, &named));
         }
     }
     return screen;

@@ -69,10 +69,9 @@ void plan_output_timeline(struct output *out, const struct plan *plan);
 void plan_output_outages(struct output *out, const struct plan *plan);
 void plan_output_primaries(struct output *out, const struct plan *plan);
 
-/* page.c: the screen and, with --out, the page. */
-void plan_output(struct output *out, const struct plan *plan);
-/* Drops minor fields from its text until it fits a screen; malloc'd. */
-char *plan_fit_screen(const char *text);
+/* page.c: both are malloc'd. A screen that is too long leaves out minor fields, and names them. */
+char *plan_render_screen(const struct plan *plan);
+char *plan_render_page(const struct plan *plan);
 
 static inline const char *plan_plural(size_t count)
 {

@@ -55,7 +55,13 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     (void)coordinator;
     if (record->type == CAU_REC_NODE_STATUS || record->type == CAU_REC_NODE_RESULT) {
         bool out = record->type == CAU_REC_NODE_STATUS && cau_state_is_disruptive(record->state);
-        out &= record->state != CAU_NODE_SUSPENDING || record->why == CAU_WHY_NONE; /* held back */
+        struct plan_bar *bar = &recorder->open[record->node];
+        if (out && record->state == CAU_NODE_SUSPENDING && record->why != CAU_WHY_NONE) {
+            out = false;
+            if (bar->part == CAU_PART_DRAIN && record->why != CAU_WHY_SUSPEND_FAILED) {
+                bar->part = CAU_PART_IDLE; /* it was held back before any service left */
+            }
+        }
         enter(recorder, record->node, out ? cau_state_part(record->state) : CAU_PART_IDLE,
               record->at);
     } else if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
