@@ -186,7 +186,7 @@ static void say_length(const struct answer *answer)
     struct cau_text *text = answer->text;
     char one[CAU_UNIT_MAX], other[CAU_UNIT_MAX], begin[16], then[16], later[16];
     if (median == SIM_NEVER) {
-        bool ends = forecast->ends_after != SIM_NEVER;
+        bool ends = forecast->ends_after != SIM_NEVER && forecast->stall.why == CAU_WHY_NONE;
         cau_text_printf(text, "%s of the runs %s%s\n",
                         measure_percent((double)estimate->aborted / estimate->runs, one),
                         ends ? "are aborted, typically after " : "never finish",
@@ -231,7 +231,8 @@ static void append_slower(const struct answer *answer)
 static bool quorum_prevents_all(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
-    bool refused = forecast->why == CAU_WHY_QUORUM_WOULD_BE_LOST;
+    bool refused = forecast->why == CAU_WHY_QUORUM_WOULD_BE_LOST ||
+                   forecast->stall.why == CAU_WHY_QUORUM_WOULD_BE_LOST;
     for (uint32_t i = 0; i < answer->scenario->node_count; i++) {
         refused |= forecast->errors[i] == CAU_WHY_QUORUM_WOULD_BE_LOST;
     }
@@ -263,6 +264,14 @@ static void say_quorum(const struct answer *answer)
 static void say_reason(const struct answer *answer, uint32_t node, bool several, uint8_t why)
 {
     char own[CAU_SENTENCE_MAX];
+    const struct forecast_stall *stall = &answer->forecast->stall;
+    if (why == CAU_WHY_NO_WINDOW && stall->why != CAU_WHY_NONE) {
+        cau_text_printf(
+            answer->text, "; %s waits in every window: %s",
+            answer->scenario->nodes[stall->node].name,
+            cau_sentence_node(answer->names, stall->node, stall->why, stall->service, own));
+        return;
+    }
     const char *general = cau_sentence_reason(why);
     const char *sentence =
         cau_sentence_node(answer->names, node, why, answer->forecast->error_services[node], own);

@@ -147,8 +147,25 @@ static int make_many(struct forecast *ret, const struct sim_estimate_options *op
 
 struct watcher {
     struct forecast_watch services;
-    struct forecast *forecast; /* gets the errors; or NULL */
+    struct forecast *forecast;  /* gets the errors; or NULL */
+    struct forecast_stall wait; /* the last one in this window */
+    uint32_t idle_windows;      /* begun since the last installation or restart */
 };
+
+static void track_waits(struct watcher *watcher, const struct cau_record *record)
+{
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        watcher->idle_windows++;
+        watcher->wait.why = CAU_WHY_NONE;
+    } else if (record->type != CAU_REC_NODE_STATUS || record->why == CAU_WHY_WINDOW_CLOSED ||
+               record->why == CAU_WHY_SITE_ORDER) {
+        return;
+    } else if (record->why != CAU_WHY_NONE) {
+        watcher->wait = (struct forecast_stall){record->node, record->service, record->why};
+    } else if (record->state == CAU_NODE_INSTALLING || record->state == CAU_NODE_RESTARTING) {
+        watcher->idle_windows = 0;
+    }
+}
 
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
@@ -156,12 +173,16 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     struct forecast *forecast = watcher->forecast;
     (void)coordinator;
     forecast_watch_record(&watcher->services, record);
+    track_waits(watcher, record);
     if (forecast != NULL && record->type == CAU_REC_NODE_RESULT) {
         forecast->errors[record->node] = record->why;
         forecast->error_services[record->node] = record->service;
         forecast->skipped[record->node] = record->status == CAU_STATUS_CANCELED;
     } else if (forecast != NULL && record->type == CAU_REC_CLUSTER_RESULT) {
         forecast->why = record->why;
+        if (record->why == CAU_WHY_NO_WINDOW && watcher->idle_windows > 1) {
+            forecast->stall = watcher->wait;
+        }
     }
 }
 

@@ -46,7 +46,11 @@ struct forecast {
     uint8_t *errors;               /* by node: why it is not updated, enum cau_reason */
     bool *skipped;                 /* by node: it does not fail, the run ends before its turn */
     uint8_t why;                   /* that of the run */
-    uint32_t *error_services;      /* by node: the id of the service that its error names, or 0 */
+    struct forecast_stall {        /* the wait in which the run used up its windows */
+        uint32_t node, service;
+        uint8_t why; /* CAU_WHY_NONE: it did not */
+    } stall;
+    uint32_t *error_services; /* by node: the id of the service that its error names, or 0 */
     struct forecast_service *services; /* by service */
     struct forecast_wait *waits;       /* by node */
     sim_nsec slower;          /* what the run would take longer, if services were down `at_most` */

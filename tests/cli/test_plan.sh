@@ -54,6 +54,15 @@ has db/index.html 'after the start</th><td>db'
 ends 0 plan db.json --runs 10 --nodes node1 --failback-mode NoFailback --out db
 has db/index.html 'db</th><td>node1</td><td>node2<'
 
+echo "the wait for the first window is no part of the duration"
+ends 0 plan pair.json --runs 10 --window 'Sat 01:00-23:00 UTC' --set start=2027-01-04 --require 'duration<=1d'
+
+echo "a dead node blocks every window"
+jq '.nodes = [{name: "node1"}, {name: "node2"}, {name: "node3", online: false}] | del(.cluster.quorum)' pair.json >dead.json
+ends 1 plan dead.json --runs 10 --window 'Sat 22:00-22:15'
+has out 'in every window' 'would lose quorum'
+want "a longer window would not help: $(cat out)" [ "$(grep -c '441d\|long enough' out)" = 0 ]
+
 echo "not ready"
 jq '.updates[0].breaks = ["ip"] | .roles[0] = {name: "ip", node: "node1", with_promoted: true}' db.json >broken.json
 ends 1 plan broken.json --runs 10

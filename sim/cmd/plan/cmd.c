@@ -117,7 +117,11 @@ static void add_simulated_obstacles(struct plan *plan)
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         missed += forecast->errors[i] != CAU_WHY_NONE && forecast->errors[i] != CAU_WHY_EXCLUDED;
     }
-    if (forecast->why != CAU_WHY_NONE) {
+    if (forecast->stall.why != CAU_WHY_NONE) {
+        strv_addf(&plan->obstacles, "%s waits in every window: %s",
+                  scenario->nodes[forecast->stall.node].name,
+                  cau_sentence_reason(forecast->stall.why));
+    } else if (forecast->why != CAU_WHY_NONE) {
         strv_addf(&plan->obstacles, "the simulated run stops: %s",
                   cau_sentence_reason(forecast->why));
     } else if (missed > 0) {

@@ -296,7 +296,7 @@ static void add_plan(cJSON *object, const struct verify_answer *answer)
     const struct verify_measures *planned = &space->judge.planned;
     CAU_OWNED char *text = verify_no_fault_text(answer);
     add_text(object, "Text", text);
-    add_seconds(object, "DurationSeconds", planned->end - scenario->coordinators[0].start);
+    add_seconds(object, "DurationSeconds", planned->length);
     add_status(object, planned->status, planned->why);
     cJSON *down = cJSON_AddObjectToObject(object, "DownSeconds");
     for (uint32_t i = 0; i < scenario->service_count; i++) {

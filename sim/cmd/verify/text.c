@@ -107,7 +107,7 @@ char *verify_no_fault_text(const struct verify_answer *answer)
     struct cau_text text;
     cau_text_init(&text);
     cau_text_printf(&text, "the run on cluster %s ends after %s", scenario->cluster,
-                    forecast_span(planned->end - scenario->coordinators[0].start, span));
+                    forecast_span(planned->length, span));
     if (planned->status == CAU_STATUS_NONE) {
         cau_text_clear(&text);
         cau_text_printf(&text, "the run on cluster %s does not end by itself", scenario->cluster);

@@ -46,8 +46,7 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
     figures[MEASURE_NO_SPARE_COPY] = time_without_spare_copy(space);
     figures[MEASURE_TOTAL_DOWNTIME] = figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] =
         NAN;
-    figures[MEASURE_DURATION] =
-        finishes ? (double)(planned->end - row->scenario->coordinators[0].start) / 1e6 : INFINITY;
+    figures[MEASURE_DURATION] = finishes ? (double)planned->length / 1e6 : INFINITY;
     row->row.worst = sim_worst_of(costs);
     memcpy(row->row.means, figures, sizeof row->row.means);
 }

@@ -236,7 +236,11 @@ void verify_describe_case(struct cau_text *text, const struct scenario *scenario
         cau_text_printf(text, "invariant %s is broken", one->result.rule);
     } else if (one->measure != NULL && one->measure->quantity == SIM_DURATION) {
         char span[CAU_UNIT_MAX];
-        cau_text_printf(text, "the run takes %s", forecast_span(one->measured, span));
+        if (one->result.why == CAU_WHY_NO_WINDOW) {
+            cau_text_say(text, "the run does not finish in any window");
+        } else {
+            cau_text_printf(text, "the run takes %s", forecast_span(one->measured, span));
+        }
     } else {
         struct verify_result shown = one->result;
         shown.harm = one->requirement != UINT32_MAX ? VERIFY_OUTAGE : shown.harm;

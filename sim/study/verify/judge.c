@@ -240,7 +240,7 @@ int64_t verify_measured(const struct scenario *scenario, const struct sim_requir
                         const struct verify_measures *measures)
 {
     if (requirement->quantity == SIM_DURATION) {
-        return measures->end - scenario->coordinators[0].start;
+        return measures->length;
     }
     if (requirement->quantity != SIM_DOWNTIME) {
         return requirement->quantity == SIM_NO_QUORUM ? measures->no_quorum : measures->out;

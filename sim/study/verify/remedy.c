@@ -83,14 +83,13 @@ static void offer(struct verify_case *one, const char *flag, const struct verify
 {
     const struct verify_measures *before = &present->search.space->judge.planned;
     const struct verify_measures *after = &changed->search.space->judge.planned;
-    sim_nsec start = present->search.space->base.scenario.coordinators[0].start;
     CAU_OWNED char *gain = describe_gain(changed, &one->result);
     char spans[2][CAU_UNIT_MAX];
     if (gain == NULL || after->unpatched > before->unpatched || has_defect(changed)) {
         return;
     }
-    forecast_span(before->end - start, spans[0]);
-    forecast_span(after->end - start, spans[1]);
+    forecast_span(before->length, spans[0]);
+    forecast_span(after->length, spans[1]);
     if (strcmp(spans[0], spans[1]) == 0) {
         snprintf(one->remedy, sizeof one->remedy, "`%s` %s, and the run takes no longer", flag,
                  gain);

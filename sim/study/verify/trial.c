@@ -187,6 +187,8 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
                      sim_checker_first(trial->checker));
         }
         const struct sim_outcome_coordinator *last = &outcome.coordinators[sim_principal(&outcome)];
+        sim_nsec start = outcome.coordinators[0].started_at;
+        ret->length = start < end ? end - start : 0;
         ret->took_node_out = outcome.suspend_count > 0 || outcome.restart_count > 0;
         ret->status = last->ended ? last->status.status : CAU_STATUS_NONE;
         ret->why = last->ended ? last->status.why : CAU_WHY_NONE;

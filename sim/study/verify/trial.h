@@ -14,6 +14,7 @@ struct verify_measures {
     sim_nsec no_quorum;
     sim_nsec *down;       /* by service; malloc'd */
     sim_nsec end;         /* of the run */
+    sim_nsec length;      /* of the run, without the wait for its first window */
     uint32_t out;         /* nodes that are off, outside the cluster or in our standby at last */
     uint32_t out_node;    /* one of them, if possible one in standby */
     uint32_t unpatched;   /* nodes that are not excluded and have not succeeded */
