@@ -76,7 +76,7 @@ static int run_rows(struct vary_table *table, struct sim_estimate_options option
     options.again.scenario = NULL; /* the command would lack the row's values */
     cau_run_count_begin();
     for (uint32_t i = 0; rc == 0 && i < table->vary->row_count; i++) {
-        options.engine = vary_table_engine(table, i);
+        options.engine = table->engines[i];
         rc = sim_variant_run(&table->rows[i], options, table->required, &why);
         if (rc == 0 && options.scenario->node_count <= FORECAST_WORST_NODES_MAX) {
             rc = sim_variant_search(&table->rows[i], &options, &why);
@@ -107,7 +107,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     }
     bool mixed = false;
     for (uint32_t i = 0; i < request->vary.row_count; i++) {
-        mixed |= !streq(vary_table_engine(&table, i), options->engine);
+        mixed |= !streq(table.engines[i], options->engine);
     }
     OUTPUT *out = vary_table_output(&table);
     output_field(out, "Based on",

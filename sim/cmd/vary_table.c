@@ -9,6 +9,33 @@
 
 #define FEW_RUNS 1000u
 
+/* The engine must not decide between two rows, so they share it if they have the same parallelism
+ * or a similar duration. Other rows keep the engine that their plan would use. */
+static void share_engine(struct vary_table *table, const char *engine)
+{
+    uint32_t count = table->vary->row_count, queue[VARY_ROWS_MAX], queued = 0;
+    double lengths[VARY_ROWS_MAX];
+    for (uint32_t i = 0; i < count; i++) {
+        lengths[i] =
+            sim_first_length(table->rows[i].scenario, table->question->seed, table->engines[i]);
+        if (streq(table->engines[i], engine)) {
+            queue[queued++] = i;
+        }
+    }
+    for (uint32_t next = 0; next < queued; next++) {
+        uint32_t row = queue[next];
+        uint32_t parallel = table->rows[row].scenario->options.policy.max_parallel_nodes;
+        for (uint32_t i = 0; i < count; i++) {
+            bool alike = table->rows[i].scenario->options.policy.max_parallel_nodes == parallel ||
+                         fabs(lengths[i] - lengths[row]) <= 2 * SIM_ENGINE_TOLERANCE * lengths[i];
+            if (alike && !streq(table->engines[i], engine)) {
+                table->engines[i] = engine;
+                queue[queued++] = i;
+            }
+        }
+    }
+}
+
 int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes)
 {
     struct vary *vary = table->vary;
@@ -29,19 +56,10 @@ int vary_table_init(struct vary_table *table, const char **engine, struct cau_te
                 cau_option_equal(&row->scenario->options, &base->options, vary->axes[k].option);
         }
     }
-    return code;
-}
-
-const char *vary_table_engine(const struct vary_table *table, uint32_t row)
-{
-    uint32_t parallel = table->rows[row].scenario->options.policy.max_parallel_nodes;
-    for (uint32_t i = 0; i < table->vary->row_count; i++) {
-        if (table->rows[i].scenario->options.policy.max_parallel_nodes == parallel &&
-            !streq(table->engines[i], "heap")) {
-            return table->engines[i];
-        }
+    if (code == 0 && !streq(*engine, "heap") && table->question->engine == NULL) {
+        share_engine(table, *engine);
     }
-    return "heap";
+    return code;
 }
 
 void vary_table_clear(struct vary_table *table)

@@ -12,7 +12,7 @@ struct vary_table {
     struct sim_variant rows[VARY_ROWS_MAX];
     const struct sim_requirements *required;
     struct choice_row *choice_rows[VARY_ROWS_MAX];
-    const char *engines[VARY_ROWS_MAX]; /* that each row would get alone */
+    const char *engines[VARY_ROWS_MAX]; /* by row */
     struct choice rule;
     struct strv names; /* of the rows */
     uint32_t choice;
@@ -22,10 +22,6 @@ struct vary_table {
  * Returns 0, or an exit code after a message. vary_table_clear is due in any case. */
 int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes);
 void vary_table_clear(struct vary_table *table);
-
-/* Rows with the same max_parallel_nodes share an engine, so that it cannot decide between them.
- * Others load the links differently, and keep the engine that their plan would use. */
-const char *vary_table_engine(const struct vary_table *table, uint32_t row);
 
 /* Chooses one of the rows, which have their figures, and starts an output with the answer. */
 struct output *vary_table_output(struct vary_table *table);

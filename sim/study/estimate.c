@@ -13,9 +13,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define MSEC             1000000 /* ns */
-#define TASK_MAX         64u     /* runs */
-#define ENGINE_TOLERANCE 0.05
+#define MSEC     1000000 /* ns */
+#define TASK_MAX 64u     /* runs */
 
 struct work {
     const struct sim_estimate_options *options;
@@ -283,8 +282,7 @@ static void keep_length(void *ctx, uint32_t run, const struct sim_run_figures *f
     *(double *)ctx = result_length(&figures->result);
 }
 
-/* When the first run ends, aborted or not; < 0: this engine cannot make it. */
-static double first_length(const struct scenario *scenario, uint64_t seed, const char *engine)
+double sim_first_length(const struct scenario *scenario, uint64_t seed, const char *engine)
 {
     double length = -1;
     const struct sim_estimate_options options = {.scenario = scenario,
@@ -309,11 +307,11 @@ const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
     if (!scenario_contended(scenario, &shared)) {
         return "heap";
     }
-    double with_links = first_length(scenario, seed, "simgrid");
+    double with_links = sim_first_length(scenario, seed, "simgrid");
     if (with_links < 0) {
         *ret_left_out = shared;
         return "heap";
     }
-    double without = first_length(scenario, seed, "heap");
-    return fabs(with_links - without) > ENGINE_TOLERANCE * without ? "simgrid" : "heap";
+    double without = sim_first_length(scenario, seed, "heap");
+    return fabs(with_links - without) > SIM_ENGINE_TOLERANCE * without ? "simgrid" : "heap";
 }

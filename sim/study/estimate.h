@@ -91,6 +91,11 @@ sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share);
 uint32_t sim_runs_needed(const struct sim_requirement *requirements, uint32_t count,
                          uint32_t least);
 
+/* When the first run ends, aborted or not; < 0: this engine cannot make it. */
+double sim_first_length(const struct scenario *scenario, uint64_t seed, const char *engine);
+
+#define SIM_ENGINE_TOLERANCE 0.05
+
 /* "simgrid" if shared links change the length of a run by more than 5 %, else "heap". If SimGrid
  * would be needed to tell and is not installed, `*ret_left_out` names what is shared. */
 const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,

@@ -169,6 +169,11 @@ END
 ends 0 forecast thin.json --runs 10 --format json
 if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
     is '[.Engine, (.DurationSeconds["0.5"] / 60 | floor)]' '["simgrid",48]'
+    # The link adds just under 5 % to one row, and just over to the other.
+    jq '.nodes[0].count = 5 | .updates = [{id: "all", size: "205MB", install: "2m"}, {id: "one", nodes: ["n1"], install: "100m"}]' \
+        thin.json >close.json
+    ends 0 forecast close.json --runs 10 --vary max_parallel_nodes=1..2
+    want "close rows must share an engine: $(cat out)" grep -q 'simgrid)' out
 else
     is '[.Engine, (.Text | test("SimGrid is not available"))]' '["heap",true]'
 fi

@@ -78,7 +78,7 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
     }
     if (code == 0) {
         sample.scenario = row->scenario;
-        sample.engine = vary_table_engine(table, index);
+        sample.engine = table->engines[index];
         sample.again.scenario = NULL; /* the command would lack the row's values */
         sim_assess_findings(&row->assessment, &sample, &worst);
         code = required_sample(&row->assessment, &row->estimate, sample, "verify");
