@@ -59,10 +59,10 @@ ends 0 plan pair.json --runs 10 --window 'Sat 01:00-23:00 UTC' --set start=2027-
 
 echo "a drain that is held back is not drawn"
 jq '.nodes = 5 | del(.cluster.quorum) | .roles = [range(1; 4) | {name: "db\(.)", node: "node\(.)", service: "db",
-    promotable: true, promoted: (. == 3)}]' pair.json >held.json
+    promotable: true, promoted: (. == 3), stop: "20s"}]' pair.json >held.json
 ends 0 plan held.json --runs 10 --max-parallel-nodes 2 --nodes node1,node2 --out held
 drains=$(grep -c "fill = 'rgb(217, 119, *6)'" held/index.html || :)
-! command -v gnuplot >/dev/null || want "two drains and the legend are expected, found $drains" [ "$drains" -le 3 ]
+! command -v gnuplot >/dev/null || want "two drains and the legend are expected, found $drains" [ "$drains" = 3 ]
 
 echo "a dead node blocks every window"
 jq '.nodes = [{name: "node1"}, {name: "node2"}, {name: "node3", online: false}] | del(.cluster.quorum)' pair.json >dead.json

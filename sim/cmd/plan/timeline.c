@@ -55,13 +55,9 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     (void)coordinator;
     if (record->type == CAU_REC_NODE_STATUS || record->type == CAU_REC_NODE_RESULT) {
         bool out = record->type == CAU_REC_NODE_STATUS && cau_state_is_disruptive(record->state);
-        struct plan_bar *bar = &recorder->open[record->node];
-        if (out && record->state == CAU_NODE_SUSPENDING && record->why != CAU_WHY_NONE) {
-            out = false;
-            if (bar->part == CAU_PART_DRAIN && record->why != CAU_WHY_SUSPEND_FAILED) {
-                bar->part = CAU_PART_IDLE; /* it was held back before any service left */
-            }
-        }
+        /* A drain may be held back, so its bar begins only with the standby. */
+        out &= record->state != CAU_NODE_SUSPENDING ||
+               recorder->open[record->node].part == CAU_PART_DRAIN;
         enter(recorder, record->node, out ? cau_state_part(record->state) : CAU_PART_IDLE,
               record->at);
     } else if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
@@ -84,7 +80,9 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     struct recorder *recorder = ctx;
     const struct scenario *scenario = recorder->meter.scenario;
     service_meter_event(&recorder->meter, world, event);
-    if (event->kind == SIM_SERVICE_CHANGED) {
+    if (event->kind == SIM_SUSPENDED) {
+        enter(recorder, event->node, CAU_PART_DRAIN, scenario->start_ms + event->at / 1000000);
+    } else if (event->kind == SIM_SERVICE_CHANGED) {
         record_promoted(recorder->plan, world, event->value);
         enter(recorder, scenario->node_count + event->value,
               recorder->meter.services[event->value].down ? (enum cau_part)SERVICE_DOWN
