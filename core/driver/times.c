@@ -66,8 +66,7 @@ char *cau_format_duration(cau_msec ms, char buf[32])
 
 char *cau_format_estimate(cau_msec ms, char buf[32])
 {
-    cau_msec unit = ms >= 600000 ? 60000 : 1000;
-    return cau_format_duration((cau_msec_min(ms, INT64_MAX - unit) + unit / 2) / unit * unit, buf);
+    return cau_format_duration(cau_round_estimate(ms), buf);
 }
 
 const char *cau_format_stored_duration(const char *stored, char buf[32])

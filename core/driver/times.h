@@ -15,7 +15,7 @@ bool cau_parse_duration(const char *text, cau_msec *ret);
 /* In the syntax of options: "1h2m", "3m20s", "45s", "250ms", "0s". Returns buf. */
 char *cau_format_duration(cau_msec ms, char buf[32]);
 
-/* The same for a prediction: whole seconds, and whole minutes from ten minutes on. */
+/* The same for a prediction, rounded as in a forecast. */
 char *cau_format_estimate(cau_msec ms, char buf[32]);
 
 /* As cau_format_duration, for a text that cau_parse_duration reads; "-" for any other. */

@@ -433,3 +433,9 @@ bool cau_is_grouped(const char *text)
     }
     return true;
 }
+
+int64_t cau_round_estimate(int64_t ms)
+{
+    int64_t unit = ms >= 600000 ? 60000 : 1000;
+    return ms > INT64_MAX - unit ? ms : (ms + unit / 2) / unit * unit;
+}

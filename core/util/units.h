@@ -28,6 +28,9 @@ char *cau_duration_hint(const char *text, char buf[CAU_HINT_MAX]);
 /* Writes nanoseconds as "1h30m", "2.5s", "100us", "0s"; negative ones with "-". Returns buf. */
 char *cau_duration_write(int64_t ns, char buf[CAU_UNIT_MAX]);
 
+/* Rounds a predicted duration to seconds, and from ten minutes on to minutes. */
+int64_t cau_round_estimate(int64_t ms);
+
 /* Reads a size: "300MB", "4GiB", "17B" (B kB MB GB TB KiB MiB GiB TiB). Returns 0 or -EINVAL. */
 int cau_size_read(const char *text, uint64_t *ret_bytes);
 char *cau_size_write(uint64_t bytes, char buf[CAU_UNIT_MAX]);

@@ -223,6 +223,8 @@ static void takeover(void)
 
 static void forecasts(void)
 {
+    const struct cau_service_result slow = {.forecast_ms = 1392000};
+    CU_ASSERT_STRING_EQUAL(cau_downtime_forecast(&slow, (char[CAU_FORECAST_MAX]){0}), "23m");
     static const struct {
         const char *most, *expected;
     } cases[] = {{"2", "Failback 35, down 35!"},

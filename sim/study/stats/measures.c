@@ -1,8 +1,6 @@
 /* See measures.h. */
 #include "sim/study/stats/measures.h"
 
-#include "core/driver/times.h"
-
 #include <math.h>
 
 /* clang-format off */
@@ -118,7 +116,7 @@ const char *measure_format(enum measure measure, double value, char buf[MEASURE_
         snprintf(buf, MEASURE_TEXT_MAX, "%.2f", value);
         return buf;
     }
-    return cau_format_estimate((cau_msec)value, buf);
+    return cau_duration_write(cau_round_estimate((int64_t)value) * 1000000, buf);
 }
 
 void measures_put_json(struct json_writer *json, const double figures[MEASURES])
