@@ -144,8 +144,13 @@ void probe_auto_updates(const struct probe *probe)
 
 static void apt_sources(const struct probe *probe)
 {
+    /* apt would first parse all package lists, which takes a second if its cache is stale. */
     const char *const argv[] = {"apt-get",
                                 "indextargets",
+                                "-oDir::State::lists=/dev/null",
+                                "-oDir::State::status=/dev/null",
+                                "-oDir::Cache::pkgcache=",
+                                "-oDir::Cache::srcpkgcache=",
                                 "--no-release-info",
                                 "--format",
                                 "$(SITE) $(RELEASE) $(COMPONENT)",
