@@ -84,8 +84,11 @@ static void check_left(struct sim_checker *c, const struct sim_world *world, uin
                    c->turns[node].resumed_at > claim->at - checker_slack(c);
     enum sim_exemption exemption =
         unready ? EXEMPT_NODE_NOT_READY : exempt_if_fault_since(c, claim->at - SETTLED);
+    uint32_t host = c->scenario->coordinators[claim->coordinator].node;
+    bool cannot_write = host != CAU_NO_NODE && !actual_node(world, host).quorate;
     if (exemption == EXEMPT_NONE &&
-        (claim->why == CAU_WHY_LOCK_UNAVAILABLE || claim->why == CAU_WHY_UNSETTLED) &&
+        (cannot_write || claim->why == CAU_WHY_LOCK_UNAVAILABLE ||
+         claim->why == CAU_WHY_UNSETTLED) &&
         !checker_members_agree(c, world)) {
         exemption = EXEMPT_PARTIAL_QUORUM;
     }

@@ -127,9 +127,10 @@ struct turn_state {
     bool prepared;                 /* scanned without an error before its turn */
     bool return_unsaved;           /* a predecessor undid its drain, but did not save that */
     bool had_turn;
-    uint32_t roles;      /* before the run */
-    bool had_all_clones; /* they ran there at its latest drain */
-    uint8_t must_work;   /* a bit for each impairment that it did not have before a drain */
+    uint32_t roles;           /* before the run */
+    bool had_all_clones;      /* they ran there at its latest drain */
+    bool returned_as_primary; /* so no replica there could be queried in its recovery */
+    uint8_t must_work;        /* a bit for each impairment that it did not have before a drain */
 
     bool finished; /* its result is decided */
     struct claim {
