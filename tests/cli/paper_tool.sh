@@ -2,7 +2,7 @@
 # The programs of a paper cluster (see paper.sh), chosen by the name of the link to this file. The links are in
 # PAPER/bin. Pacemaker's own programs, in PAPER/real, do the work on the file PAPER/cib.
 set -eu
-paper=$(dirname "$(dirname "$0")")
+paper=${0%/*/*} tool=${0##*/}
 
 real() {
     real_name=$1
@@ -39,7 +39,7 @@ node_id() {
     grep -nx "$(uname -n)" "$paper/nodes" | cut -d: -f1
 }
 
-case $(basename "$0") in
+case $tool in
 ssh)
     while [ "$1" != -- ]; do shift; done
     node=${2#*@}
@@ -62,7 +62,7 @@ crm_mon | crm_resource | crm_attribute)
         converge
         exit
     fi
-    real "$(basename "$0")" "$@"
+    real "$tool" "$@"
     ;;
 converge) # for tests: the cluster reacts to what they changed
     locked

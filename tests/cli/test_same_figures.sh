@@ -25,7 +25,8 @@ compare() { # NAME SEED
     "$CAUCUS" forecast "$name.json" "$@" --format json --jobs 3 >forecast.out 2>err
     "$CAUCUS" forecast "$name.json" "$@" --format json --vary soak=0s,1s >table 2>err
     "$CAUCUS" policy validate --on "$name.json" "$@" --format json --jobs 1 >validate.out
-    "$CAUCUS" tune "$name.json" "$@" --candidates 1 --held-out 100 --out "$name.tune" >out 2>err || [ $? = 1 ]
+    # Only the row of the present policy is compared, so tune is given little to search.
+    "$CAUCUS" tune "$name.json" "$@" --candidates 1 --hold max_parallel_nodes --held-out 100 --out "$name.tune" >out 2>err || [ $? = 1 ]
     printf '{"campaign": 1, "scenario": "%s.json", "seed": %s, "runs": %s, "engine": "heap"}' "$name" "$2" $runs >plan
     "$CAUCUS" campaign plan --shard 1/1 --out "$name.campaign" >out
     "$CAUCUS" campaign report "$name.campaign" >out

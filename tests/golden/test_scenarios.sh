@@ -4,18 +4,11 @@
 . tests/golden/rig.sh
 
 engines=$((1 + CAUCUS_WITH_SIMGRID))
-count=0
-for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/*.json; do
-    count=$((count + 1))
-    if ! "$CAUCUS" scenario test "$scenario" >"$tmp/out" 2>&1; then
-        fail "$scenario: exit code other than 0"
-    fi
-    [ "$(grep -c ': as expected$' "$tmp/out")" -eq "$engines" ] &&
-        [ "$(wc -l <"$tmp/out")" -eq "$engines" ] || {
-        fail "$scenario: must be as expected on $engines engines, and nothing else be said"
-        cat "$tmp/out"
-    }
-done
+set -- scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/*.json
+count=$#
+"$CAUCUS" scenario test "$@" >"$tmp/out" 2>&1 || fail "exit code other than 0"
+! grep -v ': as expected$' "$tmp/out" || fail "nothing else may be printed"
+want "each scenario must be as expected on $engines engines" [ "$(sort -u "$tmp/out" | wc -l)" -eq $((count * engines)) ]
 need 20 "scenarios" "$count"
 
 # Each kind of expectation, broken by itself. FILE WHAT | sed's command on the file | what is said
