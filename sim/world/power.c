@@ -119,10 +119,10 @@ void sim_power_boot(struct sim_world *w, uint32_t node)
     if (n->slow > 0) {
         sim_fault_bites(w, FAULT_SLOW_BOOT, node);
     }
-    n->kernel_failed = n->bad_kernel;
+    takes = sim_later(takes, n->bad_kernel ? takes : 0);
+    n->kernel_failed = n->bad_kernel || (n->kernel_failed && n->fell_back && !n->restart_ordered);
     n->fell_back |= n->bad_kernel;
-    n->bad_kernel = false;
-    takes = sim_later(takes, n->kernel_failed ? takes : 0);
+    n->bad_kernel = n->restart_ordered = false;
     takes = sim_later(takes, n->slow);
     n->slow = 0;
     n->power = SIM_BOOT;
@@ -395,6 +395,7 @@ void sim_restart_choose(struct sim_world *w, struct op *o)
     struct node *n = &nodes(w)[o->node];
 
     n->next_boot = CAU_BOOT_FULL;
+    n->restart_ordered = true;
     o->soft = CAU_SOFT_NOT_ENABLED;
     if (o->mode == CAU_RESTART_CUSTOM) {
         choose_plugin(w, o);

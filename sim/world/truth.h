@@ -118,7 +118,8 @@ struct node {
     uint8_t boot_plugin;  /* CAU_BOOT_CUSTOM: whose */
     bool killed;          /* an update was installed after which it boots no more */
     bool bad_kernel;      /* ... or one that will fail its trial boot */
-    bool kernel_failed;   /* this boot is the fallback from it */
+    bool kernel_failed;   /* it has fallen back since its last ordered restart */
+    bool restart_ordered; /* since its last boot */
     bool reports_corrupt;
     bool path_open;                   /* its firewall lets it be restarted from outside */
     uint8_t impaired, noted_impaired; /* a bit per enum scenario_impairment: now, and in its note */

@@ -80,9 +80,11 @@ static void failed(void)
     boot_on_trial();
     CU_ASSERT(trial_judge(OLD));
     CU_ASSERT(trial_judge(OLD));
+    CU_ASSERT(shell("rm -r run")); /* a crash, before any coordinator has stored the failure */
+    CU_ASSERT(trial_judge(OLD));
     prepare(TRIAL_UNAVAILABLE,
             "an earlier trial failed"); /* a later restart does not try it again */
-    CU_ASSERT(shell("rm -r run"));
+    CU_ASSERT(shell("rm -rf run"));
     CU_ASSERT_FALSE(trial_judge(OLD));
     CU_ASSERT(trial_has_failed());
     put("boot/grub/grub.cfg", MENU, 0400); /* update-grub */

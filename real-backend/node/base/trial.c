@@ -21,6 +21,7 @@
 #define OPT_OUT     "/etc/caucus/no-trial-boot"
 #define PREPARED    NODE_RUN "/trial-prepared"
 #define FELL_BACK   NODE_RUN "/trial-failed"
+#define LAST_FAILED NODE_STATE "/trial-failed" /* outlasts a crash */
 #define BEGIN       "### BEGIN caucus: trial boot ###\n"
 #define END         "### END caucus: trial boot ###\n"
 #define TOOL_MS     60000
@@ -240,6 +241,7 @@ enum trial_result trial_prepare(const char *waiting, const char *running, char *
 {
     struct stat about = {0};
     CAU_OWNED char *path = node_path(CONFIG);
+    node_unlink(LAST_FAILED);
     CAU_OWNED char *config =
         lstat(path, &about) == 0 ? cau_read_path(path, NODE_OUTPUT_MAX, NULL) : NULL;
     int read_error = config == NULL ? errno : 0;
@@ -284,9 +286,10 @@ bool trial_judge(const char *running)
         end_trial();
     } else if (is(block, "trial", "begun")) {
         node_write(FELL_BACK, "");
+        node_write(LAST_FAILED, "");
         node_note("the new kernel did not boot; GRUB starts the old one until update-grub is run, "
                   "so remove or repair the new one first");
         free(edit("set", "caucus_trial=failed", NULL)); /* "begun" has the same effect on GRUB */
     }
-    return node_has(FELL_BACK);
+    return node_has(FELL_BACK) || (node_has(LAST_FAILED) && trial_has_failed());
 }

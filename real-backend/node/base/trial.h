@@ -17,7 +17,8 @@ enum trial_result trial_prepare(const char *waiting, const char *running, char *
 /* The restart will not happen. */
 void trial_cancel(void);
 
-/* Ends a trial, if there was one. True if this boot is the fallback from it, whoever saw first. */
+/* Ends a trial, if there was one. True if the last prepared restart has fallen back, whoever saw it
+ * first, and even after a further crash. */
 bool trial_judge(const char *running);
 
 /* Does GRUB start the old kernel because the newest has failed? */

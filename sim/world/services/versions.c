@@ -19,12 +19,25 @@ bool sim_world_undo_offered(const struct sim_world *w, uint32_t coordinator, uin
            sim_installed_in(w, node)[update] == n->last_run;
 }
 
+/* The only updates that a scenario shows to be kernels are bad ones and their successors. */
+static bool is_running_kernel(const struct sim_world *w, uint32_t node,
+                              const struct scenario_update *update)
+{
+    for (uint32_t i = 0; i < update->replace_count; i++) {
+        if (w->scenario->updates[update->replaces[i]].fate == FATE_FALLS_BACK) {
+            return !nodes(w)[node].restart_needed && !nodes(w)[node].fell_back;
+        }
+    }
+    return false;
+}
+
 bool sim_undo_is_refused(const struct sim_world *w, const struct op *o)
 {
     for (uint32_t u = 0; sim_rolls_back(w, o->coordinator) && u < w->scenario->update_count; u++) {
         const struct scenario_update *update = &w->scenario->updates[u];
         bool final = update->undo == UNDO_UNAVAILABLE || update->feature_set != 0 ||
-                     (sim_have_of(w, o->node)[u] & HAVE_NO_WAY_BACK);
+                     (sim_have_of(w, o->node)[u] & HAVE_NO_WAY_BACK) ||
+                     is_running_kernel(w, o->node, update);
 
         if (final && update->plugin == o->plugin &&
             sim_world_undo_offered(w, o->coordinator, o->node, u)) {
