@@ -55,7 +55,13 @@ void check_quorum(struct sim_checker *c, const struct sim_world *world,
         }
     }
     bool survives = sim_world_survives(world, event->node, c->out, c->copy);
-    if (violates_unless(c, RULE_S2, !survives, exempt_if_undetected(c, event->at))) {
+    /* A drained node has just rejoined and raised the expected votes. Its own vote covers that, and
+     * it passes the guard before it leaves again. */
+    bool rejoined = !survives && s->quorum.last_man_standing &&
+                    c->last_membership > event->at - checker_slack(c) &&
+                    sim_world_survives(world, event->node, NULL, c->copy);
+    if (violates_unless(c, RULE_S2, !survives,
+                        rejoined ? EXEMPT_NODE_NOT_READY : exempt_if_undetected(c, event->at))) {
         checker_violation(c, event->at, "S2: %s of %s although the cluster loses quorum by it",
                           action, node_name(c, event->node));
     }

@@ -454,14 +454,15 @@ static inline sim_nsec checker_time(const struct sim_checker *c, uint32_t coordi
            c->scenario->coordinators[coordinator].clock_skew;
 }
 
-/* How far ahead the clock was of a predecessor that died before it announced its run. */
+/* How far ahead the clock was of a predecessor that died or was cut off before it announced its
+ * run. */
 static inline cau_msec checker_unknown_lead(const struct sim_checker *c, uint32_t successor)
 {
     const struct scenario_coordinator *all = c->scenario->coordinators;
     sim_nsec lead = 0;
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
-        bool gone =
-            all[i].start <= c->now && !c->coordinators[i].alive && !c->coordinators[i].has_run;
+        bool gone = all[i].start <= c->now && !c->coordinators[i].has_run &&
+                    (!c->coordinators[i].alive || c->cuts > 0);
         lead = MAX(lead, gone ? all[i].clock_skew - all[successor].clock_skew : 0);
     }
     return lead / 1000000;

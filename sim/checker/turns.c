@@ -186,8 +186,8 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
     } else if (!turn->worked && was_restarted_by_a_fault(c, record)) {
         turn->canary = c->run.worked++ < run_options(c)->policy.canary;
         turn->worked = true;
-        turn->worked_at = turn->since;
-
+        turn->worked_at =
+            record->state == CAU_NODE_VERIFYING ? turn->since : c->nodes[record->node].lost_at;
     } else if (record->state == CAU_NODE_WAITING_FOR_STORAGE) {
         attempt->storage_wait_at = c->now;
     }
