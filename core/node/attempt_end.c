@@ -113,7 +113,8 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     }
     if (may_retry(core, node)) {
         node->epoch.scanned = false;
-        core->lock.tell |= node->stored.begun; /* else a successor goes on with the old attempt */
+        /* Otherwise a successor would go on with the old attempt, whose gates were open. */
+        core->lock.tell |= node->stored.begun || node->epoch.in_turn;
         cau_node_requeue(core, node, node->error, ret);
         cau_emit_set_retry(ret, cau_node_will_retry(core, node));
         return;
@@ -256,8 +257,12 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
         cau_node_end_attempt(core, node, ret);
         return;
     }
+    /* A predecessor that installed something may have stored neither drain nor return. */
+    bool unstored =
+        node->local.details_missing && node->stored.begun && node->facts.standby == CAU_STANDBY_NO;
     /* A retry that found nothing to do still has its services judged, and its soak [SPEC 3.1]. */
-    bool was_out = node->suspended_ms > 0 && node->error == CAU_WHY_NONE && !node->stored.stopped;
+    bool was_out = (node->suspended_ms > 0 || unstored) && node->error == CAU_WHY_NONE &&
+                   !node->stored.stopped;
     /* The last attempt has the failback, even if it failed before a drain of its own. */
     was_out |= owes_failback(core, node) && !cau_node_will_retry(core, node);
     /* The failback that an abandoned run has missed tries the node's services [SPEC 10.3]. */

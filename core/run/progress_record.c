@@ -173,7 +173,8 @@ static void parse_node(struct cau_node *node, const uint8_t **at, uint8_t *ret_c
     node->first_suspended_at = (cau_msec)get(at, 8);
     node->suspended_at = (cau_msec)get(at, 8);
     node->suspended_ms = (cau_msec)get(at, 8);
-    node->attempt.begun_before = node->stored.begun;
+    /* The record does not show whether the result of every installation has arrived. */
+    node->local.installed_unseen = node->attempt.begun_before = node->stored.begun;
     node->stored.begun |= node->stored.suspended && node->intent == CAU_INTENT_SUSPEND;
     node->local.unrecovered = cau_reason_has(node->error, CAU_REASON_UNRECOVERED);
     node->local.details_missing = node->taken_succeeded + node->taken_failed > 0;
