@@ -166,6 +166,13 @@ static void spare_copies(void)
     change(250, IGNORED, NULL); /* stopped by an administrator */
     change(260, DOWN, NULL);
     expect("Drain 5, down 5, no spare 108");
+
+    begin(); /* the run restores the spare */
+    turn();
+    end(300);
+    change(0, UP, "n2");
+    change(210, REDUNDANT, "n2");
+    expect("down 0, no spare 210");
 }
 
 static void floating_address(void)

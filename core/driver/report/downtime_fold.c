@@ -216,7 +216,6 @@ static void apply(struct service *service, const struct cau_service_change *chan
         note_node(service, change->node);
     }
     service->state = change->state;
-    service->had_spare |= change->state == CAU_SERVICE_REDUNDANT;
     if (!service->had_spare || !(down || change->state == CAU_SERVICE_UP)) {
         end_no_spare(service, at);
     } else if (service->no_spare_since == NONE) {
@@ -327,6 +326,10 @@ static void add_service(cJSON *result, const struct cau_course *course,
                               .operations = cJSON_CreateArray(),
                               .outage.from = NONE,
                               .no_spare_since = NONE};
+    for (size_t i = 0; i < count; i++) { /* it may get its spare only later, as in a rollback */
+        service.had_spare |= changes[i].operation == NULL && changes[i].via == NULL &&
+                             changes[i].state == CAU_SERVICE_REDUNDANT;
+    }
     for (size_t i = 0; i < course->count; i++) {
         if (course->periods[i].kind == CAU_PERIOD_ACTIVE) {
             sweep(&service, changes, count, &course->periods[i]);
