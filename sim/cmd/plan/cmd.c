@@ -113,14 +113,20 @@ static void add_simulated_obstacles(struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
     const struct forecast *forecast = &plan->answer.forecast;
-    uint32_t missed = 0;
+    uint32_t missed = 0, failed = CAU_NO_NODE;
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        missed += forecast->errors[i] != CAU_WHY_NONE && forecast->errors[i] != CAU_WHY_EXCLUDED;
+        if (forecast->errors[i] != CAU_WHY_NONE && forecast->errors[i] != CAU_WHY_EXCLUDED) {
+            missed++;
+            failed = failed == CAU_NO_NODE && !forecast->skipped[i] ? i : failed;
+        }
     }
     if (forecast->stall.why != CAU_WHY_NONE) {
         strv_addf(&plan->obstacles, "%s waits in every window: %s",
                   scenario->nodes[forecast->stall.node].name,
                   cau_sentence_reason(forecast->stall.why));
+    } else if (forecast->why == CAU_WHY_MAX_FAILED_NODES_EXCEEDED && failed != CAU_NO_NODE) {
+        strv_addf(&plan->obstacles, "the simulated run stops after %s fails: %s",
+                  scenario->nodes[failed].name, cau_sentence_reason(forecast->errors[failed]));
     } else if (forecast->why != CAU_WHY_NONE) {
         strv_addf(&plan->obstacles, "the simulated run stops: %s",
                   cau_sentence_reason(forecast->why));
