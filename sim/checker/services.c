@@ -592,6 +592,17 @@ static void on_node_lost(struct service_checker *c, const struct sim_world *worl
     c->last_trouble = c->last_change = event->at;
 }
 
+/* An update that is installed in service may disable the node to which another is being drained. */
+static void on_installed(struct service_checker *c, const struct sim_world *world,
+                         const struct sim_event *event)
+{
+    (void)world;
+    if (c->scenario->updates[event->value].impairs == IMPAIRED_HOSTING &&
+        !c->nodes[event->node].drain.out) {
+        c->last_trouble = event->at;
+    }
+}
+
 static void on_split(struct service_checker *c, const struct sim_world *world,
                      const struct sim_event *event)
 {
@@ -602,25 +613,16 @@ static void on_split(struct service_checker *c, const struct sim_world *world,
 
 static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct sim_world *,
                                         const struct sim_event *) = {
-    [SIM_SUSPENDED] = on_suspended,
-    [SIM_DRAINED] = on_drained,
-    [SIM_RESUMED] = on_resumed,
-    [SIM_FAILBACK] = on_failback,
-    [SIM_ACCEPTED] = on_accepted,
-    [SIM_SERVICE_CHANGED] = on_service,
-    [SIM_CLEANED_UP] = on_stack_gone,
-    [SIM_START_FAILED] = on_start_failed,
-    [SIM_RESTARTING] = on_stack_gone,
-    [SIM_STACK_STOPPED] = on_stack_gone,
-    [SIM_STACK_STARTED] = on_stack_gone,
-    [SIM_CRASHED] = on_node_lost,
-    [SIM_HUNG] = on_node_lost,
-    [SIM_FENCED] = on_node_lost,
-    [SIM_SWITCHED_OFF] = on_node_lost,
-    [SIM_PARTITIONED] = on_split,
-    [SIM_ISOLATED] = on_split,
-    [SIM_QUORUM_LOST] = on_split,
-    [SIM_COORDINATOR_STARTED] = on_started,
+    [SIM_SUSPENDED] = on_suspended,       [SIM_DRAINED] = on_drained,
+    [SIM_INSTALLED] = on_installed,       [SIM_RESUMED] = on_resumed,
+    [SIM_FAILBACK] = on_failback,         [SIM_ACCEPTED] = on_accepted,
+    [SIM_SERVICE_CHANGED] = on_service,   [SIM_CLEANED_UP] = on_stack_gone,
+    [SIM_START_FAILED] = on_start_failed, [SIM_RESTARTING] = on_stack_gone,
+    [SIM_STACK_STOPPED] = on_stack_gone,  [SIM_STACK_STARTED] = on_stack_gone,
+    [SIM_CRASHED] = on_node_lost,         [SIM_HUNG] = on_node_lost,
+    [SIM_FENCED] = on_node_lost,          [SIM_SWITCHED_OFF] = on_node_lost,
+    [SIM_PARTITIONED] = on_split,         [SIM_ISOLATED] = on_split,
+    [SIM_QUORUM_LOST] = on_split,         [SIM_COORDINATOR_STARTED] = on_started,
 };
 
 void service_checker_event(struct service_checker *c, const struct sim_world *world,
