@@ -60,6 +60,8 @@ bool cau_suspect_blocks(const struct cau_core *core, const struct cau_node *node
 /* For a node on trial. These assume that the run's gates and post script agree. */
 enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const struct cau_node *node);
 enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_node *node);
+/* Was the marked node updated without a standby of ours, and is its old failure still on record? */
+bool cau_trial_owes_cleanup(const struct cau_core *core, const struct cau_node *node);
 /* The gates that the node's own failure would keep closed: enum cau_check_kind. */
 uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_node *node);
 

@@ -101,6 +101,14 @@ enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_
     return node->facts.suspects == CAU_SUSPECTS_UNDONE ? CAU_WHY_NONE : CAU_WHY_REPAIR_UNPROVEN;
 }
 
+bool cau_trial_owes_cleanup(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->local.on_trial && node->facts.evidence == CAU_EVIDENCE_FAILED &&
+           node->facts.evidence_service != 0 && !node->stored.suspended &&
+           node->suspended_ms == 0 && node->error == CAU_WHY_NONE && !node->stored.stopped &&
+           cau_node_was_updated(core, node);
+}
+
 uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_node *node)
 {
     const uint8_t cluster_health = CAU_CHECK_HEALTHY | CAU_CHECK_FAIL_COUNTS;

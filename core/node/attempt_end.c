@@ -269,6 +269,7 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
     was_out |= node->local.on_trial && node->facts.roles_away > 0 && node->error == CAU_WHY_NONE &&
                cau_mark_of(node).why == CAU_WHY_UNCHECKED && !cau_stopping(core) &&
                node->facts.standby == CAU_STANDBY_NO;
+    was_out |= cau_trial_owes_cleanup(core, node);
     if (node->stored.suspended ? node->state != CAU_NODE_RESUMING
                                : was_out && node->state < CAU_NODE_RESUMING) {
         core->lock.tell = true;

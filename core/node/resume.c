@@ -11,6 +11,8 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
     action->clear_failures = (node->local.on_trial || core->plan.policy.rollback) &&
                              node->facts.standby == CAU_STANDBY_OURS &&
                              !node->epoch.failure_reported && cau_node_was_updated(core, node);
+    bool only_clears = cau_trial_owes_cleanup(core, node);
+    action->clear_failures |= only_clears;
     /* A view that does not show the standby yet also lacks the node's note. */
     bool may_have_replica = node->facts.service_monitored != 0 ||
                             (node->stored.suspended && node->facts.standby != CAU_STANDBY_OURS);
@@ -20,8 +22,10 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
         node->step.failback_due =
             node->facts.roles_away > 0 || node->facts.standby != CAU_STANDBY_OURS;
     }
-    /* A view from before the effect of a recalled suspend must not pass for the proof. */
-    node->step.resume_unknown = node->stored.stopped && node->facts.standby != CAU_STANDBY_OURS;
+    /* A view from before the effect of a recalled suspend, or of a cleanup, must not pass for the
+     * proof. */
+    node->step.resume_unknown =
+        (node->stored.stopped || only_clears) && node->facts.standby != CAU_STANDBY_OURS;
     cau_op_sent(core, node, action->id);
 }
 

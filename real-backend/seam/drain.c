@@ -341,7 +341,8 @@ bool drain_resume(struct real_backend *backend, struct op *op)
     bool draws = op->action.mode == CAU_FAILBACK_KEEP_PROMOTED;
     CAU_AT_END(hold_changes_clear) struct hold_changes holds = {0};
     choose_holds(&holds, backend, op, node);
-    if (node->facts.standby == CAU_STANDBY_OTHER || /* stays as somebody else wanted it */
+    /* Somebody else's standby stays, also if the helper is called to clear failures. */
+    if ((node->facts.standby == CAU_STANDBY_OTHER && !op->action.clear_failures) ||
         (!ours && op->action.mode == CAU_FAILBACK_LATER && op->action.hold == CAU_HOLD_RELEASE) ||
         (draws && !ours && *node->away == '\0' && !snapshot->constraints_left)) {
         if (holds.releases.count > 0) {
@@ -370,8 +371,7 @@ bool drain_resume(struct real_backend *backend, struct op *op)
                                                             : WIRE_FAILBACK_FORCED,
         .text = scores,
         .clear = snapshot->constraints_left,
-        .clear_failures =
-            op->action.clear_failures && ours && node->facts.member && node->facts.clean,
+        .clear_failures = op->action.clear_failures && node->facts.member && node->facts.clean,
         .limit_s = limit_seconds(left)};
     hold_changes_fill(&holds, &request);
     request.hold_s =

@@ -91,10 +91,10 @@ static void resume(struct sim_world *w, uint32_t op)
     if (o->hold == CAU_HOLD_RELEASE) {
         sim_holds_release(w, o->node);
     }
+    if (o->clear_failures) {
+        sim_failures_clean_up(w, o->node);
+    }
     if (n->standby == CAU_STANDBY_OURS) {
-        if (o->clear_failures) {
-            sim_failures_clean_up(w, o->node);
-        }
         if (o->hold == CAU_HOLD_SET) {
             sim_holds_set(w, o);
         }

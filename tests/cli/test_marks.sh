@@ -163,4 +163,31 @@ has_printed 'caucus-marks is damaged'
 ends 0 run root@n2 --force --cau-plugin-name repo --nodes n2 --retry-suspects
 cib_lacks damaged
 
+echo "a fix clears the old failure also if the run does not suspend the node"
+# break_then_publish_fix: n2 is marked for a failed instance of a clone.
+break_then_publish_fix() {
+    cluster_with_repo 2
+    cibadmin --create --scope resources --xml-text "$(clone cache)"
+    echo 'app 2' >"$paper/repo"
+    fails_to_start cache n2
+    night 1 --nodes n2
+    echo 'app 3' >"$paper/repo"
+    echo ": >$paper/broken" >"$paper/installer"
+}
+break_then_publish_fix
+night 0 --nodes n2 --drain-only-for-restart
+is_placed cache@n2
+marks_are '. == []'
+
+break_then_publish_fix
+crm_attribute --node n2 --name standby --update on
+converge
+ends 1 run root@n2 --force --no-forecast --cau-plugin-name repo --nodes n2
+has_printed RepairUnproven
+is_placed standby@n2
+crm_attribute --node n2 --name standby --delete
+converge
+night 0 --nodes n2
+marks_are '. == []'
+
 finish "$checks checks"
