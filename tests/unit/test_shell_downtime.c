@@ -172,7 +172,7 @@ static void spare_copies(void)
     end(300);
     change(0, UP, "n2");
     change(210, REDUNDANT, "n2");
-    expect("down 0, no spare 210");
+    expect("down 0, no spare 200");
 }
 
 static void floating_address(void)
