@@ -43,10 +43,8 @@ void check_capabilities(struct sim_checker *c, const struct sim_world *world, ui
     }
     unsigned lost = turn->must_work & actual_node(world, node).impaired &
                     ~without_effect(c, world, node, false);
-    if (turn->returned_as_primary) {
-        lost &= ~BIT(IMPAIRED_REPLICATION_QUERY);
-    }
-    if (violates(c, RULE_S56, lost != 0)) {
+    bool demoted_later = turn->returned_as_primary && lost == BIT(IMPAIRED_REPLICATION_QUERY);
+    if (violates_unless(c, RULE_S56, lost != 0, exempt_if(demoted_later, EXEMPT_LATE_DEMOTION))) {
         checker_violation(c, turn->claim.at, "S56: %s has succeeded, but can do less than before",
                           node_name(c, node));
     }

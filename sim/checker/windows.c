@@ -84,6 +84,14 @@ static bool had_last_try(const struct sim_checker *c, uint32_t node)
             !fits_window(c, c->run.holder, turn->answered, length + LAST_TRY_MS));
 }
 
+/* Did the other node finish too late for this one's last try? */
+static bool had_no_time_after(const struct sim_checker *c, uint32_t node, uint32_t other)
+{
+    const struct turn_state *turn = &c->turns[other];
+    cau_msec end = c->run.began + (turn->claim.at - c->run.began_at) / MS;
+    return !fits_window(c, c->run.holder, end, turn_length(c, c->run.holder, node) + LAST_TRY_MS);
+}
+
 /* The node fails for "not now", or the run rests with it. A rest may be due to another node. */
 void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
 {
@@ -97,7 +105,9 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
         due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
         behind_trial |= c->turns[n].canary && !c->turns[n].finished && !c->turns[node].canary &&
                         c->run.worked == run_options(c)->policy.canary;
-        behind_trial |= n != node && c->nodes[n].was_marked && c->turns[n].answered != CAU_NEVER &&
+        behind_trial |= n != node && c->nodes[n].was_marked &&
+                        (!c->turns[n].finished || had_no_time_after(c, node, n)) &&
+                        c->turns[n].answered != CAU_NEVER &&
                         c->turns[n].answered >= c->turns[node].answered;
     }
     if (violates_unless(c, RULE_S20, !due, exempt_if(behind_trial, EXEMPT_BEHIND_TRIAL))) {
