@@ -59,6 +59,7 @@ struct saved_plan {
     bool has_run_options;     /* the options are known to be those of the unfinished run */
     struct strv installed_on; /* nodes with an installation result, which may not be stored yet */
     bool postponed;           /* versions and requirements are still to be checked */
+    bool versions_checked;    /* by that check, which may not have reached the requirements */
     bool uploaded, verified_at_lock;
 };
 

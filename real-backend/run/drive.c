@@ -486,9 +486,7 @@ int run_drive(struct run *run, enum cau_event_kind first)
                 run->live.path, strerror(rc < 0 ? -rc : EIO));
         return rc == -ECONNRESET ? CAU_EXIT_UNREACHABLE : CAU_EXIT_INTERNAL;
     }
-    int code = run_finish(run, &status);
-    saved_plan_finish(run);
-    return code;
+    return saved_plan_finish(run, run_finish(run, &status));
 }
 
 void run_done(struct run *run)

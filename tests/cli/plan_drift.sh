@@ -58,8 +58,16 @@ stops 'n3: app=2 is no longer offered'
 echo "it is gone from both, so that no drain follows"
 interrupt && : >"$paper/n2/repo" && : >"$paper/n3/repo"
 coordinate root@n2 --take-over --force
-exits 0
+exits 2
 has_logged 'n2: app=2 is no longer offered'
+
+echo "the scan of that check fails once"
+interrupt
+sed -i "s|^Scan)|Scan) if grep -q 'scanning the nodes' $tmp/log \\&\\& mkdir $tmp/failed; then exit 1; fi|" \
+    "$paper/n3/usr/local/lib/caucus/plugins/repo"
+coordinate root@n2 --take-over --force
+exits 0
+want "the scan must have failed" [ -e "$tmp/failed" ]
 
 echo "--resume before the cluster answers, and another version is offered"
 interrupt && echo 'app 3' >"$paper/n3/repo"

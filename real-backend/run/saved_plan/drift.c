@@ -178,12 +178,19 @@ static char *check_postponed(const struct run *run, const struct real_answer *an
             strv_add(&busy, name);
         }
     }
+    struct saved_plan *plan = &run->request->plan;
+    bool required = json_count(json_get(plan->json, "RequirementArguments")) > 0;
+    if (busy.count > 0 && plan->versions_checked) {
+        return NULL;
+    }
+    plan->versions_checked = true;
+    plan->postponed = required && busy.count > 0; /* until a drain has no work beside it */
+    run_say(run->request, "note: scanning the nodes for the plan's versions");
     strv_add_all(&unscanned, &busy);
     RUN_CAPTURED captured = {0};
     CAU_OWNED char *details = NULL, *names = strv_join(&busy, ", ");
     const char *reason = saved_plan_check_updates(&captured, run, answer, &unscanned, &details);
     if (reason == NULL && busy.count > 0) {
-        bool required = json_count(json_get(run->request->plan.json, "RequirementArguments")) > 0;
         run_say(run->request,
                 "%s: work continues on %s, so only the other nodes' versions were checked%s",
                 required ? "warning" : "note", names,
@@ -228,13 +235,12 @@ int saved_plan_verify_at_lock(struct run *run, const struct cau_lock *current)
     if (first) {
         code = compare(run, &answer, &plan->stopped_for);
     } else {
-        plan->postponed = false;
         plan->stopped_for = check_postponed(run, &answer);
     }
     return plan->stopped_for != NULL ? request_stop(run, &answer) : code;
 }
 
-void saved_plan_finish(const struct run *run)
+int saved_plan_finish(const struct run *run, int code)
 {
     const struct saved_plan *plan = &run->request->plan;
     uint8_t status = run_status(run).status;
@@ -249,8 +255,10 @@ void saved_plan_finish(const struct run *run)
                                       ? check_postponed(run, &answer)
                                       : xstrdup("the cluster does not answer");
         if (problem != NULL) {
-            run_say(run->request, "warning: planned updates may be missing, because");
+            run_say(run->request, "planned updates may be missing, because");
             fprintf(stderr, "%s\n", problem);
+            return code != 0 ? code : CAU_EXIT_PARTIALLY_FAILED;
         }
     }
+    return code;
 }

@@ -53,7 +53,14 @@ const char *saved_plan_check_updates(struct run_captured *ret, const struct run 
                                      const struct real_answer *answer, const struct strv *unscanned,
                                      char **ret_details)
 {
-    run_capture(ret, run, saved_plan_options(run), answer, unscanned);
+    /* Once the run is under way, a failed scan is retried as its own scans are. */
+    uint32_t retries =
+        run->request->plan.verified_at_lock ? run->plan.policy.max_retries_per_node : 0;
+    do {
+        run_captured_clear(ret);
+        *ret = (struct run_captured){0};
+        run_capture(ret, run, saved_plan_options(run), answer, unscanned);
+    } while (ret->failures.count > 0 && retries-- > 0);
     if (ret->scenario == NULL) {
         *ret_details = xasprintf("\n  %s", ret->why);
         return "the plan cannot be checked";
