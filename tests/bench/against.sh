@@ -23,7 +23,8 @@ timed() { # NAME SECONDS COMMAND...: SECONDS are the formats of `time` that are 
     [ $code -le 1 ] || { cat "$tmp/$name.said" >&2; exit 1; } # 1: tune has shown nothing
 }
 mean() { awk '{ sum += $1 + $2 } END { print sum / NR }' "$tmp/$1"; }
-campaign() { timed "campaign$1" '%U %S' taskset -c 0 "$2" campaign "$tmp/plan.json" --jobs 1; }
+# A shard gets no report, which only some versions would draw.
+campaign() { timed "campaign$1" '%U %S' taskset -c 0 "$2" campaign "$tmp/plan.json" --jobs 1 --shard 1/1; }
 
 for _ in 1 2 3 4 5; do
     campaign 1 "$1" &
