@@ -59,9 +59,9 @@ void check_lock_freed(struct sim_checker *c, const struct sim_world *world,
     if (state->has_run && violates_unless(c, RULE_L6, state->kept_lock, exemption)) {
         checker_violation(c, event->at, "L6: the run has ended, and the lock is still held");
     }
-    /* Its notes are those of the journal's writer, who could not know that a merge of partitions
-     * would undo the unlock. */
-    state->kept_lock &= !(ended_earlier && c->last_cut_change != LONG_AGO);
+    /* Its notes are those of the journal's writer, who could not know that a merge of partitions,
+     * or a lost node's return, would undo the unlock. */
+    state->kept_lock &= !(ended_earlier && MAX(c->last_cut_change, c->last_loss) != LONG_AGO);
 }
 
 void check_lock_note(struct sim_checker *c, const struct sim_outcome *outcome)

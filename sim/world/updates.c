@@ -87,11 +87,16 @@ uint64_t sim_updates_stage(struct sim_world *w, uint32_t op)
     uint64_t bytes = 0;
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        uint8_t *flags = &have(w)[row(w, o->node) + u];
+
         if (!mine(w, o, u)) {
+            if (w->scenario->updates[u].plugin == o->plugin && !(*flags & HAVE_INSTALLED)) {
+                *flags &= (uint8_t)~HAVE_STAGED; /* only the latest staging is installed */
+            }
             continue;
         }
         sim_op_outcomes(w, op)[u] = TO_DO;
-        if (!(have(w)[row(w, o->node) + u] & HAVE_STAGED)) {
+        if (!(*flags & HAVE_STAGED)) {
             bytes += w->scenario->updates[u].size;
         }
     }

@@ -63,9 +63,7 @@ unsigned counts_check_exemptions(const struct sim_checker_counts *counts)
 {
     unsigned gaps = 0;
     for (unsigned i = EXEMPT_NONE + 1; i < SIM_EXEMPTIONS; i++) {
-        /* It occurs less than once in a million runs; scenarios/cases has an example. */
-        bool rare = i == EXEMPT_LATE_DEMOTION;
-        if (counts->used[i] == 0 && !rare) {
+        if (counts->used[i] == 0) {
             printf("FAILED: the exemption %s was never used\n", exemptions[i].name);
             gaps++;
         }
