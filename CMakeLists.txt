@@ -46,7 +46,7 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 
 endif()
 # _GNU_SOURCE for asprintf and its kin, outside the core. A file may say it too, as 1.
 add_compile_definitions(_GNU_SOURCE=1 "CAUCUS_VERSION=\"${PROJECT_VERSION}\"")
-# Only what is used is loaded: libsimgrid alone costs a program 30 ms at its start.
+# Only what is used is loaded.
 add_link_options(-Wl,--as-needed)
 if(CAUCUS_WERROR)
     add_compile_options(-Werror)
@@ -54,7 +54,7 @@ endif()
 # What a distribution's packages are built with: these programs run as root on the machines that matter
 # most. Fortified calls need optimisation; a sanitizer has checks of its own.
 add_compile_options(-fPIE -fno-plt -fstack-protector-strong -fstack-clash-protection)
-add_link_options(-pie -Wl,-z,relro,-z,now)
+add_link_options($<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,EXECUTABLE>:-pie> -Wl,-z,relro,-z,now)
 if(NOT CAUCUS_SANITIZE)
     add_compile_options("$<$<NOT:$<CONFIG:Debug>>:-U_FORTIFY_SOURCE;-D_FORTIFY_SOURCE=2>")
 endif()
@@ -135,13 +135,9 @@ endif()
 caucus_library(rivals sim/rivals LINK caucus_cli caucus_driver)
 set(simulated sim/engine sim/world sim/world/services sim/checker sim/run sim/study sim/study/verify
     sim/study/assess)
-if(have_simgrid)
-    caucus_library(sim ${simulated} LINK caucus_rivals caucus_stats caucus_scenarios
-                   PkgConfig::SIMGRID PkgConfig::GSL ${MATH_LIBRARY})
-else()
-    caucus_library(sim ${simulated} EXCEPT sim/engine/simgrid_engine.c sim/engine/platform.c
-                   LINK caucus_rivals caucus_stats caucus_scenarios PkgConfig::GSL ${MATH_LIBRARY})
-endif()
+set(simgrid_only sim/engine/simgrid_engine.c sim/engine/platform.c)
+caucus_library(sim ${simulated} EXCEPT ${simgrid_only}
+               LINK caucus_rivals caucus_stats caucus_scenarios PkgConfig::GSL ${MATH_LIBRARY} ${CMAKE_DL_LIBS})
 caucus_library(tune sim/study/tune LINK caucus_sim)
 caucus_library(campaign sim/study/campaign LINK caucus_sim PkgConfig::SQLITE)
 caucus_library(commands sim/cmd sim/cmd/plan sim/cmd/verify LINK caucus_tune caucus_campaign caucus_tune_report
@@ -274,6 +270,23 @@ caucus_executable(caucus-report analysis/main.c caucus_campaign_report caucus_tu
                   caucus_verify_report caucus_analysis caucus_cli)
 caucus_executable(caucus-run real-backend/run/main.c caucus_run)
 caucus_executable(caucus-testbed real-backend/testbed/main.c caucus_testbed)
+
+# The SimGrid engine, which caucus-sim loads on demand from its own directory or from where it is installed.
+file(RELATIVE_PATH module_dir "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBEXECDIR}/caucus")
+set_property(SOURCE sim/engine/simgrid_module.c APPEND PROPERTY COMPILE_DEFINITIONS "CAUCUS_MODULE_DIR=\"${module_dir}\"")
+if(have_simgrid)
+    add_library(caucus-simgrid MODULE ${simgrid_only} sim/engine/transfers.c sim/engine/way.c core/util/alloc.c)
+    set_target_properties(caucus-simgrid PROPERTIES PREFIX "" C_VISIBILITY_PRESET hidden
+                          LIBRARY_OUTPUT_DIRECTORY "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+    target_include_directories(caucus-simgrid PRIVATE "${CMAKE_SOURCE_DIR}")
+    target_compile_options(caucus-simgrid PRIVATE -fPIC -fexceptions)
+    target_link_libraries(caucus-simgrid PRIVATE PkgConfig::SIMGRID ${MATH_LIBRARY})
+    add_dependencies(caucus_sim caucus-simgrid)
+    install(TARGETS caucus-simgrid DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/caucus COMPONENT caucus-simgrid)
+    if(CAUCUS_SANITIZE) # AddressSanitizer can intercept C++ exceptions only if their runtime is loaded at startup
+        target_link_options(caucus_sim INTERFACE -Wl,--push-state,--no-as-needed,-l:libstdc++.so.6,--pop-state)
+    endif()
+endif()
 
 # The helper is copied to nodes that may have none of our libraries: one file that needs nothing. It
 # uses no cJSON, which Debian has no static library of.

@@ -92,14 +92,9 @@ static void help(FILE *file)
           file);
 }
 
-/* Replaces this process by the program beside it. Packages keep the simulator that has SimGrid's
- * engine apart; where it is installed, it goes first. */
+/* Replaces this process by the program beside it. */
 static int become(const char *name, char **argv)
 {
-    CAU_OWNED char *preferred = streq(name, "caucus-sim") ? cau_beside("caucus-simgrid") : NULL;
-    if (preferred != NULL) {
-        execv(preferred, argv);
-    }
     CAU_OWNED char *program = cau_beside(name);
     if (program != NULL) {
         execv(program, argv);

@@ -7,18 +7,6 @@ endif()
 set(packages caucus)
 if(have_simgrid)
     list(APPEND packages caucus-simgrid)
-    # The simulator is linked twice. caucus-sim gets a table of engines without SimGrid, which hides the library's.
-    add_library(heap_only OBJECT sim/run/kinds.c)
-    target_include_directories(heap_only PRIVATE "${CMAKE_SOURCE_DIR}")
-    target_compile_definitions(heap_only PRIVATE CAUCUS_WITH_SIMGRID=0)
-    target_link_libraries(caucus-sim PRIVATE heap_only)
-    add_executable(caucus-simgrid sim/cmd/main.c)
-    target_link_libraries(caucus-simgrid PRIVATE caucus_commands)
-    target_link_options(caucus-simgrid PRIVATE ${whole_program})
-    add_dependencies(manual caucus-simgrid)
-    install(TARGETS caucus-simgrid COMPONENT caucus-simgrid)
-    install(FILES "${CMAKE_BINARY_DIR}/man1/caucus-sim.1.gz" DESTINATION ${CMAKE_INSTALL_MANDIR}/man1
-            RENAME caucus-simgrid.1.gz COMPONENT caucus-simgrid)
 endif()
 
 set(CPACK_PACKAGE_CONTACT "Caucus maintainers <maintainers@caucus.invalid>" CACHE STRING "Who answers for the packages")

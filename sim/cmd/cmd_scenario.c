@@ -156,6 +156,7 @@ static int test(const struct scenario *scenario, const char *path, const char *e
     int worst = 0;
     bool both = strcmp(engine, "both") == 0;
     if (strcmp(both ? sim_default_engine() : engine, "simgrid") == 0) {
+        sim_simgrid_preload();
         worst = test_engine(scenario, &(struct test){path, "simgrid", json});
     }
     if (strcmp(engine, "simgrid") != 0) {

@@ -17,7 +17,7 @@ static const struct {
 
 const char *sim_default_engine(void)
 {
-    return sim_engine_kind("simgrid") != NULL ? "simgrid" : "heap";
+    return sim_simgrid_available() ? "simgrid" : "heap";
 }
 
 int main(int argc, char **argv)

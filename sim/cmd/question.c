@@ -8,6 +8,7 @@
 #include "core/util/strv.h"
 #include "scenarios/format/write.h"
 #include "sim/run/room.h"
+#include "sim/run/stage.h"
 #include "sim/study/estimate.h"
 
 #include <errno.h>
@@ -112,8 +113,8 @@ int question_load(struct question *question)
     if (code != 0) {
         return code;
     }
-    if (!CAUCUS_WITH_SIMGRID && streq(question->engine, "simgrid")) {
-        return cau_fail(command, CAU_EXIT_INPUT, "engine: this program was built without simgrid");
+    if (streq(question->engine, "simgrid") && !sim_simgrid_available()) {
+        return cau_fail(command, CAU_EXIT_INPUT, "%s", SIM_SIMGRID_MISSING);
     }
     if (question_is_live(question)) {
         code = capture(command, question->subject, &question->over, &question->scenario);

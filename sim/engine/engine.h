@@ -86,11 +86,21 @@ struct sim_engine *sim_heap_copy(const struct sim_engine *engine);
 /* The SimGrid engine, the reference. One in a process; running it twice needs two processes: load
  * once, then fork for each run (not with factory "thread"). `context_factory` is NULL, "raw",
  * "boost", "ucontext" or "thread". Returns NULL and one sentence (malloc'd) when the factory is
- * none of these, the process has had its engine, or no temporary file can be written. */
+ * none of these, the process has had its engine, the module cannot be loaded, or no temporary file
+ * can be written. */
 struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *context_factory,
                                    char **reterr_why);
 void sim_simgrid_run(struct sim_engine *engine, const struct sim_loop *loop);
 void sim_simgrid_free(struct sim_engine *engine);
+/* Is its module installed? This does not load it. */
+bool sim_simgrid_available(void);
+/* Loads the module once for processes that are forked later. sim_simgrid_new() reports errors. */
+void sim_simgrid_preload(void);
+
+#define SIM_SIMGRID_MISSING                                                                        \
+    (CAUCUS_WITH_SIMGRID                                                                           \
+         ? "engine: this program was installed without simgrid; add caucus-simgrid"                \
+         : "engine: this program was built without simgrid")
 
 /* When an end at true time `t` (ns) is reported: the next whole millisecond, with a microsecond of
  * tolerance against rounding, so never at or before t - 1 us and always after t. */

@@ -22,6 +22,7 @@
 #include "core/util/owned.h"
 #include "sim/engine/platform.h"
 #include "sim/engine/simgrid_compat.h"
+#include "sim/engine/simgrid_module.h"
 #include "sim/engine/transfers.h"
 
 #include <assert.h>
@@ -431,8 +432,8 @@ static void initialize(const char *factory)
     simgrid_init(&argc, argv);
 }
 
-struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *context_factory,
-                                   char **reterr_why)
+static struct sim_engine *create_engine(const struct scenario *scenario,
+                                        const char *context_factory, char **reterr_why)
 {
     const char *why = refuse(context_factory);
     if (why) {
@@ -455,7 +456,7 @@ struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *
     return &sim->engine;
 }
 
-void sim_simgrid_run(struct sim_engine *engine, const struct sim_loop *loop)
+static void run_engine(struct sim_engine *engine, const struct sim_loop *loop)
 {
     struct simgrid_engine *sim = simgrid_of(engine);
     char name[] = "loop";
@@ -469,14 +470,14 @@ void sim_simgrid_run(struct sim_engine *engine, const struct sim_loop *loop)
     assert(sim->finished); /* else SimGrid saw a deadlock that the books did not */
 }
 
-void sim_simgrid_free(struct sim_engine *engine)
+static void destroy_engine(struct sim_engine *engine)
 {
     struct simgrid_engine *sim = simgrid_of(engine);
-    if (!sim) {
-        return;
-    }
     sim_transfers_done(&sim->transfers);
     free(sim->arrivals.works);
     sg_sem_destroy(sim->wake);
     free(sim);
 }
+
+__attribute__((visibility("default"))) const struct sim_simgrid_module sim_simgrid_module = {
+    CAUCUS_VERSION, create_engine, run_engine, destroy_engine};

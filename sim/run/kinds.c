@@ -1,4 +1,4 @@
-/* The engines this program has. Without SimGrid only the heap engine is linked. */
+/* The engines this program has. */
 #include "core/util/alloc.h"
 #include "sim/run/stage.h"
 
@@ -14,9 +14,7 @@ static struct sim_engine *make_heap(const struct scenario *scenario, const char 
 
 static const struct sim_engine_kind kinds[] = {
     {"heap", make_heap, sim_heap_run, sim_heap_free, true, sim_heap_copy},
-#if CAUCUS_WITH_SIMGRID
     {"simgrid", sim_simgrid_new, sim_simgrid_run, sim_simgrid_free, false, NULL},
-#endif
 };
 
 const struct sim_engine_kind *sim_engine_kind(const char *name)

@@ -4,7 +4,7 @@
 
 #include "sim/world/world.h"
 
-/* What kinds of engines there are: one table, so that a host without SimGrid links another one. */
+/* What kinds of engines there are: one table, so that a test can link another one. */
 struct sim_engine_kind {
     const char *name;
     struct sim_engine *(*make)(const struct scenario *scenario, const char *context_factory,

@@ -96,5 +96,8 @@ int sim_sample_run(const struct sim_sample *sample, char **reterr_why)
                                   .prepare = prepare,
                                   .make = make,
                                   .took = took};
+    if (pool.apart) {
+        sim_simgrid_preload();
+    }
     return sim_pool_run(&pool, reterr_why);
 }

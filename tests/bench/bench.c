@@ -199,6 +199,7 @@ static void make_all(struct bench *bench)
                                       .prepare = prepare,
                                       .make = make,
                                       .took = took};
+        sim_simgrid_preload();
         if (sim_pool_run(&pool, &why) < 0) {
             stop(why);
         }

@@ -106,6 +106,7 @@ bool bench_run(const struct bench *bench, const struct scenario *scenario,
         run_here(bench, scenario, script, outcome);
     } else {
         fflush(NULL);
+        sim_simgrid_preload();
         pid_t child = fork();
         if (child == 0) {
             struct sim_engine *engine = bench_load(scenario, bench->factory);

@@ -57,7 +57,7 @@ finish() {
 # directories, but for the pictures, which take most of the time.
 without_pictures() {
     mkdir "$tmp/bin"
-    cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-sim" "$tmp/bin/"
+    cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-sim"* "$tmp/bin/"
     plain=$tmp/bin/caucus
 }
 

@@ -47,6 +47,7 @@ static struct result measure(const char *word, const struct scenario *scenario, 
                                                 .decider = rival_decider_ops(&decider),
                                                 .seed = seed};
     fflush(NULL);
+    sim_simgrid_preload();
     pid_t child = fork();
     if (child == 0) {
         _exit(sim_measure_run(&options, shared) ? 0 : 1);

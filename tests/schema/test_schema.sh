@@ -5,7 +5,7 @@
 # Likewise scenarios/schema/campaign.json: the plans of scenarios/campaigns and the one beside this file, wrong_plans.txt,
 # and some hundred that are spoilt.
 . tests/golden/rig.sh
-cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-sim" "$tmp/"
+cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-sim"* "$tmp/"
 "$CAUCUS" scenario schema >"$tmp/schema.json"
 want "scenarios/schema/scenario.json must be what \`caucus scenario schema\` says; write it anew and look at the difference" \
     cmp -s "$tmp/schema.json" scenarios/schema/scenario.json

@@ -135,6 +135,7 @@ int main(int argc, char **argv)
     unsigned gaps = promises_check(&options);
     broken += is_long ? series_of_commit(300, LONG_RUNS) : 0;
 #if CAUCUS_WITH_SIMGRID
+    sim_simgrid_preload();
     broken += series("simgrid", 0, is_long ? 2000 : 40, 7);
 #endif
     if (broken > 0) {
