@@ -164,9 +164,10 @@ static bool take(struct node_tool_run *run, int which)
     }
     run->owed[which] -= got < run->owed[which] ? (int)got : run->owed[which];
     if (room) {
+        bool ends_line = memchr(stream->data + stream->size, '\n', (size_t)got) != NULL;
         stream->size += (size_t)got;
         stream->data[stream->size] = '\0';
-        if (which == OUT && run->tool->line != NULL) {
+        if (which == OUT && run->tool->line != NULL && ends_line) {
             give_lines(run, stream, false);
         }
     } else if (which == OUT) {
