@@ -13,6 +13,7 @@ option(CAUCUS_TESTS "Build the tests" ON)
 option(CAUCUS_WERROR "Treat warnings as errors" OFF)
 string(COMPARE EQUAL "${CMAKE_BUILD_TYPE}" Release is_release) # others are built often: the profile doubles the time
 option(CAUCUS_PROFILE_GUIDED "Build the simulator by a profile of what it does most (GCC only)" ${is_release})
+option(CAUCUS_QUICK_BUILD "Compile with -Og what does not run in each step of a simulation" OFF)
 option(CAUCUS_SANITIZE "Build with AddressSanitizer and UndefinedBehaviorSanitizer" OFF)
 option(CAUCUS_DEB "Build for Debian packages (target package), without the tests" OFF)
 if(is_release OR CAUCUS_DEB OR CAUCUS_PROFILE_GUIDED)
@@ -240,6 +241,14 @@ if(whole_objects AND NOT by_profile AND NOT CAUCUS_SANITIZE)
          sim/engine/*.c sim/world/*.c sim/world/services/*.c sim/checker/*.c sim/run/*.c
          sim/study/measure.c sim/study/service_meter.c)
     set_property(SOURCE ${in_each_step} APPEND PROPERTY COMPILE_OPTIONS ${tuned})
+endif()
+
+# These mostly wait for nodes or print results, and -Og compiles them in little more than half the time.
+if(CAUCUS_QUICK_BUILD)
+    foreach(name IN ITEMS cli commands campaign tune analysis campaign_report tune_report verify_report serve node real
+                          run testbed)
+        target_compile_options(caucus_${name} PRIVATE -Og)
+    endforeach()
 endif()
 
 # Everything there is, for programs that may need any of it.
