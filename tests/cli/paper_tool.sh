@@ -35,6 +35,19 @@ converge() {
     done
 }
 
+# cached_query CACHE ARGUMENT...: helpers poll, and cibadmin is slow to start. It runs again when the CIB has changed.
+cached_query() {
+    cache=$1 cib=${CIB_file:-$paper/cib}
+    shift
+    if ! cmp -s "$cib" "$cache.cib"; then
+        rm -f "$cache.cib"
+        cp "$cib" "$cache.new"
+        CIB_file=$cache.new real cibadmin "$@" >"$cache"
+        mv "$cache.new" "$cache.cib"
+    fi
+    exec cat "$cache"
+}
+
 node_id() {
     grep -nx "$(uname -n)" "$paper/nodes" | cut -d: -f1
 }
@@ -51,8 +64,14 @@ ssh)
     ;;
 cibadmin)
     locked
-    real cibadmin "$@"
-    case $* in *--query* | */configuration/crm_config*) ;; *) converge ;; esac
+    case $* in
+    '--query --local' | '--query --local --no-children') cached_query "$paper/query$#" "$@" ;;
+    *--query* | */configuration/crm_config*) real cibadmin "$@" ;;
+    *)
+        real cibadmin "$@"
+        converge
+        ;;
+    esac
     ;;
 crm_mon | crm_resource | crm_attribute)
     [ -n "${CIB_file:-}" ] || locked

@@ -6,11 +6,16 @@ scenarios=$PWD/scenarios
 # shellcheck disable=SC2034 # rig.sh's
 cd "$tmp"
 
-# call CODE WORDS...: `caucus campaign WORDS`.
+without_pictures
+complete=$CAUCUS
+
+# call CODE WORDS...: `caucus campaign WORDS`. Only `report` draws pictures.
 call() {
     call_want=$1
     shift
+    [ "$1" = report ] || CAUCUS=$plain
     ends "$call_want" campaign "$@"
+    CAUCUS=$complete
 }
 # field POLICY RUN NAME: a value of a row
 field() {
@@ -65,7 +70,6 @@ fi
 
 # ---- a row as a run
 
-without_pictures
 code=0
 "$plain" campaign night whole 4 3 --out night >out 2>err || code=$?
 want "a run of a rival is no defect: $code" [ "$code" -lt 4 ]

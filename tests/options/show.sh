@@ -30,7 +30,7 @@ fi
 
 without_pictures
 
-# simulate NAME [SETTING...]: the outcome as one object in $tmp/NAME.json.
+# simulate NAME [SETTING...]: the outcome is in $tmp/NAME.
 simulate() {
     name=$1
     shift
@@ -40,14 +40,15 @@ simulate() {
     for file in report.json journal.ndjson trace.txt; do
         [ -e "$tmp/$name/$file" ] || : >"$tmp/$name/$file"
     done
-    jq -n --argjson exit "$code" --rawfile stderr "$tmp/err" --rawfile trace "$tmp/$name/trace.txt" \
-        --slurpfile report "$tmp/$name/report.json" --slurpfile journal "$tmp/$name/journal.ndjson" \
-        '{$exit, $stderr, trace: ($trace / "\n"), report: $report[0], $journal}' >"$tmp/$name.json"
+    echo "$code" >"$tmp/$name/exit"
+    cp "$tmp/err" "$tmp/$name/stderr"
 }
 
-# holds NAME EXPRESSION
+# holds NAME EXPRESSION: of that outcome, as one object.
 holds() {
-    jq -e 'def run: .report.ClusterResult;
+    jq -en --slurpfile exit "$tmp/$1/exit" --rawfile stderr "$tmp/$1/stderr" --rawfile trace "$tmp/$1/trace.txt" \
+        --slurpfile report "$tmp/$1/report.json" --slurpfile journal "$tmp/$1/journal.ndjson" '
+        def run: .report.ClusterResult;
         def node($name): run.NodeResults[] | select(.Node == $name);
         def failed($name): node($name).ErrorRecordData.FullyQualifiedErrorId;
         def said($what): any(.trace[]; test($what));
@@ -59,21 +60,24 @@ holds() {
         def facts($name): (.journal[0].names.nodes | index($name)) as $i |
             [.journal[].event.view.nodes // [] | .[] | select(.node == $i)][];
         def last_of($name): [facts($name)] | last;
-        '"$2" "$tmp/$1.json" >/dev/null
+        {exit: $exit[0], $stderr, trace: ($trace / "\n"), report: $report[0], $journal} | '"$2" >/dev/null
 }
 
-jq -e --arg option "$option" '.base + (.cases[$option].scenario // {}) | .name = $option' "$cases" >"$tmp/scenario.json"
-value() { jq -r --arg option "$option" --arg key "$1" '.cases[$option][$key] // empty' "$cases"; }
-setting=$(value set) with=$(value with) without=$(value without)
+# One call for all fields, because jq is slow to start.
+fields=$(jq -r --arg option "$option" '.base as $base | .cases[$option] |
+    [$base + .scenario + {name: $option}, .set, .with, .without, .shows, .earlier | . // "" | tostring] | @sh' "$cases")
+eval "set -- $fields"
+printf '%s\n' "$1" >"$tmp/scenario.json"
+setting=$2 with=$3 without=$4 shows=$5 earlier=$6
 [ -n "$setting" ] && [ -n "$with" ] || fail "$option: has no case in $cases"
 if [ "$setting" = EARLIER ]; then # the directory of an earlier run
     setting=$tmp/earlier
     mkdir "$setting"
-    value earlier >"$setting/report.json"
+    printf '%s\n' "$earlier" >"$setting/report.json"
 fi
 simulate without
 simulate with --set "policy.$option=$setting"
-want "with $option=$setting: $(value shows)" holds with "$with"
+want "with $option=$setting: $shows" holds with "$with"
 if [ -n "$without" ]; then
     want "without $option: $without" holds without "$without"
 fi
@@ -81,4 +85,4 @@ if holds without "$with"; then
     fail "$option: nothing is different without it"
 fi
 [ "$failures" = 0 ] || { cat "$tmp/err" "$tmp/out"; tail -n 40 "$tmp/with/trace.txt"; }
-finish "$option: $(value shows)"
+finish "$option: $shows"

@@ -122,6 +122,21 @@ void qw_start(uint32_t first, uint32_t last)
     qw_settle(&qw, 0, NULL, 0);
 }
 
+void qw_copy(struct qw_world *to, const struct qw_world *from)
+{
+    to->options = from->options;
+    to->rules = from->rules;
+    to->tie = from->tie;
+    to->n = from->n;
+    to->now = from->now;
+    for (size_t i = 0; i < from->n; i++) {
+        to->nodes[i] = from->nodes[i];
+        to->witness[i] = from->witness[i];
+        to->part[i] = from->part[i];
+        to->cut_off[i] = from->cut_off[i];
+    }
+}
+
 void qw_leave(struct qw_world *world, uint32_t node)
 {
     uint32_t part = world->part[node];

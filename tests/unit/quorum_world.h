@@ -36,6 +36,8 @@ void qw_crash(uint32_t first, uint32_t last);
 void qw_plug(const char *plan);
 size_t qw_count_quorate(void);
 
+/* Copies only the nodes in use; an assignment would copy all QW_MAX. */
+void qw_copy(struct qw_world *to, const struct qw_world *from);
 void qw_leave(struct qw_world *world, uint32_t node);
 /* A node starts, but its partition hears of it only by qw_settle. */
 void qw_start_in(struct qw_world *world, uint32_t node, uint32_t part);

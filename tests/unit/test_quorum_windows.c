@@ -411,7 +411,7 @@ static bool stays(const struct qw_world *before, uint32_t part, const uint32_t *
     uint32_t members[QW_MAX];
     bool ok = true;
 
-    copy = *before;
+    qw_copy(&copy, before);
     for (size_t k = 0, lost = 1; k < n; k++) {
         bool leaves = k == at;
         uint32_t node = out[leaves ? 0 : lost++];
