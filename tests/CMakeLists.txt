@@ -106,7 +106,6 @@ file(GLOB shared CONFIGURE_DEPENDS lib/*.c)
 add_library(caucus_lib STATIC ${shared})
 target_link_libraries(caucus_lib PUBLIC caucus_all PkgConfig::CUNIT)
 if(have_simgrid)
-    target_link_libraries(caucus_lib PUBLIC PkgConfig::SIMGRID) # for the benchmarks' baseline
     file(CREATE_LINK ../bin/caucus-simgrid.so "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/caucus-simgrid.so" SYMBOLIC)
 endif()
 
@@ -142,6 +141,9 @@ foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine 
     endforeach()
 endforeach()
 
+if(TARGET rr)
+    target_link_libraries(rr PRIVATE PkgConfig::SIMGRID)
+endif()
 add_dependencies(tests_bench caucus caucus-sim caucus-report caucus-run caucus-node)
 
 # Each option by a test of its own: tests/options/cases.json.
@@ -224,7 +226,7 @@ endforeach()
 # The longest of the other tests start first too; a fresh build directory has no times to go by.
 set_tests_properties(released.answers golden.replay manual.examples cli.forecast_services cli.notices golden.scenarios
                      unit.tune cli.outputs cli.role cli.forecast_vary cli.capture cli.serve verify.command bench.smoke
-                     PROPERTIES COST 20)
+                     cli.hold PROPERTIES COST 20)
 # A real cluster runs alone, because a node that answers late is fenced.
 set_tests_properties(real.cluster real.ordinary PROPERTIES RUN_SERIAL ON)
 

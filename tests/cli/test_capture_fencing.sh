@@ -29,7 +29,7 @@ has .cluster.fencing.unknown '"86400000ms"'
 cluster 5 "$(machines 1)" "" have-watchdog=true stonith-watchdog-timeout=2min
 capture
 has .cluster.fencing '{enabled: true, delay: "120000ms", watchdog: "60000ms"}'
-ends 1 verify ./c.json --faults 1 --jobs 1 --fault-kinds crash --require 'down<=2m'
+ends 1 verify ./c.json --nodes n1 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=2m'
 want "the watchdog timeout is downtime" grep -q FAIL out
 
 cluster 4 "$(device a fence_ipmilan 'pcmk_host_list=n1 n2' 'pcmk_delay_base=n1:7s;n2:0' delay=1

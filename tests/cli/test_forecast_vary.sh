@@ -4,7 +4,6 @@
 scenarios=$PWD/scenarios
 cd "$tmp" || exit 1
 
-is() { want "$1 must be $2, is $(jq -c "$1" out)" [ "$(jq -c "$1" out)" = "$2" ]; }
 first() { want "the first line must match '$1', is: $(head -n 1 out)" [ "$(head -n 1 out | grep -c -e "$1")" = 1 ]; }
 refused() { # MESSAGE ARGUMENT...
     message=$1

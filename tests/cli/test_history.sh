@@ -16,7 +16,6 @@ kept=node/var/lib/caucus/runs
 
 here() { ends "$@" --backend local; }
 says() { want "$1 must have: $2: $(cat "$1")" grep -q -e "$2" "$1"; }
-is() { want "$1 must be $2, is $(jq -c "$1" out)" [ "$(jq -c "$1" out)" = "$2" ]; }
 listed() { # STATUSES FLAG...
     statuses=$1
     shift

@@ -3,7 +3,6 @@
 . tests/golden/rig.sh
 cd "$tmp" || exit 1
 
-is() { want "$1 must be $2, is $(jq -c "$1" out)" [ "$(jq -c "$1" out)" = "$2" ]; }
 line() { want "line $1 must match '$2': $(cat out err)" [ "$(sed -n "$1p" out | grep -c -e "$2")" = 1 ]; }
 tune() { ends "$@" --candidates 4 --runs 64 --held-out 400 --hold node_order --hold quorum_wait_minutes \
     --hold reboot_timeout_minutes --hold max_failed_nodes --hold max_retries_per_node --hold suspend_retries_per_node; }

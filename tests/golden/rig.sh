@@ -34,6 +34,12 @@ ends() {
     want "$*: exit code must be $ends_want, is $ends_code: $(cat "$tmp/err")" [ "$ends_code" -eq "$ends_want" ]
 }
 
+# is FILTER JSON: the jq filter must give that for the output of `ends`.
+is() {
+    is_actual=$(jq -c "$1" "$tmp/out") || is_actual="an error"
+    want "$1 must be $2, is $is_actual" [ "$is_actual" = "$2" ]
+}
+
 # need COUNT WHAT NUMBER: that many at least, else the test tested nothing.
 need() {
     [ "$3" -ge "$1" ] || fail "at least $1 $2 were expected, $3 it was"

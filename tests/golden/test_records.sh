@@ -21,7 +21,7 @@ check() {
     shift
     dir=$tmp/$name
     run "$dir" "$(scenario_path "$name")" || fail "$name"
-    nodes=$(printf '%s\n' "$@" | jq -R . | jq -s .)
+    nodes=$(printf '%s\n' "$@" | jq -Rn '[inputs]')
 
     over "$dir/records.ndjson" -r --argjson nodes "$nodes" \
         'include "records"; broken($nodes)' >"$tmp/broken" || fail "$name: no stream of records"

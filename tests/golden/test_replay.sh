@@ -4,13 +4,15 @@
 . tests/golden/rig.sh
 without_pictures
 
-# Every coordinator of every scenario, on the default engine; one test sees that none is left out.
+# Every coordinator of every scenario, and one test sees that none is left out. The many cases use the heap
+# engine, which starts faster; golden.scenarios runs them on both.
 journals=0
 several=0
 count=0
 for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/weather.json; do
     dir=$tmp/$(basename "$scenario" .json)
-    run "$dir" "$scenario" || fail "$scenario"
+    case $scenario in */cases/*) set -- --engine heap ;; *) set -- ;; esac
+    run "$dir" "$scenario" "$@" || fail "$scenario"
     code=0
     "$CAUCUS" replay "$dir" >"$tmp/out" 2>"$tmp/err" || code=$?
     want "$scenario: exit code must be 0, is $code: $(cat "$tmp/out" "$tmp/err")" [ "$code" -eq 0 ]

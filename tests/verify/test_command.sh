@@ -8,7 +8,7 @@ cd "$tmp" || exit 1
 
 # has WHAT FILTER: the JSON answer satisfies the filter.
 has() {
-    want "$1: $(jq -c 'del(.Timeline)' out)" jq -e "$2" out >/dev/null
+    want "$1: $(cat out)" jq -e "$2" out >/dev/null
 }
 # says WHAT PATTERN: the text has it, wherever its lines are broken.
 says() {

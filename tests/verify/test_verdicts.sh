@@ -7,7 +7,7 @@ old_capture=$PWD/tests/released/255a3ab3/captured.json
 cd "$tmp" || exit 1
 
 has() { # WHAT FILTER
-    want "$1: $(jq -c 'del(.Timeline)' out)" [ "$(jq "$2" out)" = true ]
+    want "$1: $(cat out)" [ "$(jq "$2" out)" = true ]
 }
 search() { # CODE FILE KINDS ARGUMENT...
     search_code=$1 file=$2 kinds=$3
