@@ -244,7 +244,7 @@ if(whole_objects AND NOT by_profile AND NOT CAUCUS_SANITIZE)
 endif()
 
 # These mostly wait for nodes or print results, and -Og compiles them in little more than half the time.
-if(CAUCUS_QUICK_BUILD)
+if(CAUCUS_QUICK_BUILD AND NOT CAUCUS_LTO AND NOT lto_by_default)
     foreach(name IN ITEMS cli commands campaign tune analysis campaign_report tune_report verify_report serve node real
                           run testbed)
         target_compile_options(caucus_${name} PRIVATE -Og)
@@ -294,6 +294,8 @@ if(have_simgrid)
     install(TARGETS caucus-simgrid DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/caucus COMPONENT caucus-simgrid)
     if(CAUCUS_SANITIZE) # AddressSanitizer can intercept C++ exceptions only if their runtime is loaded at startup
         target_link_options(caucus_sim INTERFACE -Wl,--push-state,--no-as-needed,-l:libstdc++.so.6,--pop-state)
+    else()
+        target_link_options(caucus-simgrid PRIVATE -Wl,-z,defs)
     endif()
 endif()
 

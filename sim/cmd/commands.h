@@ -8,7 +8,7 @@
 int sim_cmd_policy_set(char **argv);
 int sim_cmd_policy_risk(char **argv); /* `policy validate` and `policy rare` */
 
-/* The engine used when none is named: SimGrid where it is built in. */
+/* The engine used when none is named: SimGrid where it is installed. */
 const char *sim_default_engine(void);
 
 #endif

@@ -104,6 +104,16 @@ static int read_decider(struct question *question)
     return 0;
 }
 
+/* A damaged module must not make question_engine() fall back to the heap engine. */
+static int check_simgrid(const struct question *question)
+{
+    const char *shared = NULL;
+    bool needed = question->engine == NULL && sim_simgrid_available() &&
+                  scenario_contended(question->scenario, &shared);
+    char *error = needed ? sim_simgrid_load() : NULL;
+    return error != NULL ? cau_say_why(question->command, error, CAU_EXIT_INPUT) : 0;
+}
+
 int question_load(struct question *question)
 {
     const char *command = question->command;
@@ -137,7 +147,7 @@ int question_load(struct question *question)
             question->who.rival->name);
     }
     question->seed = question->seed_given ? question->seed : question->scenario->seed;
-    return 0;
+    return check_simgrid(question);
 }
 
 struct sim_again question_again(const struct question *question)

@@ -94,7 +94,9 @@ void sim_simgrid_run(struct sim_engine *engine, const struct sim_loop *loop);
 void sim_simgrid_free(struct sim_engine *engine);
 /* Is its module installed? This does not load it. */
 bool sim_simgrid_available(void);
-/* Loads the module once for processes that are forked later. sim_simgrid_new() reports errors. */
+/* Loads the module. Returns NULL, or an error message (malloc'd). */
+char *sim_simgrid_load(void);
+/* The same, for processes that are forked later. sim_simgrid_new() reports errors. */
 void sim_simgrid_preload(void);
 
 #define SIM_SIMGRID_MISSING                                                                        \

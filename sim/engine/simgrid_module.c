@@ -32,8 +32,7 @@ bool sim_simgrid_available(void)
     return CAUCUS_WITH_SIMGRID && (module != NULL || path != NULL);
 }
 
-/* Returns NULL, or an error message (malloc'd). */
-static char *load_module(void)
+char *sim_simgrid_load(void)
 {
     if (module != NULL) {
         return NULL;
@@ -46,7 +45,7 @@ static char *load_module(void)
     const struct sim_simgrid_module *found =
         handle != NULL ? dlsym(handle, "sim_simgrid_module") : NULL;
     if (found == NULL) {
-        return xasprintf("engine: could not load simgrid: %s; reinstall it, or use the heap engine",
+        return xasprintf("engine: could not load simgrid: %s; reinstall or remove caucus-simgrid",
                          dlerror());
     }
     if (!streq(found->version, CAUCUS_VERSION)) {
@@ -59,13 +58,13 @@ static char *load_module(void)
 
 void sim_simgrid_preload(void)
 {
-    free(load_module());
+    free(sim_simgrid_load());
 }
 
 struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *context_factory,
                                    char **reterr_why)
 {
-    char *error = load_module();
+    char *error = sim_simgrid_load();
     if (error != NULL) {
         *reterr_why = error;
         return NULL;

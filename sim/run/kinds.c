@@ -1,4 +1,4 @@
-/* The engines this program has. */
+/* The engines by name. SimGrid fails to start if its module is not installed. */
 #include "core/util/alloc.h"
 #include "sim/run/stage.h"
 

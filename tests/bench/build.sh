@@ -9,6 +9,7 @@ for program; do
     *-flto*) ;;
     *) flags="${flags:-no optimization flags}, without link-time optimization" ;;
     esac
+    ! grep -qs -e ' -Og .*/sim/cmd/' "$commands" || flags="$flags, and -Og outside the simulation"
     [ -e "$commands" ] || flags="unknown, because it is not in a build directory"
     echo "build     $program: $flags"
 done

@@ -4,14 +4,14 @@
 . tests/golden/rig.sh
 without_pictures
 
-# Every coordinator of every scenario, and one test sees that none is left out. The many cases use the heap
-# engine, which starts faster; golden.scenarios runs them on both.
+# Every coordinator of every scenario, and one test sees that none is left out. Where nothing is shared, the heap
+# engine starts faster and writes the same journals, as golden.engines shows.
 journals=0
 several=0
 count=0
 for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/weather.json; do
     dir=$tmp/$(basename "$scenario" .json)
-    case $scenario in */cases/*) set -- --engine heap ;; *) set -- ;; esac
+    case $("$CAUCUS" scenario check "$scenario") in *': valid') set -- --engine heap ;; *) set -- ;; esac
     run "$dir" "$scenario" "$@" || fail "$scenario"
     code=0
     "$CAUCUS" replay "$dir" >"$tmp/out" 2>"$tmp/err" || code=$?
