@@ -9,6 +9,7 @@ static void on_accepted(struct sim_checker *c, const struct sim_world *world,
                         event->code == CAU_ACT_RESTART;
     if (event->code == CAU_ACT_LOCK_WRITE && event->epoch > c->coordinators[c->run.holder].epoch) {
         c->held_at = SIM_NEVER; /* a rival's claim, even one that no majority has */
+        c->rival_epoch = event->epoch;
     }
     if (!irreversible) {
         return;

@@ -220,6 +220,7 @@ struct sim_checker {
     sim_nsec returned_at; /* quorum came back and the next view will show the loss; or SIM_NEVER */
     sim_nsec sees_since;  /* it has reached a quorate node; SIM_NEVER: it does not */
     sim_nsec held_at;     /* since when the lock is held; SIM_NEVER: it is not */
+    uint64_t rival_epoch; /* of the last claim against the lock's holder */
     sim_nsec in_flight;   /* UNDER_WAY, and the most that slow links have added */
     sim_nsec slowed_by;   /* what they add now */
     sim_nsec now;         /* of the latest record */
