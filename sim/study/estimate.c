@@ -5,6 +5,7 @@
 #include "core/util/owned.h"
 #include "sim/study/sample.h"
 #include "sim/study/stats/stats.h"
+#include "sim/study/timing.h"
 
 #include <gsl/gsl_cdf.h>
 #include <inttypes.h>
@@ -299,6 +300,24 @@ double sim_first_length(const struct scenario *scenario, uint64_t seed, const ch
     return length;
 }
 
+static bool heap_differs(const struct scenario *scenario, uint64_t seed, double with_links)
+{
+    double without = sim_first_length(scenario, seed, "heap");
+    return fabs(with_links - without) > SIM_ENGINE_TOLERANCE * without;
+}
+
+/* A deadline ends both runs at the same time, and the wait for a window dwarfs their difference. */
+static bool differs_without_deadlines(const struct scenario *scenario, uint64_t seed)
+{
+    if (!sim_has_deadlines(scenario)) {
+        return false;
+    }
+    CAU_AT_END(sim_view_done) struct scenario view;
+    sim_view_init(&view, scenario);
+    sim_timing_apply(&view, (struct sim_timing){.no_deadlines = true});
+    return heap_differs(&view, seed, sim_first_length(&view, seed, "simgrid"));
+}
+
 const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
                                 const char **ret_left_out)
 {
@@ -312,6 +331,7 @@ const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
         *ret_left_out = shared;
         return "heap";
     }
-    double without = sim_first_length(scenario, seed, "heap");
-    return fabs(with_links - without) > SIM_ENGINE_TOLERANCE * without ? "simgrid" : "heap";
+    bool differs =
+        heap_differs(scenario, seed, with_links) || differs_without_deadlines(scenario, seed);
+    return differs ? "simgrid" : "heap";
 }

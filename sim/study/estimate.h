@@ -96,8 +96,9 @@ double sim_first_length(const struct scenario *scenario, uint64_t seed, const ch
 
 #define SIM_ENGINE_TOLERANCE 0.05
 
-/* "simgrid" if shared links change the length of a run by more than 5 %, else "heap". If SimGrid
- * would be needed to tell and is not installed, `*ret_left_out` names what is shared. */
+/* "simgrid" if shared links change the length of a run by more than 5 %, with or without its
+ * deadlines, else "heap". If SimGrid would be needed to tell and is not installed, `*ret_left_out`
+ * names what is shared. */
 const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
                                 const char **ret_left_out);
 

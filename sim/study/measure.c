@@ -172,14 +172,15 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     }
 }
 
-/* A turn that is over belongs to the window in which it began. */
+/* A turn that is over belongs to the window in which it began. Earlier windows were needed too, if
+ * only for downloads. */
 static void count_turn(struct meter *m, const struct cau_plan *plan, cau_msec began, cau_msec ended)
 {
     for (uint32_t i = 0; i < plan->window_count && plan->windows[i].opens <= began; i++) {
         cau_msec closes = plan->windows[i].closes;
+        m->windows += closes > m->window;
+        m->window = cau_msec_max(m->window, closes);
         if (began < closes) {
-            m->windows += closes > m->window;
-            m->window = cau_msec_max(m->window, closes);
             m->begun++;
             m->late += ended > closes;
         }

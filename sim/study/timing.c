@@ -298,6 +298,13 @@ static bool apply_unmeasured(struct scenario *s)
     return forecast_assume_timeouts(s) || restarts || installs || s->fencing_unknown > 0;
 }
 
+bool sim_has_deadlines(const struct scenario *scenario)
+{
+    const struct cau_options *run = &scenario->coordinators[0].options;
+    return run->window_count > 0 || run->policy.stop_after_ms != CAU_NEVER ||
+           run->policy.begin_until_ms != CAU_NEVER;
+}
+
 static void remove_deadlines(struct cau_options *options)
 {
     options->window_count = 0;

@@ -44,6 +44,9 @@ static inline bool sim_timing_is_about_restarts(struct sim_timing timing)
 void sim_view_init(struct scenario *ret, const struct scenario *from);
 void sim_view_done(struct scenario *view);
 
+/* Does the run have windows, stop_after or begin_until? */
+bool sim_has_deadlines(const struct scenario *scenario);
+
 /* Changes the durations of a view. Returns false if they stay the same. */
 bool sim_timing_apply(struct scenario *view, struct sim_timing timing);
 

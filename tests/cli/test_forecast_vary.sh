@@ -168,6 +168,12 @@ END
 ends 0 forecast thin.json --runs 10 --format json
 if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
     is '[.Engine, (.DurationSeconds["0.5"] / 60 | floor)]' '["simgrid",48]'
+    # Neither a deadline nor a week of waiting hides the link. The downloads use up the first window.
+    jq '.nodes[0].count = 3' thin.json >few.json
+    ends 0 forecast few.json --runs 10 --stop-after 5m --format json
+    is .Engine '"simgrid"'
+    ends 0 forecast few.json --runs 10 --window 'Sat 22:00-22:05 UTC' --format json
+    is '[.Engine, (.Text | test("2 needed; 0 % of the runs finish within the first"))]' '["simgrid",true]'
     # The link adds just under 5 % to one row, and just over to the other.
     jq '.nodes[0].count = 5 | .updates = [{id: "all", size: "205MB", install: "2m"}, {id: "one", nodes: ["n1"], install: "100m"}]' \
         thin.json >close.json

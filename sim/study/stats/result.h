@@ -51,7 +51,7 @@
       "safety violations: by Caucus, which is a bug, or by the compared tool")                     \
     X(DIGEST, "digest", "", HASH, NULL, 1,                                                         \
       "64-bit hash of all events and of the coordinators' final state; equal for identical runs")  \
-    X(WINDOWS, "windows", "", NUMBER, NULL, 1, "maintenance windows in which a node was started")  \
+    X(WINDOWS, "windows", "", NUMBER, NULL, 1, "maintenance windows until the last node started")  \
     X(BEGUN, "begun_in_window", "nodes", NUMBER, NULL, 1,                                          \
       "nodes started inside a window, retries included")                                           \
     X(LATE, "ended_outside", "nodes", NUMBER, NULL, 1,                                             \

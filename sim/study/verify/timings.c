@@ -39,9 +39,7 @@ static bool add_slower(struct verify_timings *timings, const struct scenario *sc
     if (!add_pass(timings, scenario, &options, reterr_why)) {
         return false;
     }
-    const struct cau_options *run = &scenario->coordinators[0].options;
-    options.timing.no_deadlines = run->window_count > 0 || run->policy.stop_after_ms != CAU_NEVER ||
-                                  run->policy.begin_until_ms != CAU_NEVER;
+    options.timing.no_deadlines = sim_has_deadlines(scenario);
     bool cut_short = timings->passes[timings->count - 1].space.judge.planned.unpatched > 0;
     return !options.timing.no_deadlines || !cut_short ||
            add_pass(timings, scenario, &options, reterr_why);
