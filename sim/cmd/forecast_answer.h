@@ -46,6 +46,8 @@ void forecast_output_services(struct output *out, const struct forecast_answer *
 void forecast_output_downtime(struct output *out, const struct forecast_answer *answer);
 void forecast_output_waits(struct output *out, const struct forecast_answer *answer);
 void forecast_output_caveats(struct output *out, const struct forecast_answer *answer);
+/* The caveat about lost writes, in one line. */
+void forecast_output_data_risk(struct output *out, const struct forecast_answer *answer);
 
 /* forecast_json.c: the members that follow those of answer_begin_json. */
 void forecast_json(struct json_writer *json, const struct forecast_answer *answer);

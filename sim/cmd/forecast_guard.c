@@ -351,23 +351,38 @@ static void append_missing_qdevice(struct cau_text *text, const struct scenario 
                  ": the QDevice does not vote there; see `corosync-qdevice-tool -s`\n");
 }
 
-void forecast_output_caveats(struct output *out, const struct forecast_answer *answer)
+/* Appends the services that it applies to and the message, or nothing. */
+static void append_caveat(struct cau_text *text, const struct forecast_answer *answer,
+                          bool (*applies)(const struct subject *subject), const char *message)
 {
     const struct scenario *scenario = answer->scenario;
     const struct forecast *forecast = &answer->forecast;
+    STRV names = {0};
+    for (uint32_t i = 0; forecast->order_count > 0 && i < scenario->service_count; i++) {
+        const struct scenario_service *service = &scenario->services[i];
+        const struct subject subject = {scenario, service, &scenario->roles[service->roles[0]],
+                                        &forecast->services[i]};
+        if (service->guarded && applies(&subject)) {
+            strv_add(&names, service->name);
+        }
+    }
+    append_names(text, "", &names, message);
+}
+
+void forecast_output_data_risk(struct output *out, const struct forecast_answer *answer)
+{
+    CAU_TEXT(text);
+    append_caveat(&text, answer, has_only_score,
+                  ": lag is not measured, so a switchover may lose writes\n");
+    output_field(out, "At risk", "%s", text.data);
+}
+
+void forecast_output_caveats(struct output *out, const struct forecast_answer *answer)
+{
     CAU_TEXT(text);
     for (size_t k = 0; k < ARRAY_SIZE(caveats); k++) {
-        STRV names = {0};
-        for (uint32_t i = 0; forecast->order_count > 0 && i < scenario->service_count; i++) {
-            const struct scenario_service *service = &scenario->services[i];
-            const struct subject subject = {scenario, service, &scenario->roles[service->roles[0]],
-                                            &forecast->services[i]};
-            if (service->guarded && caveats[k].applies(&subject)) {
-                strv_add(&names, service->name);
-            }
-        }
-        append_names(&text, "", &names, caveats[k].message);
+        append_caveat(&text, answer, caveats[k].applies, caveats[k].message);
     }
-    append_missing_qdevice(&text, scenario);
+    append_missing_qdevice(&text, answer->scenario);
     output_field(out, "Note", "%s", text.data);
 }

@@ -106,4 +106,14 @@ cp pair.json q/plan.json && unusable q 'not written by'
 ends 65 plan pair.json --out q
 ends 64 run --plan p --max-failed-nodes 1
 ends 64 plan pair.json --approved p/plan.json
+
+echo "the screen warns of a replica whose lag is not measured"
+for probed in false true; do
+    jq ".roles = [1, 2 | {name: \"db\(.)\", service: \"db\", node: \"node\(.)\", promotable: true, promoted: (. == 1),
+        probed: $probed}]" pair.json >replica.json
+    ends 0 plan replica.json --runs 10
+    cp out probed-$probed
+done
+has probed-false 'At risk db: lag is not measured'
+want "no warning with a probe" [ "$(grep -c 'At risk' probed-true)" = 0 ]
 finish "$checks checks"

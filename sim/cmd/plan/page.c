@@ -175,6 +175,7 @@ static void output_summary(struct output *out, const struct plan *plan)
                      plan->hidden_faults, plan_plural(plan->hidden_faults),
                      plan->hidden_faults == 1 ? "it" : "them");
     }
+    forecast_output_data_risk(out, &plan->answer);
     output_no_spare(out, plan);
     forecast_output_singles(out, scenario, &plan->worst.cases);
     plan_output_coverage(out, plan);
