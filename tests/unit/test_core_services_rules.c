@@ -359,12 +359,62 @@ static void test_waiting(void)
     }
 }
 
+/* SPEC 9.13, 9.14 */
+static void test_budget_applies(void)
+{
+    static const struct {
+        const char *name;
+        struct cau_service service;
+        struct cau_budget budget;
+        bool applies;
+    } rows[] = {
+        {"a minimum of two", {WEB(3), .min_instances = 2}, {.own = GOOD}, true},
+        {"no instance here", {WEB(3), .min_instances = 2}, {0}, false},
+        {"the only node out", {WEB(3), .min_instances = 1}, {.own = GOOD}, false},
+        {"a second node out",
+         {WEB(3), .min_instances = 1},
+         {.own = GOOD, .others_out = true},
+         true},
+        {"one is declared enough",
+         {WEB(3), .min_instances = 1, .minimum_given = true},
+         {.own = GOOD, .others_out = true},
+         false},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        CHECK_ROW(cau_budget_applies(&rows[i].service, &rows[i].budget) == rows[i].applies);
+    }
+}
+
+/* SPEC 9.12: a replica that lagged before its drain has recovered, but keeps the hold. */
+static void test_still_behind(void)
+{
+    static const struct {
+        const char *name;
+        uint8_t before, after;
+        bool lacks_replicas, still_behind;
+    } rows[] = {
+        {"lags as before", LAGGING, LAGGING, false, true},
+        {"has caught up", LAGGING, GOOD, false, false},
+        {"has fallen behind", GOOD, LAGGING, true, false},
+    };
+    const struct cau_service service = {DB(3, 1, 2)};
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        const struct cau_service_note note = {.counts = service.now, .own = rows[i].before};
+        struct cau_recovery recovery;
+        cau_recovery_judge(&recovery, &service, &note, rows[i].after,
+                           &(struct cau_peer_changes){0});
+        CHECK_ROW(recovery.lacks_replicas == rows[i].lacks_replicas);
+        CHECK_ROW(recovery.still_behind == rows[i].still_behind);
+    }
+}
+
 static const struct unit_test tests[] = {
     {"states", test_states},           {"objections", test_objections},
     {"precedence", test_precedence},   {"noted counts", test_noted_counts},
     {"noted hosts", test_noted_hosts}, {"peers", test_peers},
     {"recovery", test_recovery},       {"two services", test_two_services},
     {"failures", test_failures},       {"waiting", test_waiting},
+    {"budget", test_budget_applies},   {"still behind", test_still_behind},
 };
 
 int main(void)
