@@ -106,14 +106,20 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
     bool working = stored->intent == CAU_INTENT_INSTALL || stored->intent == CAU_INTENT_RESTART;
     bool updated = working || stored->taken_succeeded + stored->restarts > 0 ||
                    (stored->attempt.begun_before && stored->intent != CAU_INTENT_SUSPEND);
+    /* The notes of the abandoned run apply only until this claim is stored. */
+    uint32_t failed = updated ? cau_node_at(core, index)->facts.service_failed : 0;
     /* An unproven drain may have moved a service to a node that had its result. */
     bool checked = stored->status == CAU_STATUS_SUCCEEDED && !drain_unproven &&
                    stop_why != CAU_WHY_CANARY_FAILED;
     /* Its drain's note is gone, so only a trial can judge its return. */
     bool drained = stored->intent == CAU_INTENT_SUSPEND &&
                    cau_node_at(core, index)->facts.standby == CAU_STANDBY_OURS;
-    if ((updated && !checked) || drained) {
+    if ((updated && !checked) || drained || failed != 0) {
         struct cau_node_mark mark = mark_for_result(stored, stop_why);
+        if (failed != 0) {
+            mark.why = CAU_WHY_SERVICE_FAILED;
+            mark.service = failed;
+        }
         mark.inherited = true;
         cau_mark_set(core, cau_node_at(core, index), mark);
     }
