@@ -45,6 +45,8 @@ bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node)
 /* If the node has a promoted role: a promotable service with a replica on another node that is out
  * or recovering, and whose scores therefore prove nothing. Else 0. */
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node);
+/* Was its last suspend refused with LastSpare [SPEC 9.14]? */
+bool cau_service_waits_for_spare(const struct cau_node *node);
 bool cau_service_others_out(const struct cau_core *core, const struct cau_node *node);
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node);
 /* Does the policy hold primaries for returning replicas [SPEC 9.12]? */

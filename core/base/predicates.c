@@ -88,10 +88,18 @@ bool cau_service_would_refuse(const struct cau_core *core, const struct cau_node
            (!cau_node_installs_live(core, node) || node->facts.restart_needed);
 }
 
-/* Unlike is_out_or_returning(), this includes a suspend that is on its way. */
+bool cau_service_waits_for_spare(const struct cau_node *node)
+{
+    return node->state == CAU_NODE_SUSPENDING && node->refusal == CAU_WHY_LAST_SPARE &&
+           node->attempt.refused_since != CAU_NEVER;
+}
+
+/* Unlike is_out_or_returning(), this includes a suspend that is on its way. One that was lost
+ * leaves `suspended` set, but does not count once a later one has been refused. */
 static bool may_be_out_or_returning(const struct cau_node *node)
 {
-    return (node->epoch.in_turn && node->stored.suspended) || node->state == CAU_NODE_RESUMING;
+    bool refused = node->step.phase == CAU_PHASE_PAUSE && cau_service_waits_for_spare(node);
+    return is_out_or_returning(node) || (node->epoch.in_turn && node->stored.suspended && !refused);
 }
 
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
@@ -106,8 +114,7 @@ uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_nod
             return other->facts.service_monitored;
         }
         /* If it overtook a waiting replica, the primary might have to move twice. */
-        if (other->state == CAU_NODE_SUSPENDING && other->refusal == CAU_WHY_LAST_SPARE &&
-            other->attempt.refused_since != CAU_NEVER && other->facts.roles_promoted == 0) {
+        if (cau_service_waits_for_spare(other) && other->facts.roles_promoted == 0) {
             return other->service;
         }
     }

@@ -122,7 +122,7 @@ void cau_drain_advance(struct cau_core *core, struct cau_node *node, struct cau_
     }
     switch ((enum cau_phase)node->step.phase) {
     case CAU_PHASE_PAUSE:
-        if (core->now < node->step.limit) {
+        if (core->now < node->step.limit || cau_service_extend_pause(core, node)) {
             return;
         }
         node->step.phase = CAU_PHASE_READY;

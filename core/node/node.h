@@ -61,6 +61,8 @@ bool cau_service_drain_fenced(const struct cau_core *core, const struct cau_node
 enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct cau_node *node);
 /* Must this suspend leave each service a spare copy or its majority? [SPEC 9.14] */
 bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *node);
+/* Extends the pause of a node that waits for a spare copy, if another node is asking to drain. */
+bool cau_service_extend_pause(struct cau_core *core, struct cau_node *node);
 /* Whenever a node is looked at: new failed starts, and services that need it back. */
 void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 

@@ -48,6 +48,24 @@ bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *
            (core->plan.policy.max_parallel_nodes > 1 && !node->step.refused_alone);
 }
 
+static bool is_asking_to_drain(const struct cau_node *node)
+{
+    return node->state == CAU_NODE_SUSPENDING && node->facts.standby != CAU_STANDBY_OURS &&
+           (node->step.phase == CAU_PHASE_SENT || node->step.barrier != CAU_BARRIER_SHUT);
+}
+
+/* If their suspends kept overlapping, each node would be refused for the other's sake forever. */
+bool cau_service_extend_pause(struct cau_core *core, struct cau_node *node)
+{
+    for (uint32_t i = 0; cau_service_waits_for_spare(node) && i < core->active_count; i++) {
+        if (is_asking_to_drain(cau_node_at(core, cau_active(core)[i]))) {
+            cau_op_retry_after(core, node, POLL_MIN_MS);
+            return true;
+        }
+    }
+    return false;
+}
+
 void cau_service_refused(struct cau_core *core, struct cau_node *node,
                          const struct cau_result *result, struct cau_actions *ret)
 {

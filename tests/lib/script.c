@@ -418,7 +418,7 @@ static bool on_action(struct puppet *puppet, const struct cau_action *action, ui
     bool quick = action->kind == CAU_ACT_OBSERVE || action->kind == CAU_ACT_LOCK_READ ||
                  action->kind == CAU_ACT_LOCK_WRITE;
     world.takes = quick ? world.latency : cau_msec_max(*delay, SECOND);
-    world.answer = CAU_RC_OK;
+    world.answer = world.no_spare && action->others_out ? CAU_RC_REFUSED : CAU_RC_OK;
     puppet->unheard = puppet->no_effects = false;
     trigger(entry);
     print_action(action, entry);

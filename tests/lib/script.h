@@ -17,6 +17,7 @@ struct script_world {
     uint8_t answer;   /* to the present operation: enum cau_result_code */
     cau_msec takes;
     uint32_t runs;
+    bool no_spare; /* every suspend that has to leave a spare copy is refused */
     bool show_lock, show_looks, show_states, show_updates, show_details, show_retries, show_spare;
 };
 

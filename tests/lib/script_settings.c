@@ -66,7 +66,7 @@ static const struct setting settings[] = {
     ROW("why", puppet.why, 0, &cau_words_reason)
     ROW("refusal", puppet.refusal, 0, &cau_words_reason)
     ROW("answer", answer, 0, &cau_words_result)
-    OWN(takes) OWN(latency) OWN(runs)
+    OWN(takes) OWN(latency) OWN(runs) OWN(no_spare)
     OWN(show_lock) OWN(show_looks) OWN(show_states) OWN(show_updates) OWN(show_details)
     OWN(show_retries) OWN(show_spare)
 };
