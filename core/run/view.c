@@ -121,14 +121,26 @@ static void renew_resumes(struct cau_core *core)
     }
 }
 
+/* A partial view is no substitute for the whole one that a start or a take-over needs. */
+static void schedule_observe(struct cau_core *core, const struct cau_view *view)
+{
+    bool needs_whole =
+        !core->whole_seen || (core->state == CAU_RUN_RECOVERING && core->recover_at != 0);
+    if (view->whole || !needs_whole) {
+        core->observe_at = core->now + CAU_OBSERVE_MS;
+    } else if (core->observer_count == 0 && view->observer_count > 0) {
+        core->observe_at = core->now; /* the last request found nobody */
+    }
+}
+
 void cau_take_view(struct cau_core *core, const struct cau_view *view)
 {
     if (view->observer_count > 0 && view->observers[0].quorate && !core->quorate) {
         renew_resumes(core);
         core->lock.tell |= (core->notes & CAU_NOTE_QUORUM_LOST) != 0; /* for a successor */
     }
+    schedule_observe(core, view);
     core->observer_count = view->observer_count;
-    core->observe_at = core->now + CAU_OBSERVE_MS;
     cau_touch_active(core);
     if (view->observer_count == 0) {
         return;
