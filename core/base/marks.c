@@ -47,7 +47,10 @@ bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *no
 void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                      uint32_t service, uint32_t checks)
 {
-    if (!core->plan.policy.rollback && (cau_node_was_updated(core, node) || node->local.on_trial)) {
+    bool updated = cau_node_was_updated(core, node);
+    /* A rollback only adds the cause to the mark of a node that it has changed [SPEC 10.6]. */
+    if (core->plan.policy.rollback ? updated && cau_mark_of(node).why != CAU_WHY_NONE
+                                   : updated || node->local.on_trial) {
         core->notes |= CAU_NOTE_SUSPECT;
         cau_mark_set(core, node,
                      (struct cau_node_mark){
