@@ -1,6 +1,24 @@
 /* Rules that span runs: S62 and S63. What is bad comes from the scenario, not from the marks. */
 #include "sim/checker/state.h"
 
+/* A cleanup or a restart erases the record of a failed start. */
+static void forget_erased_failures(struct sim_checker *c, const struct sim_world *world,
+                                   uint32_t node)
+{
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        struct known_harm *harm = &c->harms[u];
+        if (harm->node != 1 + node || harm->freed || !harm->failed_start) {
+            continue;
+        }
+        struct sim_node_truth actual = actual_node(world, node);
+        if (!actual.has_failures &&
+            (actual.mark == CAU_WHY_NONE || actual.mark == CAU_WHY_UNCHECKED) &&
+            !violates_unless(c, RULE_S63, true, EXEMPT_ERASED_FAILURE)) {
+            harm->node = 0; /* until it breaks another node */
+        }
+    }
+}
+
 /* Notes which runs could store their marks, and which nodes are exempt from the rules about order
  * and gates. */
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
@@ -15,21 +33,14 @@ void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         c->nodes[n].was_marked = actual_node(world, n).mark != CAU_WHY_NONE;
         c->any_marked |= c->nodes[n].was_marked;
+        forget_erased_failures(c, world, n);
     }
 }
 
 void checker_note_cleanup(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *event)
 {
-    uint8_t mark = actual_node(world, event->node).mark;
-    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        struct known_harm *harm = &c->harms[u];
-        if (harm->node == 1 + event->node && !harm->freed && !harm->undone &&
-            (mark == CAU_WHY_NONE || mark == CAU_WHY_UNCHECKED) &&
-            !violates_unless(c, RULE_S63, true, EXEMPT_ERASED_FAILURE)) {
-            harm->node = 0; /* until it breaks another node */
-        }
-    }
+    forget_erased_failures(c, world, event->node);
 }
 
 static bool explains(const struct sim_checker *c, const struct scenario_update *update,
@@ -56,6 +67,17 @@ static bool any_run_retries(const struct sim_checker *c)
     return false;
 }
 
+void checker_note_failure(struct sim_checker *c, const struct cau_record *record)
+{
+    /* A result also has that reason if a service failed on another node. */
+    bool is_own = record->transient || record->why != CAU_WHY_SERVICE_FAILED;
+    for (uint32_t u = 0; is_own && u < c->scenario->update_count; u++) {
+        if (explains(c, &c->scenario->updates[u], record)) {
+            c->failure = *record;
+        }
+    }
+}
+
 void checker_note_harm(struct sim_checker *c, const struct sim_world *world)
 {
     uint32_t node = c->failure.node;
@@ -65,6 +87,7 @@ void checker_note_harm(struct sim_checker *c, const struct sim_world *world)
             c->nodes[node].installed_at >= c->run.began_at && !run_options(c)->policy.rollback) {
             c->harms[u].run = c->run.id;
             c->harms[u].node = 1 + node;
+            c->harms[u].failed_start = c->failure.why == CAU_WHY_SERVICE_FAILED;
         }
     }
     c->failure.why = CAU_WHY_NONE;
@@ -85,10 +108,20 @@ static enum sim_exemption exempt_if_earlier(const struct sim_checker *c, uint32_
                      EXEMPT_EARLIER_CAUSE);
 }
 
+static void note_undone_cure(struct sim_checker *c, const struct sim_world *world,
+                             const struct sim_event *event)
+{
+    const struct scenario_update *cure = &c->scenario->updates[event->value];
+    for (uint32_t i = 0; i < cure->replace_count; i++) {
+        struct known_harm *harm = &c->harms[cure->replaces[i]];
+        harm->restored |= harm->node == 1 + event->node &&
+                          actual_node(world, event->node).mark == CAU_WHY_ROLLED_BACK;
+    }
+}
+
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event)
 {
-    (void)world;
     if (event->code != CAU_UPDATE_SUCCEEDED) {
         return;
     }
@@ -97,6 +130,7 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     }
     if (policy_of(c, event->coordinator)->rollback) {
         c->any_undone = true;
+        note_undone_cure(c, world, event);
         c->harms[event->value] =
             (struct known_harm){.run = c->run.id, .node = 1 + event->node, .undone = true};
     } else if (violates_unless(c, RULE_S62,
@@ -112,10 +146,11 @@ void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint
 {
     const struct claim *claim = &c->turns[node].claim;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        bool unseen = c->harms[u].restored && !actual_node(world, node).has_failures;
         if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
             is_known_to(c, claim->coordinator, u) &&
             violates_unless(c, RULE_S63, sim_world_update_harms(world, node, u),
-                            exempt_if_earlier(c, u))) {
+                            unseen ? EXEMPT_EARLIER_CAUSE : exempt_if_earlier(c, u))) {
             checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",
                               node_name(c, node), c->scenario->updates[u].id);
         }

@@ -133,7 +133,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     } else if (state->has_run && coordinator == c->run.holder) {
         if ((record->transient || record->type == CAU_REC_NODE_RESULT) &&
             record->why != CAU_WHY_NONE && c->failure.why == CAU_WHY_NONE) {
-            c->failure = *record;
+            checker_note_failure(c, record);
         }
         checker_turns_record(c, record);
         checker_report_record(c, record);

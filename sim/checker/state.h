@@ -42,7 +42,9 @@ struct known_harm {
     uint32_t node;      /* 1 + the node, or 0: nothing is known */
     uint32_t installer; /* 1 + the coordinator that installed it first, or 0 */
     bool undone;
-    bool freed; /* that run has freed its lock, so it could store its marks */
+    bool restored;     /* a rollback has undone its cure, after the mark was cleared */
+    bool failed_start; /* that is how it showed */
+    bool freed;        /* that run has freed its lock, so it could store its marks */
 };
 
 /* What one coordinator has reported of one node. */
@@ -361,6 +363,7 @@ void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event);
 void checker_note_cleanup(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *event);
+void checker_note_failure(struct sim_checker *c, const struct cau_record *record);
 void checker_note_harm(struct sim_checker *c, const struct sim_world *world);
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event);

@@ -198,9 +198,10 @@ struct sim_node_truth {
     uint8_t mark;         /* enum cau_reason */
     uint8_t impaired;     /* a bit per enum scenario_impairment */
     bool maintenance;
-    bool running; /* the cluster stack runs and answers */
-    bool quorate; /* in its own view, and true of its votequorum */
-    bool clean;   /* running, or off in an orderly way, or confirmed off */
+    bool running;      /* the cluster stack runs and answers */
+    bool quorate;      /* in its own view, and true of its votequorum */
+    bool clean;        /* running, or off in an orderly way, or confirmed off */
+    bool has_failures; /* a failed start is on record */
     bool startup_done, storage_ok, restart_needed, busy, isolated;
 };
 
