@@ -77,7 +77,8 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     if (!core->idle || !core->quorate || !core->settled) {
         return CAU_EVIDENCE_PENDING;
     }
-    bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0;
+    bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0 &&
+                           facts->evidence_service == facts->mark_service;
     bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere;
     /* In standby it runs nothing, so nothing can fail there. */
     tried &= facts->standby == CAU_STANDBY_NO || mark.why != CAU_WHY_UNCHECKED;

@@ -9,6 +9,13 @@ static void lower(struct cau_node_facts *facts, enum cau_mark_evidence evidence,
     }
 }
 
+bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service)
+{
+    return service == mark_service &&
+           (why == CAU_WHY_SERVICE_FAILED || why == CAU_WHY_SERVICE_NOT_RECOVERED ||
+            why == CAU_WHY_KERNEL_FAILED);
+}
+
 void cau_evidence_begin(struct cau_node_facts *facts, bool service_exists)
 {
     facts->evidence = service_exists ? CAU_EVIDENCE_GOOD : CAU_EVIDENCE_UNTRIED;
@@ -41,11 +48,18 @@ static enum cau_mark_evidence judge_marked_service(uint8_t mark, const struct ca
 void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_service *service,
                               const struct cau_service_evidence *seen)
 {
-    bool about_service = facts->mark == CAU_WHY_SERVICE_FAILED ||
-                         facts->mark == CAU_WHY_SERVICE_NOT_RECOVERED ||
-                         facts->mark == CAU_WHY_KERNEL_FAILED;
-    if (about_service && service->id == facts->mark_service) {
+    if (cau_mark_is_about(facts->mark, facts->mark_service, service->id)) {
         lower(facts, judge_marked_service(facts->mark, service, seen), service->id);
+        return;
+    }
+    if (seen->also_failed && cau_service_is_guarded(service)) {
+        enum cau_mark_evidence evidence =
+            judge_marked_service(CAU_WHY_SERVICE_FAILED, service, seen);
+        lower(facts, evidence, service->id);
+        /* Another node may prove the mark's own service, which must not hide this one. */
+        if (evidence == CAU_EVIDENCE_UNTRIED && facts->evidence == evidence) {
+            facts->evidence_service = service->id;
+        }
         return;
     }
     /* The run stopped at the first failure, so the update may have broken more. */

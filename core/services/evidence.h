@@ -12,7 +12,12 @@ struct cau_service_evidence {
     uint8_t own;           /* enum cau_instance: on the node, now */
     uint8_t failure;       /* enum cau_failure: on record there */
     bool promotion_failed; /* that is what the mark was set for */
+    bool also_failed;      /* the mark lists it beside the service that it is about */
 };
+
+/* Does a mark with this reason and service require that `service` runs on its node? A backend that
+ * stores a mark lists in it every other service that has failed there since the node's drain. */
+bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service);
 
 /* `service_exists`: the cluster still has the service that the mark names, if it names one. */
 void cau_evidence_begin(struct cau_node_facts *facts, bool service_exists);

@@ -82,6 +82,10 @@ void guard_explain(const struct guard *guard, const struct snapshot_node *node,
 void guard_explain_losses(const struct guard *guard, const struct snapshot_node *node,
                           enum cau_fact fact, struct cau_text *text);
 
+/* Has the service with this index failed on the node since its drain? */
+bool guard_newly_failed(const struct guard *guard, const struct snapshot_node *node,
+                        uint32_t index);
+
 /* Was the node a primary that has been replaced, and has not rejoined as a good replica? */
 bool guard_primary_is_missing(const struct guard *guard, const struct snapshot_node *node);
 

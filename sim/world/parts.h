@@ -243,6 +243,9 @@ uint8_t sim_baseline_instance(const struct sim_world *w, uint32_t service, uint3
 /* The node's note on a service in the coordinator's run, or NULL. */
 const struct cau_service_note *sim_baseline_note(const struct sim_world *w, uint32_t coordinator,
                                                  uint32_t service, uint32_t node);
+/* Has the service failed on the node since its drain? */
+bool sim_baseline_newly_failed(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                               uint32_t node);
 /* Completes the budget for a drain of the node. The service has just been described in `row`. */
 void sim_baseline_budget(const struct sim_world *w, uint32_t coordinator, uint32_t service,
                          uint32_t node, const struct cau_service *row, struct cau_budget *budget);

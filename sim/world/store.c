@@ -255,10 +255,10 @@ static void lock_write(struct sim_world *w, uint32_t op)
                                      .epoch = o->epoch,
                                      .code = o->kind});
     write_all(w, o->contact, &value);
-    sim_baseline_lock_written(w, o);
     if (o->has_marks) {
-        sim_marks_apply(w, o->coordinator);
+        sim_marks_apply(w, o->coordinator); /* while the baselines still apply */
     }
+    sim_baseline_lock_written(w, o);
     sim_op_finish(w, op, CAU_RC_OK);
     tell(w);
 }

@@ -239,7 +239,7 @@ struct service {
     bool replicas_current; /* no instance has changed since promotion.c renewed them all */
 };
 
-enum { START_FAILED = 1, NOTED_FAILED = 2, NOTED_DOWN = 4 };
+enum { START_FAILED = 1, NOTED_FAILED = 2, NOTED_DOWN = 4, LISTED_IN_MARK = 8 };
 
 enum op_state {
     OP_FREE,

@@ -111,19 +111,26 @@ prove_repair() {
     marks_are '. == []'
 }
 
-echo "a primitive that does not return by itself"
+echo "two primitives that do not return by themselves"
 cluster_with_repo 2
-cibadmin --create --scope constraints --xml-text "$(location web n2 1000)"
+cibadmin --create --scope resources --xml-text "$(primitive worker)"
+for service in web worker; do
+    cibadmin --create --scope constraints --xml-text "$(location $service n2 1000)"
+done
 fails_to_start web n2
+fails_to_start worker n2
 night 1 --node-order n2,n1
-cibadmin --delete --xml-text '<rsc_location id="web-on-n2"/>'
+has_logged 'ServiceFailed: web, worker, run'
+for service in web worker; do
+    cibadmin --delete --xml-text "<rsc_location id='$service-on-n2'/>"
+done
 
 echo "an offer of the installed version is a repair, whatever its title"
 : >"$paper/n2/installed"
 echo 4 >"$paper/n2/old"
 night 0 --nodes n2 --what-if
 echo app=4 >"$paper/n2/installed"
-prove_repair '--resource web --node n2'
+prove_repair '--resource web --node n2; .* --resource worker --node n2'
 
 echo "after a failed promotion, a running replica is no evidence"
 cluster_with_repo 2
@@ -138,12 +145,17 @@ prove_repair '--resource db-clone --node n2 --\(master\|promoted\)'
 
 echo "coordinator and node die in an installation: the suspects are known without them"
 cluster_with_repo 3
-dies_at n1
+dies_at n3 --nodes n1,n3
 ends 65 rollback --resume
 has_printed 'is an update'
-dies n1
+dies n3
+echo "a service then fails on the node that had succeeded"
+fails_to_start web n1
+cibadmin --create --scope constraints --xml-text "$(location web n2 1000)"
+cibadmin --create --scope constraints --xml-text "$(location web n1 2000)"
 ends 0 recover root@n2 --force
-marks_are 'map([.Node, .Reason, .Suspects]) == [["n1", "Unchecked", ["app=4"]]]'
+marks_are 'map([.Node, .Reason, .Services, .Suspects]) ==
+    [["n1", "ServiceFailed", ["web"], ["app=4"]], ["n3", "Unchecked", [], ["app=4"]]]'
 
 echo "a node that fell back to its old kernel keeps its mark"
 : >"$paper/repo"

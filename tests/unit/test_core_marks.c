@@ -63,6 +63,18 @@ static void test_services(void)
         {"another cannot start", BROKE, {WEB(OTHER)}, {.failure = START}, FAILED},
         {"another has crashed", BROKE, {WEB(OTHER)}, {.own = UP, .failure = MONITOR}, GOOD},
         {"another is behind", BROKE, {DB(OTHER)}, {.own = BEHIND}, PENDING},
+        {"listed and back", BROKE, {WEB(OTHER)}, {.own = UP, .also_failed = true}, GOOD},
+        {"listed and away",
+         MISSING,
+         {WEB(OTHER), .now.running = 2},
+         {.also_failed = true},
+         UNTRIED},
+        {"listed and crashed",
+         BROKE,
+         {WEB(OTHER)},
+         {.failure = MONITOR, .also_failed = true},
+         FAILED},
+        {"listed, not guarded", BROKE, {.id = OTHER}, {.also_failed = true}, GOOD},
         {"not guarded", BROKE, {.id = OTHER}, {.failure = START}, GOOD},
         {"only rolled back", CAU_WHY_ROLLED_BACK, {WEB(OTHER)}, {.failure = START}, GOOD},
     };
@@ -71,6 +83,16 @@ static void test_services(void)
         cau_evidence_add_service(&facts, &rows[i].service, &rows[i].seen);
         CHECK_ROW(facts.evidence == rows[i].evidence);
         CHECK_ROW(facts.evidence_service == (rows[i].evidence == GOOD ? 0 : rows[i].service.id));
+    }
+
+    /* A listed service is named in place of the mark's own, unless that one is worse. */
+    for (int failed = 0; failed <= 1; failed++) {
+        struct cau_node_facts facts = marked_node(BROKE);
+        cau_evidence_add_service(&facts, &(struct cau_service){WEB(MARKED)},
+                                 &(struct cau_service_evidence){.failure = failed ? START : 0});
+        cau_evidence_add_service(&facts, &(struct cau_service){WEB(OTHER)},
+                                 &(struct cau_service_evidence){.also_failed = true});
+        CU_ASSERT_EQUAL(facts.evidence_service, failed ? MARKED : OTHER);
     }
 }
 

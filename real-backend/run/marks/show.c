@@ -51,14 +51,27 @@ static char *list_suspects(const struct marks *marks, const struct mark *mark,
     return cau_text_take(&ids);
 }
 
+static void list_services(const struct mark *mark, struct strv *ret)
+{
+    if (*mark->service != '\0') {
+        strv_add(ret, mark->service);
+    }
+    for (uint32_t i = 0; i < mark->also_failed.count; i++) {
+        strv_add_once(ret, mark->also_failed.list[i]);
+    }
+}
+
 char *mark_describe(const struct marks *marks, const struct mark *mark)
 {
     char age[RUN_AGO];
+    STRV names = {0};
+    list_services(mark, &names);
+    CAU_OWNED char *services = strv_join(&names, ", ");
     CAU_OWNED char *suspects = list_suspects(marks, mark, SELECT_ALL);
     return cau_plain_line(xasprintf("was marked %s ago (%s%s%s, run %.8s); %sheld back: %s",
                                     run_ago(run_now() - mark->since, age),
-                                    cau_word_reason(mark->why), *mark->service != '\0' ? ": " : "",
-                                    mark->service, mark->run, is_undone(mark) ? "undone and " : "",
+                                    cau_word_reason(mark->why), names.count > 0 ? ": " : "",
+                                    services, mark->run, is_undone(mark) ? "undone and " : "",
                                     mark->unknown ? "all updates" : suspects));
 }
 
@@ -105,11 +118,13 @@ static char *choose_advice(const struct marks *marks, const struct mark *mark,
                          "with a newer version",
                          command);
     }
-    if (mark->move != NULL && !is_undone(mark)) {
+    if (mark->moves.count > 0 && !is_undone(mark)) {
+        CAU_OWNED char *moves = strv_join(&mark->moves, "; crm_resource --move ");
+        CAU_OWNED char *clears = strv_join(&mark->moves, "; crm_resource --clear ");
         CAU_OWNED char *otherwise = xasprintf("; if not, `%s`", rollback);
         return xasprintf("if %s is repaired, prove it: `crm_resource --move %s`, then `%s`, then "
                          "`crm_resource --clear %s`%s",
-                         mark->node, mark->move, command, mark->move,
+                         mark->node, moves, command, clears,
                          can_roll_back(marks, mark) ? otherwise : "");
     }
     if (can_roll_back(marks, mark)) {
@@ -166,6 +181,13 @@ void marks_put(struct json_writer *json, const struct marks *marks)
         json_put_string(json, "Node", mark->node);
         json_put_string(json, "Reason", cau_word_reason(mark->why));
         json_put_string(json, "Service", *mark->service != '\0' ? mark->service : NULL);
+        STRV services = {0};
+        list_services(mark, &services);
+        json_begin_array(json, "Services");
+        for (uint32_t k = 0; k < services.count; k++) {
+            json_put_string(json, NULL, services.list[k]);
+        }
+        json_end(json);
         json_put_string(json, "RunId", mark->run);
         json_put_string(json, "Since", cau_word_time(mark->since, since));
         json_put_bool(json, "Undone", is_undone(mark));

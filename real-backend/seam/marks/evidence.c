@@ -9,6 +9,12 @@
 /* From this feature set on, crm_resource has --promoted. */
 #define PROMOTED_SINCE 3011000u
 
+static bool needs_promotion(const struct mark *mark, const char *service)
+{
+    return (mark->promotion && streq(service, mark->service)) ||
+           strv_contains(&mark->also_unpromoted, service);
+}
+
 static void add_service(const struct guard *guard, const struct mark *mark, uint32_t index,
                         struct cau_node_facts *facts)
 {
@@ -17,7 +23,8 @@ static void add_service(const struct guard *guard, const struct mark *mark, uint
     const struct cau_service_evidence seen = {
         .own = own != NULL ? guard_describe_instance(guard, service, own) : 0,
         .failure = (uint8_t)guard_failure(service, mark->node),
-        .promotion_failed = mark->promotion};
+        .promotion_failed = needs_promotion(mark, service->name),
+        .also_failed = strv_contains(&mark->also_failed, service->name)};
     cau_evidence_add_service(facts, &guard->rows[index], &seen);
 }
 
@@ -46,18 +53,17 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
     cau_evidence_add_kernel(facts, runs_newest);
 }
 
-char *mark_find_move(const struct mark *mark, const struct snapshot *snapshot)
+static char *find_move(const struct mark *mark, const struct snapshot *snapshot, const char *name)
 {
     const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
-    const struct service *service =
-        node != NULL ? services_find(&snapshot->services, mark->service) : NULL;
-    if (service == NULL || mark->why != CAU_WHY_SERVICE_FAILED ||
-        guard_failure(service, mark->node) != CAU_FAILURE_NONE) {
+    const struct service *service = node != NULL ? services_find(&snapshot->services, name) : NULL;
+    if (service == NULL || guard_failure(service, mark->node) != CAU_FAILURE_NONE) {
         return NULL;
     }
     const struct service_instance *own = service_instance_on(service, mark->node);
-    bool movable = mark->promotion ? own != NULL && own->role == SERVICE_UNPROMOTED
-                                   : own == NULL && service->kind == SERVICE_PLAIN;
+    bool promotion = needs_promotion(mark, name);
+    bool movable = promotion ? own != NULL && own->role == SERVICE_UNPROMOTED
+                             : own == NULL && service->kind == SERVICE_PLAIN;
     if (!movable) {
         return NULL;
     }
@@ -66,11 +72,27 @@ char *mark_find_move(const struct mark *mark, const struct snapshot *snapshot)
     cau_text_word(&arguments, service->parent);
     cau_text_say(&arguments, " --node ");
     cau_text_word(&arguments, mark->node);
-    if (mark->promotion) {
+    if (promotion) {
         cau_text_say(&arguments,
                      node->facts.feature_set >= PROMOTED_SINCE ? " --promoted" : " --master");
     }
     return cau_text_take(&arguments);
+}
+
+void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
+{
+    STRV names = {0};
+    if (mark->why == CAU_WHY_SERVICE_FAILED) {
+        strv_add(&names, mark->service);
+    }
+    strv_add_all(&names, &mark->also_failed);
+    strv_clear(&mark->moves);
+    for (uint32_t i = 0; i < names.count; i++) {
+        CAU_OWNED char *move = find_move(mark, snapshot, names.list[i]);
+        if (move != NULL) {
+            strv_add_once(&mark->moves, move);
+        }
+    }
 }
 
 /* Would the loss of some capability count as evidence about this mark? */
@@ -84,14 +106,23 @@ static bool needs_baseline(const struct mark *mark)
     return facts.evidence != CAU_EVIDENCE_GOOD;
 }
 
-void mark_record_cause(struct mark *mark, const struct snapshot *snapshot, uint32_t service_id)
+void mark_record_cause(struct mark *mark, const struct guard *guard, uint32_t service_id)
 {
+    const struct snapshot *snapshot = guard->snapshot;
     const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
         const struct service *service = &snapshot->services.list[i];
-        if (cau_service_id(service->name) == service_id) {
+        bool unpromoted = snapshot_has_word(service->promotion_failed_on, mark->node);
+        if (guard->rows[i].id == service_id) {
             cau_replace(&mark->service, xstrdup(service->name));
-            mark->promotion |= snapshot_has_word(service->promotion_failed_on, mark->node);
+            mark->promotion |= unpromoted;
+        }
+        if (node != NULL && guard_newly_failed(guard, node, i) &&
+            !cau_mark_is_about(mark->why, service_id, guard->rows[i].id)) {
+            strv_add_once(&mark->also_failed, service->name);
+            if (unpromoted) {
+                strv_add_once(&mark->also_unpromoted, service->name);
+            }
         }
     }
     /* The baseline ends the drain's note, which may be that of an abandoned run. */

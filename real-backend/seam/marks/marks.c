@@ -34,7 +34,9 @@ void marks_remove(struct marks *marks, struct mark *mark)
     free(mark->service);
     free(mark->run);
     free(mark->baseline);
-    free(mark->move);
+    strv_clear(&mark->moves);
+    strv_clear(&mark->also_failed);
+    strv_clear(&mark->also_unpromoted);
     marks->count--;
     memmove(mark, mark + 1, (size_t)(marks->list + marks->count - mark) * sizeof *mark);
 }

@@ -6,14 +6,14 @@
  *     {"version": 1, "rollback": "RUNID NODE...", "approved": "DIGEST", "plan": "DIGEST",
  *      "updates": [{"plugin", "id", "name", "version"}],
  *      "marks": [{"node", "reason", "service", "run", "since", "checks", "promotion", "unknown",
- *                 "baseline", "states"}]}
+ *                 "baseline", "states", "also_failed": "NAME...", "also_unpromoted": "NAME..."}]}
  *
  * Nodes share the list of updates. `states` has an enum wire_suspect for each, in upper case if the
  * package was new on that node. No string in the structs is NULL, unless its comment allows it. */
 #ifndef REAL_MARKS_H
 #define REAL_MARKS_H
 
-#include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "real-backend/seam/guard.h"
 
 #define MARKS_UPDATES_MAX 4096u /* with more, a mark's suspects count as unknown */
@@ -30,12 +30,15 @@ struct mark {
     char *run;      /* the last run that added suspects */
     char *baseline; /* what the node could do before, as readings_print() writes it */
     char states[MARKS_UPDATES_MAX + 1]; /* see mark_state() */
+    struct strv also_failed;            /* other services that have failed on the node */
+    struct strv also_unpromoted;        /* those of them that started, but were not promoted */
     cau_msec since;
     uint8_t why, checks; /* as in cau_mark_change */
     bool promotion;      /* the service started, but was not promoted */
     bool unknown;        /* any update may be a suspect */
     /* For advice; not stored. */
-    char *move; /* the arguments of crm_resource that bring its untried service here, or NULL */
+    struct strv
+        moves; /* for each untried service, the arguments of crm_resource that bring it here */
     bool rollback_failed;
 };
 
@@ -59,7 +62,7 @@ struct marks {
 /* Replaces `marks`. A value that is damaged, or of a later version, sets only `unreadable`. */
 void marks_parse(struct marks *marks, const char *value);
 
-/* The same with a snapshot's value, unless this process has written a later one. Sets `move`. */
+/* The same with a snapshot's value, unless this process has written a later one. Sets `moves`. */
 void marks_adopt(struct marks *marks, const struct snapshot *snapshot);
 
 /* Returns the value to store, malloc'd. */
@@ -99,10 +102,10 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
 void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
                       enum cau_fact runs_newest, struct cau_node_facts *facts);
 
-/* Returns mark->move, malloc'd. */
-char *mark_find_move(const struct mark *mark, const struct snapshot *snapshot);
+/* Sets mark->moves. */
+void mark_find_moves(struct mark *mark, const struct snapshot *snapshot);
 
 /* Stores in a mark what later evidence must be compared with. */
-void mark_record_cause(struct mark *mark, const struct snapshot *snapshot, uint32_t service_id);
+void mark_record_cause(struct mark *mark, const struct guard *guard, uint32_t service_id);
 
 #endif

@@ -32,7 +32,9 @@ static void apply_change(struct real_backend *backend, const struct cau_mark_cha
         cau_replace(&mark->service, xstrdup(wire_text(service)));
     }
     if (snapshot != NULL) {
-        mark_record_cause(mark, snapshot, change->service);
+        CAU_AT_END(guard_clear) struct guard guard = {0};
+        guard_init(&guard, real_view_rules(backend->view), snapshot);
+        mark_record_cause(mark, &guard, change->service);
     }
     if (options->add_suspects != NULL) {
         options->add_suspects(options->ctx, marks, mark, change->run);

@@ -26,6 +26,8 @@ static bool parse_mark(struct marks *marks, const cJSON *json)
     cau_replace(&mark->service, copy_string(json, "service"));
     cau_replace(&mark->run, copy_string(json, "run"));
     cau_replace(&mark->baseline, copy_string(json, "baseline"));
+    strv_split(&mark->also_failed, json_get_string(json, "also_failed", ""), " ");
+    strv_split(&mark->also_unpromoted, json_get_string(json, "also_unpromoted", ""), " ");
     memcpy(mark->states, states, marks->update_count);
     mark->why = (uint8_t)why;
     mark->checks = (uint8_t)json_get_int(json, "checks", 0);
@@ -85,7 +87,15 @@ void marks_adopt(struct marks *marks, const struct snapshot *snapshot)
         marks_parse(marks, snapshot->marks);
     }
     for (uint32_t i = 0; i < marks->count; i++) {
-        cau_replace(&marks->list[i].move, mark_find_move(&marks->list[i], snapshot));
+        mark_find_moves(&marks->list[i], snapshot);
+    }
+}
+
+static void put_names(struct json_writer *json, const char *key, const struct strv *names)
+{
+    if (names->count > 0) {
+        CAU_OWNED char *joined = strv_join(names, " ");
+        json_put_string(json, key, joined);
     }
 }
 
@@ -108,6 +118,8 @@ static void put_mark(struct json_writer *json, const struct mark *mark, const bo
     json_put_bool(json, "unknown", mark->unknown);
     json_put_string(json, "baseline", mark->baseline);
     json_put_string(json, "states", states.data);
+    put_names(json, "also_failed", &mark->also_failed);
+    put_names(json, "also_unpromoted", &mark->also_unpromoted);
     json_end(json);
 }
 

@@ -67,6 +67,15 @@ static struct cau_service_history history_of(const struct guard *guard,
 
 /* ---- the facts ---- */
 
+bool guard_newly_failed(const struct guard *guard, const struct snapshot_node *node, uint32_t index)
+{
+    if (note_of(guard, node)->services == NULL) {
+        return false;
+    }
+    struct cau_service_history history = history_of(guard, node, index);
+    return cau_service_newly_failed(&guard->rows[index], &history);
+}
+
 static bool can_be_given_back(const struct guard *guard, const struct snapshot_node *node)
 {
     return note_of(guard, node)->services != NULL && node->facts.standby == CAU_STANDBY_OURS &&

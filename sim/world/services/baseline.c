@@ -448,7 +448,8 @@ static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t no
         struct cau_service row;
 
         sim_baseline_describe(w, coordinator, i, &row);
-        marks[i] = (uint8_t)((marks[i] & START_FAILED ? START_FAILED | NOTED_FAILED : 0) |
+        marks[i] = (uint8_t)((marks[i] & LISTED_IN_MARK) |
+                             (marks[i] & START_FAILED ? START_FAILED | NOTED_FAILED : 0) |
                              (cau_note_is_down(&row) ? NOTED_DOWN : 0));
     }
 }
@@ -488,22 +489,42 @@ void sim_baseline_touch_all(struct sim_world *w)
     }
 }
 
+static struct cau_service_history history_of(uint8_t flags)
+{
+    return (struct cau_service_history){
+        .failure = flags & START_FAILED ? CAU_FAILURE_START : CAU_FAILURE_NONE,
+        .noted_failure = flags & NOTED_FAILED ? CAU_FAILURE_START : CAU_FAILURE_NONE,
+        .was_down = (flags & NOTED_DOWN) != 0};
+}
+
 static void add_failures(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
 {
     const uint8_t *marks = sim_failures_of(w, facts->node);
 
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
         if (marks[i] & START_FAILED) {
-            const struct cau_service_history history = {
-                .failure = CAU_FAILURE_START,
-                .noted_failure = marks[i] & NOTED_FAILED ? CAU_FAILURE_START : CAU_FAILURE_NONE,
-                .was_down = (marks[i] & NOTED_DOWN) != 0};
+            const struct cau_service_history history = history_of(marks[i]);
             struct cau_service row;
 
             sim_baseline_describe(w, coordinator, i, &row);
             cau_facts_add_failure(facts, &row, &history);
         }
     }
+}
+
+bool sim_baseline_newly_failed(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                               uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+
+    if (!n->has_failures || n->noted_at == 0 || !notes_apply(w, coordinator)) {
+        return false;
+    }
+    const struct cau_service_history history = history_of(sim_failures_of(w, node)[service]);
+    struct cau_service row;
+
+    sim_baseline_describe(w, coordinator, service, &row);
+    return cau_service_newly_failed(&row, &history);
 }
 
 uint32_t sim_fixed_service(const struct sim_world *w, uint32_t node)

@@ -58,6 +58,22 @@ void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct ca
     }
 }
 
+static void list_other_failures(struct sim_world *w, uint32_t coordinator, uint32_t node,
+                                struct mark mark)
+{
+    for (uint32_t i = 0; w->starts_can_fail && i < w->scenario->service_count; i++) {
+        uint8_t *flags = &sim_failures_of(w, node)[i];
+
+        if (mark.why == CAU_WHY_NONE) {
+            *flags &= (uint8_t)~LISTED_IN_MARK;
+        } else if (!cau_mark_is_about(mark.why, mark.service, w->scenario->services[i].id) &&
+                   sim_baseline_newly_failed(w, coordinator, i, node)) {
+            *flags |= LISTED_IN_MARK;
+            sim_touch(w, node);
+        }
+    }
+}
+
 static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node, struct mark mark)
 {
     struct node *n = &nodes(w)[node];
@@ -82,6 +98,7 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
     }
     w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
     n->mark = mark;
+    list_other_failures(w, coordinator, node, mark);
 }
 
 void sim_marks_apply(struct sim_world *w, uint32_t coordinator)
@@ -164,17 +181,19 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
     }
     cau_evidence_begin(ret, true);
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
-        bool failed = n->has_failures && (sim_failures_of(w, ret->node)[i] & START_FAILED);
+        uint8_t flags = w->starts_can_fail ? sim_failures_of(w, ret->node)[i] : 0;
+        bool failed = (flags & START_FAILED) != 0;
         struct cau_service row;
 
         if (!failed && is_assumed_cured(w, i, ret->node)) {
             continue;
         }
         sim_baseline_describe(w, coordinator, i, &row);
-        cau_evidence_add_service(ret, &row,
-                                 &(struct cau_service_evidence){
-                                     .own = sim_baseline_instance(w, i, ret->node),
-                                     .failure = failed ? CAU_FAILURE_START : CAU_FAILURE_NONE});
+        cau_evidence_add_service(
+            ret, &row,
+            &(struct cau_service_evidence){.own = sim_baseline_instance(w, i, ret->node),
+                                           .failure = failed ? CAU_FAILURE_START : CAU_FAILURE_NONE,
+                                           .also_failed = (flags & LISTED_IN_MARK) != 0});
     }
     sim_capability_evidence(w, ret);
     cau_evidence_add_kernel(ret, n->fell_back ? CAU_FACT_BAD : CAU_FACT_GOOD);
