@@ -3,7 +3,14 @@
 #include "core/run/run.h"
 
 /* Lower goes first: a node that is still broken stops the run before another one is changed. */
-enum rank { RANK_STARTED, RANK_NO_UPDATES, RANK_UPDATES, RANK_SUSPECTS, RANK_UNMARKED };
+enum rank {
+    RANK_STARTED,
+    RANK_NO_UPDATES,
+    RANK_UPDATES,
+    RANK_UNCHECKED,
+    RANK_SUSPECTS,
+    RANK_UNMARKED
+};
 
 static enum rank turn_rank(const struct cau_core *core, const struct cau_node *node)
 {
@@ -16,7 +23,13 @@ static enum rank turn_rank(const struct cau_core *core, const struct cau_node *n
     if (cau_suspect_is_offered(core, node)) {
         return RANK_SUSPECTS;
     }
-    return cau_work_none(core, node) ? RANK_NO_UPDATES : RANK_UPDATES;
+    if (cau_work_none(core, node)) {
+        return RANK_NO_UPDATES;
+    }
+    /* It may be the only node that can still run what has failed elsewhere. */
+    bool serves =
+        cau_mark_of(node).why == CAU_WHY_UNCHECKED && node->facts.standby == CAU_STANDBY_NO;
+    return serves ? RANK_UNCHECKED : RANK_UPDATES;
 }
 
 static bool waits_for_trial(const struct cau_core *core, const struct cau_node *node)
