@@ -116,6 +116,8 @@ struct cau_node_attempt {
     bool inherited;         /* and that installation was a predecessor's */
     bool watched;           /* the last canary: it stays at the gates for canary_soak */
     bool begun_before;      /* `begun` before the suspend in flight */
+    bool gates_unknown;     /* a predecessor may have found them closed after the node's return */
+    uint8_t reserved[7];
 };
 #define CAU_NEW_ATTEMPT                                                                            \
     ((struct cau_node_attempt){.degraded_since = CAU_NEVER, .refused_since = CAU_NEVER})

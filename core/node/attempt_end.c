@@ -122,6 +122,10 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
     if (enter_post_gate(core, node, ret)) {
         return;
     }
+    if (node->attempt.gates_unknown && node->error == CAU_WHY_NONE && cau_stopping(core)) {
+        cau_mark_broken(core, node, CAU_WHY_UNCHECKED, 0, core->plan.policy.gate_kinds);
+        node->error = core->stop_why;
+    }
     cau_trial_judge(core, node, ret);
     enum cau_reason why = (enum cau_reason)node->error;
     if (why == CAU_WHY_NONE && node->stored.stopped) {

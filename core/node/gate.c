@@ -24,6 +24,7 @@ static void answered_after(struct cau_core *core, struct cau_node *node, bool op
                            struct cau_actions *ret)
 {
     const struct cau_policy *policy = &core->plan.policy;
+    node->attempt.gates_unknown = false;
     node->epoch.not_now_since =
         open ? CAU_NEVER : cau_msec_min(node->epoch.not_now_since, core->now);
     cau_msec end =

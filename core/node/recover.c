@@ -79,6 +79,8 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         if (node->intent != CAU_INTENT_RESUME) {
             cau_node_error(core, node, CAU_WHY_NODE_LOST, ret);
         }
+        node->attempt.gates_unknown =
+            core->plan.policy.gates && !suspended && core->taken_why == CAU_WHY_NONE;
         cau_node_enter(core, node, CAU_NODE_RESUMING, CAU_WHY_NONE, ret);
         node->intent = CAU_INTENT_RESUME;
     } else {
