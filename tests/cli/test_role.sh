@@ -59,6 +59,13 @@ refused 4 'the role is not running' run-now
 role enable --format json
 shows '[.Enabled, .Node, .NextRun]' "[true,\"$(role_placed)\",\"$year-02-01T04:00:00.000Z\"]"
 
+echo "an enabled role that runs nowhere"
+cibadmin --create --scope constraints --xml-text "$(location caucus-role n1 -INFINITY)"
+cibadmin --create --scope constraints --xml-text "$(location caucus-role n2 -INFINITY)"
+refused 4 'caucus check root@n1' run-now
+role_attribute due 1
+refused 75 'has not ended yet' run-now
+
 echo "somebody has edited the schedule"
 role_attribute schedule 'Sun 03:00; Caturday'
 role show --format json

@@ -360,14 +360,16 @@ static int remove_role(struct task *task)
 static int run_now_by_role(struct task *task)
 {
     const struct snapshot *snapshot = &task->answer.snapshot;
-    if (*host_of(task) == '\0') {
-        run_say(task->request, "the role is not running; `caucus role enable %s` starts it",
-                task->request->cluster);
-        return CAU_EXIT_REFUSED;
-    }
-    if (task->role.due != 0) {
+    bool enabled = task->role.enabled, running = *host_of(task) != '\0';
+    if (task->role.due != 0 && (enabled || running)) { /* it may be moving to another node */
         run_say(task->request, "the role's last run has not ended yet");
         return CAU_EXIT_LOCKED;
+    }
+    if (!running) {
+        run_say(task->request, "the role is not running; `caucus %s %s` %s",
+                enabled ? "check" : "role enable", task->request->cluster,
+                enabled ? "looks for the cause" : "starts it");
+        return CAU_EXIT_REFUSED;
     }
     if (snapshot->lock.phase != CAU_LOCK_FREE && !run_holder_is_role(snapshot) &&
         !run_lock_has_expired(&snapshot->lock)) {
