@@ -321,11 +321,8 @@ bool cau_load_progress(struct cau_core *core, const void *data, size_t size)
 
 void cau_abandon_progress(struct cau_core *core, const void *data, size_t size)
 {
-    if (!has_valid_rows(core, data, size)) {
-        return;
-    }
-    if (cau_progress_is_rollback(data, size)) {
-        cau_marks_inherit_rollback(core);
+    /* A rollback marks its nodes before it changes them. */
+    if (!has_valid_rows(core, data, size) || cau_progress_is_rollback(data, size)) {
         return;
     }
     const uint8_t *rows = (const uint8_t *)data + HEAD_SIZE, *at = (const uint8_t *)data + RUN_AT;

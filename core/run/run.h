@@ -20,8 +20,6 @@ void cau_marks_at_end(struct cau_core *core);
 /* Marks a node that an abandoned run has changed and not checked. `stored` is its progress. */
 void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_node *stored,
                        uint8_t stop_why, bool drain_unproven);
-/* An abandoned rollback has marked its nodes already. This adds the failures that it has missed. */
-void cau_marks_inherit_rollback(struct cau_core *core);
 /* Sets the note Suspect if any node is marked. */
 void cau_marks_note(struct cau_core *core);
 

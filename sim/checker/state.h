@@ -125,6 +125,7 @@ struct turn_state {
     uint8_t failback_before_retry; /* enum failback_time of a failed attempt, until the next one */
     sim_nsec waited;               /* in its last state before its result */
     sim_nsec degraded_at;          /* storage first refused its drain, or 0 */
+    sim_nsec suspending_at;        /* it was first about to be drained, or 0 */
     bool held_up;                  /* it has reported a reason for waiting */
     bool prepared;                 /* scanned without an error before its turn */
     bool return_unsaved;           /* a predecessor undid its drain, but did not save that */

@@ -139,8 +139,8 @@ static void on_finished(struct sim_checker *c, const struct cau_record *record)
     }
 }
 
-/* A crash did the restart that the node owed: in standby before the order arrived, or while storage
- * held up its drain. A marked node passes PostGate in any case. */
+/* A crash did the restart that the node owed: in standby before the order arrived, or before its
+ * drain took effect. A marked node passes PostGate in any case. */
 static bool was_restarted_by_a_fault(const struct sim_checker *c, const struct cau_record *record)
 {
     const struct turn_state *turn = &c->turns[record->node];
@@ -148,7 +148,8 @@ static bool was_restarted_by_a_fault(const struct sim_checker *c, const struct c
         return turn->state == CAU_NODE_RESTARTING;
     }
     return record->state == CAU_NODE_POST_GATE && !c->nodes[record->node].was_marked &&
-           turn->degraded_at > 0 && c->nodes[record->node].lost_at > turn->degraded_at;
+           turn->suspending_at > 0 &&
+           c->nodes[record->node].lost_at > turn->suspending_at - checker_slack(c);
 }
 
 /* Follows the node's attempts. The scan and download that follow each locking are no turn. */
@@ -190,6 +191,8 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
             record->state == CAU_NODE_VERIFYING ? turn->since : c->nodes[record->node].lost_at;
     } else if (record->state == CAU_NODE_WAITING_FOR_STORAGE) {
         attempt->storage_wait_at = c->now;
+    } else if (record->state == CAU_NODE_SUSPENDING && turn->suspending_at == 0) {
+        turn->suspending_at = c->now;
     }
 }
 
