@@ -80,6 +80,9 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0 &&
                            facts->evidence_service == facts->mark_service;
     bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere;
+    /* What another node has shown does not hold once a rollback has undone a part. */
+    tried &= mark.why != CAU_WHY_SERVICE_FAILED || mark.service != 0 ||
+             facts->suspects != CAU_SUSPECTS_MIXED;
     /* In standby it runs nothing, so nothing can fail there. */
     tried &= facts->standby == CAU_STANDBY_NO || mark.why != CAU_WHY_UNCHECKED;
     return tried && (mark.checks & ~checks_applied(core, node)) == 0 ? CAU_EVIDENCE_GOOD

@@ -138,18 +138,6 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
     }
 }
 
-void cau_marks_inherit_rollback(struct cau_core *core)
-{
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        struct cau_node *node = cau_node_at(core, i);
-        if (node->facts.mark != CAU_WHY_NONE && node->facts.service_failed != 0) {
-            cau_mark_set(core, node,
-                         (struct cau_node_mark){.why = CAU_WHY_SERVICE_FAILED,
-                                                .service = node->facts.service_failed});
-        }
-    }
-}
-
 void cau_marks_note(struct cau_core *core)
 {
     core->notes &= ~(uint32_t)CAU_NOTE_SUSPECT;

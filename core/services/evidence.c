@@ -52,7 +52,10 @@ void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_ser
         lower(facts, judge_marked_service(facts->mark, service, seen), service->id);
         return;
     }
-    if (seen->also_failed && cau_service_is_guarded(service)) {
+    if (!cau_service_is_guarded(service)) {
+        return;
+    }
+    if (seen->also_failed) {
         enum cau_mark_evidence evidence =
             judge_marked_service(CAU_WHY_SERVICE_FAILED, service, seen);
         lower(facts, evidence, service->id);
@@ -63,9 +66,6 @@ void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_ser
         return;
     }
     /* The run stopped at the first failure, so the update may have broken more. */
-    if (facts->mark == CAU_WHY_ROLLED_BACK || !cau_service_is_guarded(service)) {
-        return;
-    }
     if (seen->failure == CAU_FAILURE_START) {
         lower(facts, CAU_EVIDENCE_FAILED, service->id);
     } else if (seen->own & CAU_INSTANCE_BEHIND) {

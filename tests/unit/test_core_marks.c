@@ -76,7 +76,7 @@ static void test_services(void)
          FAILED},
         {"listed, not guarded", BROKE, {.id = OTHER}, {.also_failed = true}, GOOD},
         {"not guarded", BROKE, {.id = OTHER}, {.failure = START}, GOOD},
-        {"only rolled back", CAU_WHY_ROLLED_BACK, {WEB(OTHER)}, {.failure = START}, GOOD},
+        {"only rolled back", CAU_WHY_ROLLED_BACK, {WEB(OTHER)}, {.failure = START}, FAILED},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct cau_node_facts facts = marked_node(rows[i].mark);
