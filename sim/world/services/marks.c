@@ -176,7 +176,7 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
         ret->evidence = broken                   ? CAU_EVIDENCE_FAILED
                         : state == MARK_UNPROVEN ? CAU_EVIDENCE_UNTRIED
                                                  : CAU_EVIDENCE_GOOD;
-        ret->evidence_service = broken ? n->mark.service : 0;
+        ret->evidence_service = ret->evidence != CAU_EVIDENCE_GOOD ? n->mark.service : 0;
         return;
     }
     cau_evidence_begin(ret, true);
