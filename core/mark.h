@@ -16,6 +16,7 @@ enum cau_check_kind {
     CAU_CHECK_PROMETHEUS = 1 << 4,
     CAU_CHECK_COMMAND = 1 << 5,
     CAU_CHECK_POST_SCRIPT = 1 << 6,
+    CAU_CHECK_AFTER_UNDO = 1 << 7, /* a service failed after a rollback, so that proves nothing */
 };
 
 /* What has become of a mark's suspects on its node. Packages that were only added do not count. */

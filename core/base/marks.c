@@ -52,6 +52,9 @@ void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reas
     if (core->plan.policy.rollback ? updated && cau_mark_of(node).why != CAU_WHY_NONE
                                    : updated || node->local.on_trial) {
         core->notes |= CAU_NOTE_SUSPECT;
+        if (core->plan.policy.rollback && why == CAU_WHY_SERVICE_FAILED) {
+            checks |= CAU_CHECK_AFTER_UNDO;
+        }
         cau_mark_set(core, node,
                      (struct cau_node_mark){
                          .service = service, .why = (uint8_t)why, .checks = (uint8_t)checks});

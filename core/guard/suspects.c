@@ -85,8 +85,8 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
              facts->suspects != CAU_SUSPECTS_MIXED;
     /* In standby it runs nothing, so nothing can fail there. */
     tried &= facts->standby == CAU_STANDBY_NO || mark.why != CAU_WHY_UNCHECKED;
-    return tried && (mark.checks & ~checks_applied(core, node)) == 0 ? CAU_EVIDENCE_GOOD
-                                                                     : CAU_EVIDENCE_UNTRIED;
+    uint32_t missing = mark.checks & ~(checks_applied(core, node) | CAU_CHECK_AFTER_UNDO);
+    return tried && missing == 0 ? CAU_EVIDENCE_GOOD : CAU_EVIDENCE_UNTRIED;
 }
 
 enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_node *node)
@@ -102,7 +102,9 @@ enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_
         bool waited = node->state == CAU_NODE_POST_GATE && !cau_stopping(core);
         return waited ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN;
     }
-    return node->facts.suspects == CAU_SUSPECTS_UNDONE ? CAU_WHY_NONE : CAU_WHY_REPAIR_UNPROVEN;
+    bool cause_undone = node->facts.suspects == CAU_SUSPECTS_UNDONE &&
+                        !(cau_mark_of(node).checks & CAU_CHECK_AFTER_UNDO);
+    return cause_undone ? CAU_WHY_NONE : CAU_WHY_REPAIR_UNPROVEN;
 }
 
 bool cau_trial_owes_cleanup(const struct cau_core *core, const struct cau_node *node)

@@ -33,8 +33,11 @@ void cau_trial_judge(struct cau_core *core, struct cau_node *node, struct cau_ac
     node->stored.no_retry = true;
     cau_node_error(core, node, why, ret);
     /* Now that the cause is known, a cleanup must not hide it. */
-    if (cau_marks_enforced(core) && cau_mark_of(node).why == CAU_WHY_UNCHECKED &&
-        node->facts.evidence == CAU_EVIDENCE_FAILED && node->service != 0) {
+    struct cau_node_mark mark = cau_mark_of(node);
+    bool is_news = core->plan.policy.rollback
+                       ? mark.service == node->service
+                       : cau_marks_enforced(core) && mark.why == CAU_WHY_UNCHECKED;
+    if (is_news && node->facts.evidence == CAU_EVIDENCE_FAILED && node->service != 0) {
         cau_mark_broken(core, node, CAU_WHY_SERVICE_FAILED, node->service, 0);
     }
 }

@@ -443,6 +443,7 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     if (core->plan.policy.rollback && (!node->mark.changed || node->mark.inherited)) {
         /* The barrier stores it before anything is undone [SPEC 10.6]. */
         cau_mark_set(core, node, (struct cau_node_mark){.why = CAU_WHY_ROLLED_BACK});
+        node->mark.checks &= (uint8_t)~CAU_CHECK_AFTER_UNDO; /* this one may reach the cause */
     }
     if (!cau_node_barrier(core, node, cau_guard_install, CAU_INTENT_INSTALL, ret)) {
         if (cau_node_wait_expired(core, node)) {

@@ -120,7 +120,8 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
     bool updated = working || stored->taken_succeeded + stored->restarts > 0 ||
                    (stored->attempt.begun_before && stored->intent != CAU_INTENT_SUSPEND);
     /* The notes of the abandoned run apply only until this claim is stored. */
-    uint32_t failed = updated ? cau_node_at(core, index)->facts.service_failed : 0;
+    bool judged = updated && core->plan.policy.recover_limit_ms > 0;
+    uint32_t failed = judged ? cau_node_at(core, index)->facts.service_failed : 0;
     /* An unproven drain may have moved a service to a node that had its result. */
     bool checked = stored->status == CAU_STATUS_SUCCEEDED && !drain_unproven &&
                    stop_why != CAU_WHY_CANARY_FAILED;

@@ -300,7 +300,8 @@ static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
     struct cau_node_facts facts = {0};
     guard_init(&guard, &rules, snapshot);
     marks_fill_facts(&guard, node, CAU_FACT_UNKNOWN, &facts);
-    bool repaired = facts.evidence == CAU_EVIDENCE_GOOD && mark->checks == 0;
+    bool repaired =
+        facts.evidence == CAU_EVIDENCE_GOOD && (mark->checks & ~CAU_CHECK_AFTER_UNDO) == 0;
     json_put_string(json, "mark", cau_word_reason(mark->why));
     if (*mark->service != '\0') {
         json_put_string(json, "mark_service", mark->service);

@@ -142,11 +142,17 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
+static bool has_known_failure(const struct sim_world *world, uint32_t node)
+{
+    struct sim_node_truth actual = actual_node(world, node);
+    return actual.has_failures || actual.mark == CAU_WHY_SERVICE_FAILED;
+}
+
 void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     const struct claim *claim = &c->turns[node].claim;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        bool unseen = c->harms[u].restored && !actual_node(world, node).has_failures;
+        bool unseen = c->harms[u].restored && !has_known_failure(world, node);
         if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
             is_known_to(c, claim->coordinator, u) &&
             violates_unless(c, RULE_S63, sim_world_update_harms(world, node, u),

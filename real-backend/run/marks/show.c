@@ -118,7 +118,13 @@ static char *choose_advice(const struct marks *marks, const struct mark *mark,
                          "with a newer version",
                          command);
     }
-    if (mark->moves.count > 0 && !is_undone(mark)) {
+    bool failed_since = (mark->checks & CAU_CHECK_AFTER_UNDO) != 0;
+    if (is_undone(mark) && failed_since && mark->moves.count == 0) {
+        return xasprintf(
+            "`%s` after a repair, or with a newer version; a service has failed since the rollback",
+            command);
+    }
+    if (mark->moves.count > 0 && (!is_undone(mark) || failed_since)) {
         CAU_OWNED char *moves = strv_join(&mark->moves, "; crm_resource --move ");
         CAU_OWNED char *clears = strv_join(&mark->moves, "; crm_resource --clear ");
         CAU_OWNED char *otherwise = xasprintf("; if not, `%s`", rollback);
