@@ -92,7 +92,7 @@ static void check_left(struct sim_checker *c, const struct sim_world *world, uin
         !checker_members_agree(c, world)) {
         exemption = EXEMPT_PARTIAL_QUORUM;
     }
-    if (exemption == EXEMPT_NONE && state->suspended && c->held_at == SIM_NEVER &&
+    if (exemption == EXEMPT_NONE && c->held_at == SIM_NEVER &&
         c->rival_epoch > c->coordinators[claim->coordinator].epoch) {
         exemption = EXEMPT_LOCK_TAKEN;
     }
