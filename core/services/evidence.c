@@ -73,12 +73,20 @@ void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_ser
     }
 }
 
+/* RolledBack replaces Unchecked, although a rollback may leave some of the suspects installed. */
+static bool is_unchecked(const struct cau_node_facts *facts)
+{
+    bool remain =
+        facts->suspects == CAU_SUSPECTS_INSTALLED || facts->suspects == CAU_SUSPECTS_MIXED;
+    return facts->mark == CAU_WHY_UNCHECKED || (facts->mark == CAU_WHY_ROLLED_BACK && remain);
+}
+
 void cau_evidence_add_capability(struct cau_node_facts *facts, enum cau_capability capability,
                                  enum cau_fact now)
 {
     bool named = facts->mark == cau_capability_reason(capability);
     /* Nobody knows which of them were good before the update. */
-    bool unchecked = facts->mark == CAU_WHY_NODE_UNVERIFIED || facts->mark == CAU_WHY_UNCHECKED;
+    bool unchecked = facts->mark == CAU_WHY_NODE_UNVERIFIED || is_unchecked(facts);
     if (now != CAU_FACT_GOOD && (named || unchecked)) {
         lower(facts, CAU_EVIDENCE_PENDING, facts->mark_service);
     }
@@ -87,7 +95,7 @@ void cau_evidence_add_capability(struct cau_node_facts *facts, enum cau_capabili
 void cau_evidence_add_kernel(struct cau_node_facts *facts, enum cau_fact runs_newest)
 {
     bool about_boot = facts->mark == CAU_WHY_KERNEL_FAILED ||
-                      facts->mark == CAU_WHY_REBOOT_TIMEOUT || facts->mark == CAU_WHY_UNCHECKED;
+                      facts->mark == CAU_WHY_REBOOT_TIMEOUT || is_unchecked(facts);
     if (facts->mark == CAU_WHY_KERNEL_FAILED && runs_newest == CAU_FACT_BAD) {
         lower(facts, CAU_EVIDENCE_FAILED, 0); /* whatever else was rolled back */
     } else if (about_boot && runs_newest != CAU_FACT_GOOD) {

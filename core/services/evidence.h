@@ -1,7 +1,7 @@
 /* Reduces what is known of a marked node to its fact `evidence` [SPEC 10.4].
  *
- * A backend fills in `mark` and `mark_service`, calls cau_evidence_begin(), and then adds every
- * service and what else the mark is about. The worst item decides. */
+ * A backend fills in `mark`, `mark_service` and `suspects`, calls cau_evidence_begin(), and then
+ * adds every service and what else the mark is about. The worst item decides. */
 #ifndef CAU_SERVICES_EVIDENCE_H
 #define CAU_SERVICES_EVIDENCE_H
 

@@ -122,6 +122,17 @@ static void test_capabilities_and_kernel(void)
         CHECK_ROW(fencing.evidence == rows[i].by_fencing);
         CHECK_ROW(kernel.evidence == rows[i].by_kernel);
     }
+
+    static const uint8_t after_rollback[] = {[CAU_SUSPECTS_INSTALLED] = UNTRIED,
+                                             [CAU_SUSPECTS_MIXED] = UNTRIED,
+                                             [CAU_SUSPECTS_UNDONE] = GOOD,
+                                             [CAU_SUSPECTS_REPLACED] = GOOD};
+    for (size_t i = 0; i < COUNT(after_rollback); i++) {
+        struct cau_node_facts facts = marked_node(CAU_WHY_ROLLED_BACK);
+        facts.suspects = (uint8_t)i;
+        cau_evidence_add_kernel(&facts, CAU_FACT_BAD);
+        CU_ASSERT_EQUAL(facts.evidence, after_rollback[i]);
+    }
 }
 
 static void test_worst_decides(void)
