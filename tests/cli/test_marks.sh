@@ -37,6 +37,7 @@ echo 'app 2' >"$paper/repo"
 fails_to_start web n2
 night 1 --canary 1 --canary-soak 1ms --out "$tmp/first"
 has_version 2 n2
+has_logged '^n1  *Canceled .*(not started)'
 has_logged '^Next  *.caucus run root@n2. after a repair'
 first=$(jq -r .ClusterResult.RunId "$tmp/first/report.json")
 marks_are "map([.Node, .Service, .RunId, .Suspects]) == [[\"n2\", \"web\", \"$first\", [\"app=2\"]]]"

@@ -27,7 +27,9 @@ static bool would_be_updated(const struct cau_node_result *node)
 
 static bool is_bystander(const struct cau_node_result *node)
 {
-    return cau_sentence_canceled(node->status, node->error.id) != NULL;
+    bool failed_elsewhere = streq(node->status, cau_word_status(CAU_STATUS_CANCELED)) &&
+                            streq(node->error.id, cau_word_reason(CAU_WHY_SERVICE_FAILED));
+    return failed_elsewhere || cau_sentence_canceled(node->status, node->error.id) != NULL;
 }
 
 static void print_node(FILE *file, const struct cau_node_result *node, struct widths widths)

@@ -177,7 +177,8 @@ static int choose_last_run(struct rollback *rollback)
     }
     run_say(request, "%s",
             only_marked ? "no selected node is marked; name the run to undo (see `caucus report "
-                          "list`), or the nodes with --nodes"
+                          "list`), or the nodes with --nodes. If a coordinator has died, run "
+                          "`caucus recover` first"
                         : "no stored run has updated the selected nodes");
     return CAU_EXIT_REFUSED;
 }
