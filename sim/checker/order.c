@@ -72,6 +72,18 @@ static bool may_be_held_up(const struct sim_checker *c, uint32_t node, uint32_t 
            (!equal_votes && run_options(c)->policy.max_parallel_nodes > 1);
 }
 
+/* May the node have overtaken a chosen canary? That one keeps its place in the order. */
+static bool may_have_overtaken(const struct sim_checker *c, uint32_t node)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct turn_state *other = &c->turns[n];
+        if (other->rank != 0 && other->roles > c->turns[node].roles && may_be_held_up(c, n, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns whether the node is taken for a canary. */
 static bool check_canary_choice(struct sim_checker *c, uint32_t node)
 {
@@ -96,8 +108,13 @@ static bool check_canary_choice(struct sim_checker *c, uint32_t node)
     if (!run->any_turn) {
         run->first_canary = node;
         run->canary_rank = turn->rank;
+        run->primary_moved = c->last_switchover > run->began_at;
     }
-    return run->first_turns++ < run_options(c)->policy.canary;
+    if (run->first_turns >= run_options(c)->policy.canary) {
+        return false;
+    }
+    run->first_turns += !may_have_overtaken(c, node);
+    return true;
 }
 
 /* At a node's first turn: has one begun to update that should have come later? */
@@ -107,6 +124,7 @@ static void check_node_order(struct sim_checker *c, uint32_t node)
     struct run_state *run = &c->run;
     if (check_canary_choice(c, node)) {
         turn->rank = (turn->rank & ~(RANK_PROMOTED - 1)) | 1; /* its roles do not order it */
+        turn->rank &= ~(run->primary_moved ? RANK_PROMOTED : 0);
     }
     bool comparable = run->ahead_rank != 0 && c->turns[run->ahead].site_rank == turn->site_rank;
     if (comparable &&

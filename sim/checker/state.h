@@ -186,6 +186,7 @@ struct run_state {
     bool scanning_began, needed_retries, recovery_expired;
     bool targets_differ, any_turn;
     bool roles_may_move; /* during the first scans */
+    bool primary_moved;  /* before the canaries were chosen */
 
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */
