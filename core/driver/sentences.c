@@ -29,7 +29,7 @@ static const char *const list_note_sentence[] = {
     "the cluster's feature level may have been raised, but there was no answer; check it",
     "the cluster had no quorum for a time",
     "a node is marked, and its suspect updates are held back; see caucus status",
-    "a node's mark was cleared, so its updates are no longer suspect",
+    "a node's mark was cleared",
     "this was a rollback: it restores packages, but no data",
 };
 _Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_ROLLBACK,
