@@ -44,6 +44,8 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
         /* It has restarted, whoever caused that. */
         node->stored.restart_wanted = node->stored.restart_pending = false;
         node->local.restart_required = false;
+        /* Our own restart keeps the benefit of the doubt until the node has joined [SPEC 5.8]. */
+        node->stored.restart_owed &= node->stored.restart_given;
         /* Further updates may be offered now. */
         node->epoch.scanned &= node->epoch.in_turn || !node->stored.begun;
     }
