@@ -59,7 +59,7 @@ has out '^Assumed'
 for change in 'del(.updates[1].replaces)' '.updates[1].breaks = ["web"]'; do
     jq "$change" fix.json >no-fix.json
     ends 1 plan no-fix.json --runs 10
-    has out 'not shown to work'
+    has out 'untested on the marked node'
 done
 jq '.coordinators = [{name: "update"}, {name: "undo", start: "2h", policy: {rollback: true}}]' s.json >undo.json
 ends 1 plan undo.json --runs 10
