@@ -1,4 +1,4 @@
-/* Running gnuplot: a private directory inside the run directory, three files, one process. */
+/* Running gnuplot: a private directory inside the run directory, a few files, one process. */
 #include "analysis/plot.h"
 #include "analysis/markup.h"
 #include "analysis/memory.h"
@@ -18,18 +18,26 @@
 #include <time.h>
 #include <unistd.h>
 
-enum file { TEMPLATE, SETTINGS, DATA, TERMINAL, ERRORS, PICTURE, PNG, FILES };
+enum file { TEMPLATE, SETTINGS, DATA, TERMINAL, SCRIPT, ERRORS, PICTURE, PNG, FILES };
 static const char *const file_names[FILES] = {"template.gp", "settings.gp", "data.txt",
-                                              "terminal.gp", "errors.txt",  "picture.svg",
-                                              "picture.png"};
+                                              "terminal.gp", "script.gp",   "errors.txt",
+                                              "picture.svg", "picture.png"};
 
 /* For templates that say their size in `width` and `height` and leave the rest to this. */
-static const char terminals[2][300] = {
-    "set terminal svg size width,height font 'DejaVu Sans,11' name plot_name background 'white' "
-    "noenhanced\nset encoding utf8\nset output dir.'/picture.svg'\n",
+static const char terminal[] =
+    "if (as_png) {\n"
     "set terminal pngcairo size width,height font 'DejaVu Sans,11' fontscale 0.75 "
-    "background 'white' noenhanced\nset encoding utf8\nset output dir.'/picture.png'\n",
-};
+    "background 'white' noenhanced\n"
+    "} else {\n"
+    "set terminal svg size width,height font 'DejaVu Sans,11' name plot_name background 'white' "
+    "noenhanced\n"
+    "}\n"
+    "set encoding utf8\nset output dir.(as_png ? '/picture.png' : '/picture.svg')\n";
+
+/* gnuplot takes longer to start than to draw, so one process draws both formats. */
+#define DRAW_SVG "as_png = 0\ncall 'template.gp' '.'\n"
+#define DRAW_PNG                                                                                   \
+    "set output 'picture.png'\nunset output\nreset\nas_png = 1\ncall 'template.gp' '.'\n"
 
 static int file_write(const char *dir, const char *name, const char *text, size_t size)
 {
@@ -65,14 +73,14 @@ static char *first_line(const char *work)
     return NULL;
 }
 
-/* Starts gnuplot on the template and waits for it. It runs inside the directory and never sees its
+/* Starts gnuplot on the script and waits for it. It runs inside the directory and never sees its
  * name, which it would take for a command if it began with < or |. Returns its exit status, or
  * -errno when it could not be started. */
 static int gnuplot_run(const char *gnuplot, const char *work)
 {
     CAU_OWNED char *errors = xasprintf("%s/%s", work, file_names[ERRORS]);
     CAU_OWNED char *path = xasprintf("PATH=%s", getenv("PATH") ? getenv("PATH") : "/usr/bin:/bin");
-    const char *arguments[] = {gnuplot, "-d", "-c", file_names[TEMPLATE], ".", NULL};
+    const char *arguments[] = {gnuplot, "-d", file_names[SCRIPT], NULL};
     const char *environment[] = {"LC_ALL=C.UTF-8", path, NULL};
     int fd = open(errors, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     if (fd < 0) {
@@ -152,31 +160,36 @@ static int picture_save(const struct plot *plot, const char *work, const char *d
 }
 
 static int draw_with(const struct plot *plot, const char *gnuplot, const char *work,
-                     const char *dir, bool png, char **reterr_why)
+                     const char *dir, char **reterr_why)
 {
-    int error = file_write(work, file_names[TERMINAL], terminals[png], strlen(terminals[png]));
-    int status = error ? error : gnuplot_run(gnuplot, work);
+    int status = gnuplot_run(gnuplot, work);
     if (status == -ENOENT || status == 127) {
         *reterr_why = xasprintf("%s is not installed, so no pictures were drawn "
                                 "(Debian's package is gnuplot-nox)",
                                 gnuplot);
         return PLOT_NO_GNUPLOT;
     }
-    if (status != 0) {
+    /* A gnuplot without cairo fails on the PNG. That file exists once the SVG is complete. */
+    CAU_OWNED char *png = xasprintf("%s/%s", work, file_names[PNG]);
+    bool has_svg = status == 0 || access(png, F_OK) == 0;
+    int error = has_svg ? picture_save(plot, work, dir, false, reterr_why) : 0;
+    if (error == 0 && status != 0) {
         CAU_OWNED char *line = first_line(work);
-        *reterr_why = xasprintf("%s failed on %s.%s: %s", gnuplot, plot->name, png ? "png" : "svg",
-                                line         ? line
-                                : status < 0 ? strerror(-status)
-                                             : "it gave no reason");
+        *reterr_why =
+            xasprintf("%s failed on %s.%s: %s", gnuplot, plot->name, has_svg ? "png" : "svg",
+                      line         ? line
+                      : status < 0 ? strerror(-status)
+                                   : "it gave no reason");
         return status < 0 ? status : -EIO;
     }
-    return picture_save(plot, work, dir, png, reterr_why);
+    return error == 0 && plot->png ? picture_save(plot, work, dir, true, reterr_why) : error;
 }
 
 static int draw_in(const struct plot *plot, const char *gnuplot, const char *work, const char *dir,
                    char **reterr_why)
 {
-    const char *texts[] = {(const char *)plot->template, plot->settings, plot->data};
+    const char *texts[] = {(const char *)plot->template, plot->settings, plot->data, terminal,
+                           plot->png ? DRAW_SVG DRAW_PNG : DRAW_SVG};
     for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
         int error = file_write(work, file_names[i], texts[i], strlen(texts[i]));
         if (error) {
@@ -184,8 +197,7 @@ static int draw_in(const struct plot *plot, const char *gnuplot, const char *wor
             return error;
         }
     }
-    int error = draw_with(plot, gnuplot, work, dir, false, reterr_why);
-    return error == 0 && plot->png ? draw_with(plot, gnuplot, work, dir, true, reterr_why) : error;
+    return draw_with(plot, gnuplot, work, dir, reterr_why);
 }
 
 int plot_draw(const struct plot *plot, const char *gnuplot, const char *dir, char **reterr_why)

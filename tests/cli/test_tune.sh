@@ -53,6 +53,13 @@ if command -v gnuplot >/dev/null; then
     want "the picture has a title" grep -q 'The recommended policy takes [0-9]*m instead of' a/front.svg
     want "and names the objective" grep -q 'Run time, 90th percentile (minutes)' a/front.svg
     want "also as PNG" [ -s a/front.png ]
+    mkdir no-cairo
+    printf '#!/bin/sh\nsed -i s/pngcairo/missing/ terminal.gp\nexec "%s" "$@"\n' "$(command -v gnuplot)" >no-cairo/gnuplot
+    chmod +x no-cairo/gnuplot
+    cp -r a svg-only && rm svg-only/front.*
+    want "a gnuplot without cairo is reported" [ "$(PATH=$PWD/no-cairo:$PATH "$CAUCUS" tune report svg-only 2>&1 |
+        grep -c 'failed on front.png')" = 1 ]
+    want "it still draws the SVG" cmp a/front.svg svg-only/front.svg
     cp -r "$released/d4bfd33/tuned" old
     ends 0 tune report old
     want "an old table's risk is a sum" grep -q 'Failures in 100 runs' old/front.svg
