@@ -80,7 +80,7 @@ static void draw(const struct report *report, const char *gnuplot, const struct 
         CAU_OWNED char *of = xasprintf("%" PRIu64, cell->summary.cell);
         CAU_OWNED char *run = xasprintf("%" PRIu64, number);
         free(run_caucus((const char *const[]){"caucus", "campaign", "repeat", report->dir, of, run,
-                                              "--out", out, NULL}));
+                                              "--out", out, "--no-charts", NULL}));
     }
     struct run *run = run_load(out, &why);
     bool drawn =

@@ -45,8 +45,13 @@ static int print_cell(const char *dir, uint32_t cell)
     return 0;
 }
 
+struct repeat {
+    const char *out;
+    bool force, no_charts;
+};
+
 /* Hands the run to `caucus simulate`, with the cell's scenario in a temporary file. */
-static int repeat(const char *dir, uint32_t cell, uint64_t run, const char *out, bool force)
+static int repeat(const char *dir, uint32_t cell, uint64_t run, const struct repeat *to)
 {
     CAU_AT_END(campaign_close) struct open_campaign c = {0};
     CAU_OWNED char *scenario = NULL;
@@ -67,10 +72,15 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const char *out,
     CAU_OWNED char *number = xasprintf("%" PRIu64, design_weather(&c.design, cell, run));
     CAU_OWNED char *decider = design_decider_word(&c.design, cell);
     union {
-        const char *lent[14];
-        char *argv[14];
+        const char *lent[15];
+        char *argv[15];
     } command = {{"simulate", path, "--engine", campaign_engine(c.campaign), "--seed", seed,
-                  "--run", number, "--out", out, "--decider", decider, force ? "--force" : NULL}};
+                  "--run", number, "--out", to->out, "--decider", decider}};
+    size_t count = 12;
+    if (to->force) {
+        command.lent[count++] = "--force";
+    }
+    command.lent[count] = to->no_charts ? "--no-charts" : NULL;
     code = sim_cmd_simulate(command.argv);
     unlink(path);
     return code;
@@ -86,16 +96,13 @@ int campaign_cmd_cell(char **words)
                : cau_usage_error("campaign", "CELL: must be a whole number");
 }
 
-struct repeat {
-    const char *out;
-    bool force;
-};
-
 int campaign_cmd_repeat(char **words)
 {
     static const struct cau_flag list[] = {
         {"--out", "RUNDIR", "the run directory", CAU_FLAG_TEXT, CAU_FLAG_AT(repeat, out)},
         {"--force", NULL, "replace it", CAU_FLAG_TRUTH, CAU_FLAG_AT(repeat, force)},
+        {"--no-charts", NULL, "omit the page and charts", CAU_FLAG_TRUTH,
+         CAU_FLAG_AT(repeat, no_charts)},
     };
     static const struct cau_command command = {.name = "campaign", CAU_FLAGS(list)};
     struct repeat to = {0};
@@ -109,5 +116,5 @@ int campaign_cmd_repeat(char **words)
         return code;
     }
     return to.out == NULL ? cau_usage_error("campaign", "--out: a directory must be given")
-                          : repeat(words[0], (uint32_t)place[0], place[1], to.out, to.force);
+                          : repeat(words[0], (uint32_t)place[0], place[1], &to);
 }

@@ -345,7 +345,7 @@ static const struct cau_command command = {
              "campaign schema\n"
              "campaign merge DIR PART...\n"
              "campaign cell DIR CELL\n"
-             "campaign repeat DIR CELL RUN --out RUNDIR [--force]\n"
+             "campaign repeat DIR CELL RUN --out RUNDIR [--force] [--no-charts]\n"
              "campaign verify DIR [CELL RUN] [--format text|json]\n"
              "campaign columns [--format text|json]\n"
              "campaign deciders [--format text|json]\n"
@@ -370,6 +370,7 @@ static const struct cau_command command = {
         "repeat\tSimulates one run again, and writes to RUNDIR all the files and charts of `caucus "
         "simulate`.\n"
         "\t--force replaces a simulated run in RUNDIR.\n"
+        "\t--no-charts omits the page and charts.\n"
         "verify\tSimulates one run again, or one run of each cell, and checks that the result is "
         "identical to that in results.db. Without CELL, it also checks results.csv.\n"
         "columns\tDescribes the columns of results.csv.\n"
@@ -411,8 +412,8 @@ static const struct subcommand {
     {"check", 1, 1, .answer = do_check},
     {"merge", 2, SIM_PARTS_MAX, .run = do_merge},
     {"cell", 2, 2, .run = campaign_cmd_cell},
-    {"repeat", 3, 6, .run = campaign_cmd_repeat},
-    {"night", 3, 6, .run = campaign_cmd_repeat}, /* its first name */
+    {"repeat", 3, 7, .run = campaign_cmd_repeat},
+    {"night", 3, 7, .run = campaign_cmd_repeat}, /* its first name */
     {"verify", 1, 3, .answer = campaign_cmd_verify},
     {"schema", 0, 0, .run = do_schema},
     {"columns", 0, 0, .answer = campaign_cmd_columns},

@@ -28,7 +28,7 @@ struct request {
     const char *factory;
     uint64_t run;
     double speed; /* 0: not paced, not watched */
-    bool force, progress;
+    bool force, progress, no_charts;
 };
 
 static int take_speed(void *into, const struct cau_flag *flag, const char *text)
@@ -68,6 +68,8 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_TEXT, AT(question.out)},
     {"--force", NULL, "replace a simulated run in DIR; other files stay", CAU_FLAG_TRUTH,
      AT(force)},
+    {"--no-charts", NULL, "save DIR without the page and charts; `caucus report DIR` adds them",
+     CAU_FLAG_TRUTH, AT(no_charts)},
     {"--format", "text|json",
      "print the summary as text, or the run's records as JSON lines [text]", CAU_FLAG_SECOND,
      AT(question.json)},
@@ -225,7 +227,7 @@ static int write_rundir(struct cau_rundir *dir, const struct request *r,
 {
     struct writer to = {.dir = dir, .outcome = outcome};
     put_run(&to, r, scenario);
-    bool pictures = to.error == 0 && render(dir->stage);
+    bool pictures = to.error == 0 && !r->no_charts && render(dir->stage);
     int rc = finish(&to);
     if (rc != 0) {
         return cau_say_why("simulate", to.why, rc == -EEXIST ? CAU_EXIT_INPUT : CAU_EXIT_INTERNAL);

@@ -181,6 +181,9 @@ call 2 repeat whole 17 3 --out night # as the run itself
 call 65 night whole 17 4 --out night
 call 2 night whole 17 3 --force --out night
 want "a run again, whole" cmp one/trace.txt night/trace.txt
+ends 2 campaign repeat whole 17 3 --force --no-charts --out night
+want "--no-charts keeps the run" cmp one/trace.txt night/trace.txt
+want "--no-charts omits the page" [ ! -e night/report.html ]
 
 # ---- the rule that says when a cell has enough
 

@@ -40,4 +40,12 @@ ends 0 simulate "$scenario" --engine heap --out again --force
 want "only the user's own stays: $(echo ./*.part-*)" [ "$(echo ./*.part-*)" = ./again.part-99999999 ]
 want "a finished directory has no mark" [ ! -e again/.unfinished ]
 
+echo "--no-charts leaves no chart of the replaced run, and the report adds them"
+cp -r again with-charts
+ends 0 simulate "$scenario" --engine heap --out again --force --no-charts
+want "no page or chart: $(ls again)" [ -z "$(find again -name '*.svg' -o -name '*.html')" ]
+want "none is announced" [ "$(cat out err | grep -c 'report.html\|charts')" = 0 ]
+ends 0 report again
+want "the directory is complete" diff -r again with-charts
+
 finish "runs are saved"
