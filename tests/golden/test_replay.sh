@@ -10,12 +10,11 @@ journals=0
 several=0
 count=0
 for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/weather.json; do
-    dir=$tmp/$(basename "$scenario" .json)
-    case $("$CAUCUS" scenario check "$scenario") in *': valid') set -- --engine heap ;; *) set -- ;; esac
+    name=${scenario##*/}
+    dir=$tmp/${name%.json}
+    case $("$CAUCUS" scenario check "$scenario") in *': valid;'*) set -- ;; *) set -- --engine heap ;; esac
     run "$dir" "$scenario" "$@" || fail "$scenario"
-    code=0
-    "$CAUCUS" replay "$dir" >"$tmp/out" 2>"$tmp/err" || code=$?
-    want "$scenario: exit code must be 0, is $code: $(cat "$tmp/out" "$tmp/err")" [ "$code" -eq 0 ]
+    ends 0 replay "$dir"
     find "$dir" -name journal.ndjson | sort >"$tmp/journals"
     sed -n 's/^\(.*\): [1-9][0-9]* events, [1-9][0-9]* actions: all decisions are the same\(; the journal ends before the run does\)*$/\1/p' "$tmp/out" |
         sort >"$tmp/replayed"
