@@ -48,8 +48,11 @@ cached_query() {
     exec cat "$cache"
 }
 
-node_id() {
-    grep -nx "$(uname -n)" "$paper/nodes" | cut -d: -f1
+# Sets $host and $node_id without starting a process, since helpers poll.
+identify() {
+    read -r host </proc/sys/kernel/hostname
+    node_id=1
+    while read -r name && [ "$name" != "$host" ]; do node_id=$((node_id + 1)); done <"$paper/nodes"
 }
 
 case $tool in
@@ -66,6 +69,8 @@ cibadmin)
     locked
     case $* in
     '--query --local' | '--query --local --no-children') cached_query "$paper/query$#" "$@" ;;
+    "--query --xpath /cib[@have-quorum='1']/configuration/crm_config") cached_query "$paper/query-config" "$@" ;;
+    "--query --local --xpath //lrm_rsc_op[@interval='0'] | //nvpair[@name='standby']") cached_query "$paper/query-ops" "$@" ;;
     *--query* | */configuration/crm_config*) real cibadmin "$@" ;;
     *)
         real cibadmin "$@"
@@ -93,10 +98,11 @@ update) # the one update; a test's PAPER/installer runs meanwhile
     [ ! -e "$paper/installer" ] || sh "$paper/installer" "$(uname -n)"
     ;;
 corosync-cmapctl)
+    identify
     case $1 in
     nodelist.)
         [ ! -e "$paper/qdevice" ] || echo 'quorum.device.model (str) = net'
-        echo "nodelist.local_node_pos (u32) = $(($(node_id) - 1))"
+        echo "nodelist.local_node_pos (u32) = $((node_id - 1))"
         awk '{ key = "nodelist.node." NR - 1; print key ".name (str) = " $1; print key ".nodeid (u32) = " NR }' "$paper/nodes"
         ;;
     quorum.) [ "$(wc -l <"$paper/nodes")" != 2 ] || echo 'quorum.two_node (u8) = 1' ;;
@@ -106,7 +112,8 @@ corosync-quorumtool)
     # A test's PAPER/qdevice has one line with the nodes whose QDevice votes.
     voters=
     [ ! -e "$paper/qdevice" ] || read -r voters <"$paper/qdevice"
-    awk -v self="$(node_id)" -v voters="$voters" '
+    identify
+    exec awk -v self="$node_id" -v voters="$voters" '
         NR == FNR { id[$1] = NR; all = NR; next }
         { table = table id[$1] " 1 " (voters == "" ? "" : index(voters, $1) ? "A,V,NMW " : "NR ") $1 "\n"; present++ }
         END { printf "Nodes: %d\nNode ID: %d\nRing ID: 1.%d\nQuorate: Yes\n", present, self, 1 + all - present
@@ -115,7 +122,8 @@ corosync-quorumtool)
     ' "$paper/nodes" "$paper/members"
     ;;
 systemctl)
-    echo "$(uname -n) $*" >>"$paper/systemctl"
+    identify
+    echo "$host $*" >>"$paper/systemctl"
     if [ "$1" = is-active ] && [ -e "${CAUCUS_NODE_ROOT:-}/inactive-${3:-$2}" ]; then
         echo inactive
         exit 3

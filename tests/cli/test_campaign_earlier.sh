@@ -6,6 +6,12 @@ scenario=$PWD/scenarios/a-bad-night.json
 # shellcheck disable=SC2034 # rig.sh's
 cd "$tmp"
 
+# campaign ARGUMENT...: the command must succeed. It finds no gnuplot, since only tables are compared.
+campaign() {
+    checks=$((checks + 1))
+    PATH=$tmp "$CAUCUS" campaign "$@" >out 2>err || fail "campaign $*: $(cat err)"
+}
+
 # downgrade DIR [WHERE]: drops the last three columns, and the runs that WHERE selects.
 downgrade() {
     /usr/bin/python3 - "$1" "${2:-0}" <<'END'
@@ -33,12 +39,11 @@ column() {
 
 jq -n --arg scenario "$scenario" '{campaign: 1, scenario: $scenario, runs: 70,
     factors: [{name: "nodes_lost", path: "policy.max_lost_nodes", values: [1, 2]}]}' >plan.json
-ends 0 campaign plan.json --out new --jobs 1
+campaign plan.json --out new --jobs 1
 want "the factor keeps its name, and the column gets another" \
     grep -q '^cell,policy,nodes_lost,seed,.*,services_lost,worst_service_down_ms,nodes_unpatched,nodes_lost.result,no_spare_copy_ms$' new/results.csv
 old_columns new >expected.csv
-report() { PATH=$tmp "$CAUCUS" campaign report "$1" >out 2>err; } # without gnuplot
-want "a report" report new
+campaign report new
 want "the summary has the factor" [ "$(column new/summary.csv nodes_lost)" = '[1][2]' ]
 want "and the mean of the column" [ "$(column new/summary.csv nodes_lost.result)" = "$(
     awk -F, 'NR > 1 { sum[$1] += $NF } END { printf "[%.6g][%.6g]", sum[0] / 70, sum[1] / 70 }' new/results.csv
@@ -46,27 +51,27 @@ want "and the mean of the column" [ "$(column new/summary.csv nodes_lost.result)
 
 cp -r new old
 downgrade old
-ends 0 campaign verify old
-want "a report of the old table" report old
+campaign verify old
+campaign report old
 want "what was not measured is empty" [ "$(column old/summary.csv nodes_lost.result)" = '[][]' ]
 want "the rest is the same" [ "$(column old/summary.csv length_p50_min)" = "$(column new/summary.csv length_p50_min)" ]
 
 cp -r new resumed
 downgrade resumed 'run >= 30'
-ends 0 campaign plan.json --out resumed --jobs 1
+campaign plan.json --out resumed --jobs 1
 want "only the missing runs are made: $(cat out)" grep -q ' 80 of them new$' out
 want "resumed: the same runs" [ "$(old_columns resumed)" = "$(cat expected.csv)" ]
 want "the old runs lack the columns" [ "$(grep -c ',,,$' resumed/results.csv)" = 60 ]
-ends 0 campaign verify resumed
-want "a report of both kinds of runs" report resumed
+campaign verify resumed
+campaign report resumed
 want "means are over the runs that have the column" [ "$(column resumed/summary.csv nodes_unpatched)" != '[][]' ]
 
-for i in 1 2; do ends 0 campaign plan.json --out "part$i" --shard "$i/2" --jobs 1; done
+for i in 1 2; do campaign plan.json --out "part$i" --shard "$i/2" --jobs 1; done
 cp -r part1 old1
 downgrade old1
-ends 0 campaign merge mixed old1 part2
+campaign merge mixed old1 part2
 want "merged: the same runs" [ "$(old_columns mixed)" = "$(cat expected.csv)" ]
-ends 0 campaign merge both part1 old1 part2
+campaign merge both part1 old1 part2
 want "an old copy of a part erases nothing" cmp new/results.csv both/results.csv
 
 finish "campaigns of an earlier version: $checks checks"

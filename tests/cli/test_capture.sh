@@ -94,7 +94,7 @@ jq .placement out >now
 want "placements after a run" diff -u want now
 rm after.xml
 
-ends 0 capture --cib "$cluster" --site 'anna=north, cora=south'
+ends 0 capture --cib "$cluster" --questions 0 --site 'anna=north, cora=south'
 want "standard output is the scenario, and --site wins" \
     [ "$(jq -r '.nodes[] | select(.name == "cora") | .site' out)" = south ]
 
@@ -120,7 +120,7 @@ sed 's/name="site"/name="room"/
         <fencing-level id="l2" index="1" target="cora" devices="ilo-c,pdu-b"/>\
         <fencing-level id="l3" index="1" target="dora" devices="pdu-b"/></fencing-topology>&|
     s|</nodes>|<node id="4" uname="dora"/>&|' "$cluster" >levels.xml
-ends 0 capture --cib levels.xml
+ends 0 capture --cib levels.xml --questions 0
 want "sites by fencing levels" \
     [ "$(jq -r '[.nodes[].site] | join(" ")' out)" = "pdu-a pdu-a pdu-b pdu-b" ]
 rm levels.xml

@@ -119,7 +119,7 @@ is '[.Rows[] | .QuorumLost, .Finishes]' '[0,0,1,1]'
 is .Choice 0
 ends 0 forecast some-lost.json --vary stop_after=30m,9h --max-failed-nodes 8 --runs 500
 first '^Choose stop_after=9h: .* But with stop_after=30m, fewer nodes are lost'
-ends 0 forecast calm.json --window 'daily 22:00-02:00 UTC' --runs 10
+ends 0 forecast five.json --window 'daily 22:00-02:00 UTC' --runs 10
 want "a window that is half over must be named: $(cat out)" grep -q '^Note  .*inside a window, with 2h of it left' out
 
 echo "a crash that has nothing to do with the run loses no node"

@@ -15,13 +15,11 @@ ask() {
     want "caucus $*: exit code must be 0, is $code" [ "$code" -eq 0 ]
     want "caucus $*: stderr must be empty" [ ! -s "$tmp/err" ]
     want "caucus $*: must say something" [ -s "$tmp/out" ]
-    want "caucus $*: no line may end with blanks: $(grep -m 1 ' $' "$tmp/out" || true)" \
-        [ -z "$(grep ' $' "$tmp/out")" ]
-    awk -v width="$ask_wide" 'length > width' "$tmp/out" >"$tmp/wide"
-    want "caucus $*: no line may be wider than $ask_wide: $(head -n 1 "$tmp/wide")" \
-        [ ! -s "$tmp/wide" ]
-    ask_twice=$(grep -o '^  --[a-z-]*' "$tmp/out" | sort | uniq -d | xargs)
-    want "caucus $*: no flag may be listed twice: $ask_twice" [ -z "$ask_twice" ]
+    ask_flaws=$(awk -v width="$ask_wide" '
+        / $/ { print "ends with a blank: " $0 }
+        length > width { print "is wider than " width ": " $0 }
+        match($0, /^  --[a-z-]*/) && seen[substr($0, 1, RLENGTH)]++ { print "is listed twice: " $1 }' "$tmp/out")
+    want "caucus $*: $ask_flaws" [ -z "$ask_flaws" ]
 }
 
 says() {

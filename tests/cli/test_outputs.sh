@@ -126,7 +126,7 @@ done <<END
 0 $verify --out verified
 0 $verify --out v2
 0 $forecast --out killed
-0 capture --cib cluster.xml --out captured.json
+0 capture --cib cluster.xml --questions 0 --out captured.json
 0 calibrate run-real --on captured.json --out captured.json
 END
 want "only the user's file stays of another coordinator" [ "$(ls d4bfd33/run-taken-over/coordinators/0)" = notes.txt ]

@@ -31,7 +31,8 @@ ends() {
     ends_want=$1
     shift
     "$CAUCUS" "$@" >"$tmp/out" 2>"$tmp/err" || ends_code=$?
-    want "$*: exit code must be $ends_want, is $ends_code: $(cat "$tmp/err")" [ "$ends_code" -eq "$ends_want" ]
+    checks=$((checks + 1))
+    [ "$ends_code" -eq "$ends_want" ] || fail "$*: exit code must be $ends_want, is $ends_code: $(cat "$tmp/err")"
 }
 
 # is FILTER JSON: the jq filter must give that for the output of `ends`.

@@ -78,11 +78,7 @@ fi
 simulate without
 simulate with --set "policy.$option=$setting"
 want "with $option=$setting: $shows" holds with "$with"
-if [ -n "$without" ]; then
-    want "without $option: $without" holds without "$without"
-fi
-if holds without "$with"; then
-    fail "$option: nothing is different without it"
-fi
+want "without $option, this must be false: $with${without:+; and this true: $without}" \
+    holds without "last(${without:-true}) and ((try last($with) catch false) | not)"
 [ "$failures" = 0 ] || { cat "$tmp/err" "$tmp/out"; tail -n 40 "$tmp/with/trace.txt"; }
 finish "$option: $shows"

@@ -173,12 +173,12 @@ check_calls() {
             any = any (n > 1 ? "|" : "") part[2]
             next
         }
-        $0 ~ any {
-            text = $0; sub(/^[^:]*:[^:]*:/, "", text)
-            for (i = 1; i <= n; i++) {
-                if ($1 !~ where[i] || !match(text, call[i])) continue
-                name = substr(text, RSTART, RLENGTH); gsub(/[^A-Za-z0-9_]/, "", name)
-                printf "%s:%s: no %s here, but %s\n", $1, $2, name, instead[i]
+        $0 ~ any { file[++found] = $1; line[found] = $2; sub(/^[^:]*:[^:]*:/, ""); text[found] = $0 }
+        END { # rule by rule, because awk compiles a pattern again whenever it changes
+            for (i = 1; i <= n; i++) for (k = 1; k <= found; k++) {
+                if (file[k] !~ where[i] || !match(text[k], call[i])) continue
+                name = substr(text[k], RSTART, RLENGTH); gsub(/[^A-Za-z0-9_]/, "", name)
+                printf "%s:%s: no %s here, but %s\n", file[k], line[k], name, instead[i]
             }
         }' "$here/calls.txt" -
 }
