@@ -34,7 +34,8 @@ static const char terminal[] =
     "}\n"
     "set encoding utf8\nset output dir.(as_png ? '/picture.png' : '/picture.svg')\n";
 
-/* gnuplot takes longer to start than to draw, so one process draws both formats. */
+/* gnuplot takes longer to start than to draw, so one process draws both formats. DRAW_PNG first
+ * closes the SVG and creates an empty PNG, which tells draw_with how far gnuplot got. */
 #define DRAW_SVG "as_png = 0\ncall 'template.gp' '.'\n"
 #define DRAW_PNG                                                                                   \
     "set output 'picture.png'\nunset output\nreset\nas_png = 1\ncall 'template.gp' '.'\n"

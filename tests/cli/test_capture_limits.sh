@@ -42,7 +42,7 @@ refused 'wide.xml: .* limit of 10000 attributes' capture --cib wide.xml
 { echo '<cib><configuration><nodes>' && repeated 65536 '<node/>' && echo '</nodes></configuration></cib>'; } >wide.xml
 refused 'wide.xml: .* limit of 65535 nodes' capture --cib wide.xml
 
-{ echo '<cib><configuration><nodes><node id="1" uname="n1"/></nodes>' && repeated 11500 "<x id=\"$(repeated 6000 x)\"/>" &&
+{ echo '<cib><configuration><nodes><node id="1" uname="n1"/></nodes>' && repeated 1100000 "<x id=\"$(repeated 60 x)\"/>" &&
     echo '</configuration></cib>'; } >large.xml
 refused 'large.xml: .* limit of 64 MiB' capture --cib large.xml
 rm wide.xml large.xml

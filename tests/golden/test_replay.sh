@@ -14,7 +14,8 @@ for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json
     dir=$tmp/${name%.json}
     case $("$CAUCUS" scenario check "$scenario") in *': valid;'*) set -- ;; *) set -- --engine heap ;; esac
     run "$dir" "$scenario" "$@" || fail "$scenario"
-    ends 0 replay "$dir"
+    checks=$((checks + 1))
+    "$CAUCUS" replay "$dir" >"$tmp/out" 2>"$tmp/err" || fail "$scenario: exit code $?: $(cat "$tmp/out" "$tmp/err")"
     find "$dir" -name journal.ndjson | sort >"$tmp/journals"
     sed -n 's/^\(.*\): [1-9][0-9]* events, [1-9][0-9]* actions: all decisions are the same\(; the journal ends before the run does\)*$/\1/p' "$tmp/out" |
         sort >"$tmp/replayed"
