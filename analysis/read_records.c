@@ -144,12 +144,14 @@ static void split_retried_drain(struct reader *reader, struct run_node *node, co
     span_add(reader, node, drain);
 }
 
-/* While the service guard refuses a drain, and while it waits after the return, the node is in
- * service. */
+/* While the service guard or degraded storage refuses a drain, and while the guard waits after the
+ * return, the node is in service. */
 static bool waits_in_service(const struct run_span *span)
 {
     int why = cau_word_value(&cau_words_reason, span->reason);
-    return cau_reason_has(why, CAU_REASON_IN_SERVICE);
+    return cau_reason_has(why, CAU_REASON_IN_SERVICE) ||
+           (why == CAU_WHY_STORAGE_DEGRADED &&
+            strcmp(span->state, cau_word_node_state(CAU_NODE_SUSPENDING)) == 0);
 }
 
 /* A wait has a Reason, a failed attempt an Error. */

@@ -1,6 +1,7 @@
 #!/bin/sh
 # The downtime of services in each form of a run's report: planned, unexpected, and with odd names.
 . tests/golden/rig.sh
+scenarios=$PWD/scenarios
 cd "$tmp" || exit 1
 has() { want "$1 must have '$2': $(head -c 3000 "$1")" grep -Eq -- "$2" "$1"; }
 lacks() { want "$1 must not have '$2'" [ "$(grep -Ec -- "$2" "$1")" = 0 ]; }
@@ -97,4 +98,10 @@ state() { # TIME STATE [REASON]
 ends 0 report again --format csv --table states
 has out '^n1,1.000,22.000,21.000,Suspending,SuspendNotBegun,'
 has out '^n1,22.000,120.000,98.000,Suspending,,1,true$'
+# A node whose drain is refused for degraded storage stays in service.
+"$CAUCUS" simulate "$scenarios/cases/storage-longer-than-the-timeout.json" --engine heap --no-charts --out degraded >out || :
+ends 0 report degraded --format csv --table states
+want "a refused drain is in service" grep -q ',Suspending,StorageDegraded,.*,false' out
+want "none is out of service" [ "$(grep -c ',StorageDegraded,.*,true' out)" = 0 ]
+
 finish "each report has the downtime of services"
