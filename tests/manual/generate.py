@@ -318,9 +318,9 @@ def main() -> int:
         "core/cli/OPTIONS.md": options_page(program),
         "core/cli/EXIT-CODES.md": exit_codes_page(program),
         "scenarios/KEYS.md": keys_page(program),
-        "real-backend/CHECK-RULES.md": rules_page(),
-        "real-backend/DATABASES.md": agents_page(),
-        "real-backend/REASONS.md": reasons_page(),
+        "real-backend/manual/CHECK-RULES.md": rules_page(),
+        "real-backend/manual/DATABASES.md": agents_page(),
+        "real-backend/manual/REASONS.md": reasons_page(),
         "scenarios/schema/scenario.json": program.output("scenario", "schema"),
         "scenarios/schema/campaign.json": program.output("campaign", "schema"),
     }

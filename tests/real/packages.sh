@@ -1,5 +1,5 @@
 #!/bin/bash
-# Each way of real-backend/INSTALL.md to install Caucus, from the last commit: built in one minimal Debian 12, then
+# Each way of real-backend/manual/INSTALL.md to install Caucus, from the last commit: built in one minimal Debian 12, then
 # installed, used and removed in another. Prints a transcript of the tutorial's first section.
 # With Debian packages as arguments, it only installs, uses and removes those.
 # Needs root, mmdebstrap, Debian's mirror (or CAUCUS_TESTBED_MIRROR), and 3 GB under $TMPDIR.
@@ -113,7 +113,7 @@ use_rpm() {
 
 mirror=${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian}
 git clone --quiet --bare --no-local "$top" "$work/shared/caucus.git"
-sed -n '/^## 1[.]/q; s/^    \$ sudo //p' "$top/real-backend/TUTORIAL.md" |
+sed -n '/^## 1[.]/q; s/^    \$ sudo //p' "$top/real-backend/manual/TUTORIAL.md" |
     sed 's/^caucus run .*/& --force/' >"$work/shared/commands" # nobody is there to confirm
 apt-config dump | sed -nE '/^Acquire::(https?::Proxy|Check-Valid-Until|Check-Date) /p' >"$work/apt.conf"
 mmdebstrap --quiet --variant=minbase --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io --skip=cleanup/apt/lists \

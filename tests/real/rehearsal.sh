@@ -13,7 +13,7 @@ expect() { # EXIT-CODE INSTANCES COMMAND [OPTION]...
     [ "$(places | grep -c '^web Started')" = "$2" ] || fail "$manager: $2 instances must run after $3: $(places)"
 }
 
-sed -n '/cat >bad.json/,/^ *END/p' "$real/../../real-backend/BAD-UPDATE.md" | sed '1d;$d' >"$work/bad.json"
+sed -n '/cat >bad.json/,/^ *END/p' "$real/../../real-backend/manual/BAD-UPDATE.md" | sed '1d;$d' >"$work/bad.json"
 [ $# -gt 0 ] || set -- apt dnf zypper
 for manager; do
     bed_up "$work/bad.json" --packages "$manager"
