@@ -5,7 +5,8 @@
 #                        scripts: built as $CAUCUS_BUILD/tests/NAME, not run
 #   test_*.sh            is a test script
 #
-# A test `unit/test_quorum.c` is called unit.quorum. Tests run in the top folder of the sources, with
+# Unit tests lie in subfolders that mirror the sources. The subfolder is no part of a test's name:
+# `unit/core/quorum/test_quorum.c` is called unit.quorum. Tests run in the top folder of the sources, with
 #
 #   CAUCUS               the program, absolute
 #   CAUCUS_BUILD         the build directory
@@ -31,7 +32,7 @@ check_linker_flag(C -fuse-ld=gold have_gold)
 
 # The sources that use the SimGrid engine.
 set(simgrid_sources "")
-file(GLOB sources */*.c)
+file(GLOB_RECURSE sources *.c)
 foreach(file IN LISTS sources)
     file(STRINGS "${file}" has_simgrid REGEX "sim_simgrid_(new|run)|<simgrid/")
     if(has_simgrid)
@@ -121,8 +122,8 @@ endif()
 
 foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine plugin real released cli verify manual bench)
     add_custom_target(tests_${label})
-    file(GLOB tests CONFIGURE_DEPENDS ${label}/test_*.c)
-    file(GLOB others CONFIGURE_DEPENDS ${label}/*.c)
+    file(GLOB_RECURSE tests CONFIGURE_DEPENDS ${label}/test_*.c)
+    file(GLOB_RECURSE others CONFIGURE_DEPENDS ${label}/*.c)
     list(FILTER others EXCLUDE REGEX "/test_[^/]*$")
     set(tools "")
     set(helpers "")

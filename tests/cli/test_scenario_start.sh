@@ -79,7 +79,7 @@ ends 65 scenario check bare.json --format json
 is '[.Errors[].Message | sub(":.*"; "")]' '["caucus","cluster","nodes","roles[0].stop"]'
 
 echo "one mistake is reported once"
-grep -v '^[#>~]\|^$\|suspend_node' "$top/tests/unit/wrong_scenarios.txt" |
+grep -v '^[#>~]\|^$\|suspend_node' "$top/tests/unit/scenarios/wrong_scenarios.txt" |
     sed 's/^+ \(.*\)/{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, \1}/' | split -l 1 - mistake.
 ends 65 scenario check mistake.*
 set -- mistake.*

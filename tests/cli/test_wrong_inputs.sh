@@ -4,7 +4,7 @@
 . tests/golden/rig.sh
 without_pictures
 scenarios=$PWD/scenarios
-wrong_scenarios=$PWD/tests/unit/wrong_scenarios.txt
+wrong_scenarios=$PWD/tests/unit/scenarios/wrong_scenarios.txt
 
 # What a row may name, in a directory of its own.
 chmod 755 "$tmp" "$tmp/bin"

@@ -1,5 +1,5 @@
 /* Runs the core on the puppet cluster from a short script, and returns its trace.
- * tests/unit/traces/README.md describes both. */
+ * tests/unit/core/traces/README.md describes both. */
 #ifndef SCRIPT_H
 #define SCRIPT_H
 

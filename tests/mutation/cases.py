@@ -57,8 +57,7 @@ def everyday_tests(build, pattern):
 def source_of(test):
     """The C file of a test program; None for a script."""
     label, name = test["name"].split(".", 1)
-    path = f"tests/{label}/test_{name}.c"
-    return path if os.path.exists(path) else None
+    return next(glob.iglob(f"tests/{label}/**/test_{name}.c", recursive=True), None)
 
 
 def split(test):

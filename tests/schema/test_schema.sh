@@ -1,7 +1,7 @@
 #!/bin/sh
 # test_schema.sh - scenarios/schema/scenario.json is what the program says, and an independent validator that knows nothing
 # but the schema takes and refuses the same files as the reader, as far as structure goes: all scenarios and their
-# expanded forms, the wrong ones of tests/unit/wrong_scenarios.txt, and a few thousand that are spoilt in one place.
+# expanded forms, the wrong ones of tests/unit/scenarios/wrong_scenarios.txt, and a few thousand that are spoilt in one place.
 # Likewise scenarios/schema/campaign.json: the plans of scenarios/campaigns and the one beside this file, wrong_plans.txt,
 # and some hundred that are spoilt.
 . tests/golden/rig.sh
@@ -22,7 +22,7 @@ cat >"$tmp/good/durations.json" <<'END'
 END
 need 90 "good files" "$(find "$tmp/good" -type f | wc -l)"
 want "validator and reader must agree" /usr/bin/python3 tests/schema/compare.py scenario "$CAUCUS" \
-    "$tmp/schema.json" "$tmp/good" tests/unit/wrong_scenarios.txt "$tmp"
+    "$tmp/schema.json" "$tmp/good" tests/unit/scenarios/wrong_scenarios.txt "$tmp"
 
 "$CAUCUS" campaign schema >"$tmp/schema.json"
 want "scenarios/schema/campaign.json must be what \`caucus campaign schema\` says; write it anew and look at the difference" \

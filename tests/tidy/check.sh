@@ -188,7 +188,7 @@ check_spec() {
         echo "core/SPEC.md:1: is missing"
         return
     fi
-    files '*' | grep -E '[.]([ch]|sh|md)$|^tests/unit/traces/' | grep -v -e '^core/SPEC.md$' -e '^tests/tidy/' | xargs awk '
+    files '*' | grep -E '[.]([ch]|sh|md)$|^tests/unit/core/traces/' | grep -v -e '^core/SPEC.md$' -e '^tests/tidy/' | xargs awk '
         FILENAME == "core/SPEC.md" {
             if (match($0, /^\*\*[0-9]+(\.[0-9]+)+\*\* /)) {
                 number = substr($0, 3, RLENGTH - 5)

@@ -1,0 +1,149 @@
+/* Restarts of a node: what is ordered, what is refused, and what is remembered for afterwards. */
+#define _GNU_SOURCE 1
+#include "core/util/file.h"
+#include "real-backend/node/base/boot.h"
+#include "tests/unit/real-backend/node/node_rig.h"
+
+static void test_restart(void)
+{
+    struct talk talk;
+    cluster(HELD_2, "0", true);
+    put("systemctl", "", 0600);
+    talk_begin(&talk, false);
+    CU_ASSERT_EQUAL(ask(&talk, (struct wire_request){.verb = WIRE_LOOK}), CAU_RC_OK);
+    struct wire_request restart = {.verb = WIRE_RESTART, .key = KEY_2, .boot = "another"};
+    CU_ASSERT_EQUAL(ask(&talk, restart), CAU_RC_OK); /* it was done */
+    char *boot = boot_id(), *called;
+    restart.boot = boot;
+    restart.key = KEY_1;
+    CU_ASSERT_EQUAL(ask(&talk, restart), CAU_RC_STALE);
+    called = get("systemctl");
+    CU_ASSERT_PTR_NULL(strstr(called, "reboot"));
+    free(called);
+    free(boot);
+    talk_end(&talk);
+}
+
+/* SPEC 2.7: what is ordered, where systemd refuses: obeyed, it would end this process. */
+static void test_kinds_of_restart(void)
+{
+    static const struct {
+        const char *kexec; /* its exit code */
+        bool bypass, firmware;
+        const char *ordered;
+    } cases[] = {{"0", false, false, "load\nkexec\nreboot\n"},
+                 {"1", false, false, "load\nreboot\n"},
+                 {"0", true, false, "reboot\n"},
+                 {"0", false, true, "reboot\n"}};
+    char *boot = boot_id();
+    char *folder = node_path(NODE_RUN), *mark = node_path(NODE_FIRMWARE);
+    struct talk talk;
+    cluster(HELD_2, "0", true);
+    put("bin/systemctl",
+        "#!/bin/sh\ncase $1 in reboot | kexec) echo $1 >>$CAUCUS_NODE_ROOT/ordered; exit 5 ;; "
+        "esac\n",
+        0700);
+    put("bin/kexec",
+        "#!/bin/sh\necho load >>$CAUCUS_NODE_ROOT/ordered\nexit $(cat $CAUCUS_NODE_ROOT/kexec)\n",
+        0700);
+    CU_ASSERT_EQUAL(cau_make_dirs(folder, 0700), 0);
+    talk_begin(&talk, false);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        put("ordered", "", 0600);
+        put("kexec", cases[i].kexec, 0600);
+        if (cases[i].firmware) {
+            put(NODE_FIRMWARE, "", 0600);
+        }
+        CU_ASSERT_EQUAL(ask(&talk, (struct wire_request){.verb = WIRE_RESTART,
+                                                         .key = KEY_2,
+                                                         .boot = boot,
+                                                         .restart = CAU_RESTART_SOFT,
+                                                         .bypass = cases[i].bypass}),
+                        CAU_RC_FAILED);
+        CU_ASSERT_EQUAL(talk.said.error, 5);
+        char *ordered = get("ordered");
+        CU_ASSERT_STRING_EQUAL(ordered, cases[i].ordered);
+        free(ordered);
+    }
+    talk_end(&talk);
+    unlink(mark);
+    make_tools(); /* as they were */
+    free(mark);
+    free(folder);
+    free(boot);
+}
+
+/* A node with a half-configured kernel may not come up again: it stays up, and is told why. */
+static void test_unfinished_packages(void)
+{
+    char *boot = boot_id();
+    struct talk talk;
+    cluster(HELD_2, "0", true);
+    put("systemctl", "", 0600);
+    put("packages", "installed bash 5.2\nhalf-configured linux-image-amd64 6.1\n", 0600);
+    talk_begin(&talk, false);
+    for (uint8_t kind = CAU_RESTART_FULL; kind <= CAU_RESTART_CUSTOM; kind++) {
+        CU_ASSERT_EQUAL(ask(&talk,
+                            (struct wire_request){
+                                .verb = WIRE_RESTART, .key = KEY_2, .boot = boot, .restart = kind}),
+                        CAU_RC_FAILED);
+        CU_ASSERT_EQUAL(talk.said.why, CAU_WHY_NONE); /* skip_update_checks is no remedy */
+        CU_ASSERT_PTR_NOT_NULL(strstr(talk.said.text, "linux-image-amd64"));
+    }
+    talk_end(&talk);
+    char *called = get("systemctl");
+    CU_ASSERT_STRING_EQUAL(called, "");
+    free(called);
+    free(boot);
+    put("packages", "", 0600);
+}
+
+/* systemd says yes, and the machine stays up: what holds it up is told, and the node is free again
+ * once nobody waits for the restart any more. */
+static void test_never_begins(void)
+{
+    static const struct {
+        const char *jobs, *locks, *told;
+    } rows[] = {
+        {"9 reboot.target start waiting\n7 db.service stop running\n", "",
+         "still up: systemd is waiting to stop db.service"},
+        {"", "backup 0 root 77 sh shutdown:sleep nightly block\n",
+         "still up: systemd has no reboot job queued; inhibited by backup"},
+    };
+    char *boot = boot_id();
+    cluster(HELD_2, "0", true);
+    put("bin/systemctl", "#!/bin/sh\n[ $1 != list-jobs ] || cat $CAUCUS_NODE_ROOT/jobs\n", 0700);
+    put("bin/systemd-inhibit", "#!/bin/sh\ncat $CAUCUS_NODE_ROOT/locks\n", 0700);
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct talk talk;
+        put("jobs", rows[i].jobs, 0600);
+        put("locks", rows[i].locks, 0600);
+        talk_begin(&talk, false);
+        CU_ASSERT_EQUAL(ask(&talk,
+                            (struct wire_request){
+                                .verb = WIRE_RESTART, .key = KEY_2, .boot = boot, .limit_s = 2}),
+                        CAU_RC_OK);
+        send_request(&talk, (struct wire_request){.verb = WIRE_WATCH});
+        CU_ASSERT(strncmp(wire_text(look_of(&talk)->node.busy), "Restart", 7) == 0);
+        while (strstr(wire_text(look_of(&talk)->node.note), rows[i].told) == NULL) {
+        }
+        while (*wire_text(look_of(&talk)->node.busy) != '\0') {
+        }
+        talk_end(&talk);
+    }
+    make_tools();
+    free(boot);
+}
+
+static const struct unit_test tests[] = {
+    {"the stand-ins", make_tools},
+    {"restart", test_restart},
+    {"kinds of restart", test_kinds_of_restart},
+    {"unfinished packages", test_unfinished_packages},
+    {"a restart that never begins", test_never_begins},
+};
+
+int main(void)
+{
+    return rig_main("node restart", tests, sizeof tests / sizeof *tests);
+}
