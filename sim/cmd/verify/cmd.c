@@ -1,16 +1,15 @@
 /* `caucus verify`: every fault at every moment of the next run, and the worst that comes of it. */
 #include "analysis/verify/cmd.h"
 #include "core/cli/options_notes.h"
-#include "core/cli/pace.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/cmd/verify/part.h"
 #include "sim/study/campaign/parts.h"
+#include "sim/study/countdown.h"
 #include "sim/study/verify/remedy.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <unistd.h>
 
 #define COMMAND    "verify"
 #define BUDGET     20000
@@ -120,48 +119,28 @@ static void print_flags(const struct cau_command *command)
 
 struct progress {
     struct verify_search search; /* whose own `report` is called too */
-    int64_t began, due;          /* by the real clock */
-    bool terminal, shown;
+    struct sim_countdown countdown;
 };
 
-/* After the first second: five times a second on a terminal, elsewhere a line every 30 seconds. */
 static void show_progress(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
 {
     struct progress *progress = ctx;
-    int64_t now = cau_clock_real.now(NULL);
     if (progress->search.report != NULL) {
         progress->search.report(progress->search.ctx, row, done, total);
     }
-    if (now < progress->due) {
-        return;
-    }
-    double spent = (double)(now - progress->began) / 1e9;
-    double left = spent * (double)(total - done) / (double)done;
-    char estimate[64] = "";
-    if (spent >= 5) { /* the first runs are no guide */
-        snprintf(estimate, sizeof estimate, ", about %.0f%s left",
-                 left < 120 ? left + 1 : left / 60, left < 120 ? "s" : "m");
-    }
-    dprintf(STDERR_FILENO, "%s%" PRIu64 " of %" PRIu64 " runs%s%s",
-            progress->terminal ? "\r" : "caucus " COMMAND ": ", done, total, estimate,
-            progress->terminal ? "\033[K" : "\n");
-    progress->due = now + (progress->terminal ? VERIFY_SECOND / 5 : 30 * VERIFY_SECOND);
-    progress->shown = true;
+    sim_countdown_update(&progress->countdown, done, total);
 }
 
 int verify_search_with_progress(const struct verify_timings *timings)
 {
     struct verify_timings watched = *timings;
-    int64_t now = cau_clock_real.now(NULL);
-    struct progress progress = {timings->search, now, now + VERIFY_SECOND,
-                                isatty(STDERR_FILENO) == 1, false};
+    struct progress progress = {.search = timings->search};
     char *why = NULL;
+    sim_countdown_init(&progress.countdown, COMMAND, "runs");
     watched.search.ctx = &progress;
     watched.search.report = show_progress;
     int rc = verify_timings_run(&watched, &why);
-    if (progress.shown && progress.terminal) {
-        dprintf(STDERR_FILENO, "\r\033[K");
-    }
+    sim_countdown_clear(&progress.countdown);
     return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);
 }
 
