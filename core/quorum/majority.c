@@ -5,15 +5,10 @@
  * simple majority of it. A newcomer adopts it from the first quorate member that it hears,
  * and nodes that all start together reach it with the last message.
  * The result is that of quorum.c, including what the nodes remember of each other. */
+#include "core/quorum/majority.h"
+
 #include "core/quorum/family.h"
 #include "core/quorum/hear.h"
-
-struct partition {
-    uint32_t size, lead, ring;
-    uint32_t votes; /* of the members */
-    uint32_t idle;  /* members that were not quorate before */
-    bool cold;      /* see is_cold_start */
-};
 
 /* Is it alone and without quorum, and does it hear first from a member that has quorum? */
 static bool is_newcomer(const struct cau_quorum_node *nodes, const uint32_t *members, uint32_t size,
@@ -26,7 +21,7 @@ static bool is_newcomer(const struct cau_quorum_node *nodes, const uint32_t *mem
 
 /* Are all of them alone and without quorum so far, and is no vote missing? */
 static bool is_cold_start(const struct cau_quorum_rules *rules, const struct cau_quorum_node *nodes,
-                          const uint32_t *members, const struct partition *partition)
+                          const uint32_t *members, const struct cau_majority *partition)
 {
     for (uint32_t k = 0; k < partition->size; k++) {
         if (nodes[members[k]].members != 1 || nodes[members[k]].quorate) {
@@ -38,7 +33,7 @@ static bool is_cold_start(const struct cau_quorum_rules *rules, const struct cau
 
 /* False if the messages have to be replayed. */
 static bool sum_up(const struct cau_quorum_rules *rules, const struct cau_quorum_node *nodes,
-                   const uint32_t *members, struct partition *ret)
+                   const uint32_t *members, struct cau_majority *ret)
 {
     bool agreed = true;
 
@@ -62,7 +57,7 @@ static void count(const struct cau_quorum_rules *rules, struct cau_quorum_node *
 }
 
 static void join(const struct cau_quorum_rules *rules, struct cau_quorum_node *node,
-                 const struct partition *partition)
+                 const struct cau_majority *partition)
 {
     uint32_t expected = rules->majority_of;
 
@@ -91,7 +86,7 @@ static bool has_other(struct senders senders, uint32_t k)
 
 /* Members for which the device changes its vote send one more message. */
 static void take_votes(const struct cau_quorum_rules *rules, struct cau_quorum_node *nodes,
-                       const uint32_t *members, const struct partition *partition,
+                       const uint32_t *members, const struct cau_majority *partition,
                        const uint8_t *votes)
 {
     struct senders all = {0}, idle = {0};
@@ -121,7 +116,7 @@ bool cau_majority_change(const struct cau_quorum_rules *restrict rules,
                          struct cau_quorum_node *restrict nodes, const uint32_t *members,
                          size_t n_members, const uint8_t *votes)
 {
-    struct partition partition = {.size = (uint32_t)n_members, .lead = members[0]};
+    struct cau_majority partition = {.size = (uint32_t)n_members, .lead = members[0]};
 
     if (rules->majority_of == 0 || !sum_up(rules, nodes, members, &partition)) {
         return false;
@@ -141,4 +136,55 @@ bool cau_majority_change(const struct cau_quorum_rules *restrict rules,
         take_votes(rules, nodes, members, &partition, votes);
     }
     return true;
+}
+
+bool cau_majority_begin(const struct cau_quorum_rules *rules, const struct cau_quorum_node *nodes,
+                        const uint32_t *members, size_t n_members, struct cau_majority *ret)
+{
+    const struct cau_quorum_node *first = &nodes[members[0]];
+
+    if (rules->majority_of == 0 || rules->device_votes > 0 ||
+        first->expected != rules->majority_of || !first->quorate) {
+        return false;
+    }
+    for (size_t k = 1; k < n_members; k++) {
+        if (!cau_quorum_report_the_same(first, &nodes[members[k]])) {
+            return false;
+        }
+    }
+    *ret = (struct cau_majority){
+        .size = first->members, .lead = first->lead, .ring = first->ring, .votes = first->present};
+    return true;
+}
+
+bool cau_majority_update(const struct cau_quorum_rules *rules, struct cau_quorum_node *nodes,
+                         struct cau_majority *majority, struct cau_majority after,
+                         const uint32_t *arrivals, size_t n_arrivals)
+{
+    if (after.votes <= rules->majority_of / 2) {
+        return false;
+    }
+    after.ring = majority->ring + 1;
+    for (size_t k = 0; k < n_arrivals; k++) {
+        const struct cau_quorum_node *node = &nodes[arrivals[k]];
+
+        if (node->expected != rules->majority_of) {
+            return false;
+        }
+        after.ring = larger(after.ring, node->ring + 1);
+        after.idle += !node->quorate;
+    }
+    *majority = after;
+    for (size_t k = 0; k < n_arrivals; k++) {
+        join(rules, &nodes[arrivals[k]], majority);
+    }
+    return true;
+}
+
+void cau_majority_catch_up(const struct cau_quorum_rules *rules, struct cau_quorum_node *member,
+                           const struct cau_majority *majority)
+{
+    if (member->ring != majority->ring) {
+        join(rules, member, majority);
+    }
 }

@@ -1,8 +1,6 @@
 /* The read-only face of the truth: what a checker, an event log or a test may ask. */
 #include "sim/world/truth.h"
 
-#include <string.h>
-
 const struct scenario *sim_world_scenario(const struct sim_world *w)
 {
     return w->scenario;
@@ -100,8 +98,11 @@ static uint32_t speaker_of(const struct sim_world *w, uint32_t part)
         return p->speaker;
     }
     uint64_t best = 0;
-    for (uint32_t n = 0; n < all; n++) {
+    for (uint32_t n = p->first; n < all; n++) {
         best = more(best, part_of(w)[n] == part ? sight(w, n) : 0);
+        if (p->unanimous && sim_part(w, n) == part && nodes(w)[n].running) {
+            break; /* nobody sees more */
+        }
     }
     p->speaker = node_of(best);
     return p->speaker;
@@ -178,7 +179,9 @@ bool sim_world_survives(const struct sim_world *w, uint32_t node, const bool *ou
     uint8_t *vote = votes(w) + all;
     bool device = w->scenario->quorum.device != CAU_QUORUM_DEVICE_NONE;
 
-    memcpy(copy, quorum(w), all * sizeof *copy);
+    for (uint32_t n = 0; n < all; n++) {
+        copy[n] = *sim_quorum(w, n);
+    }
     uint32_t *left = members + all, left_count = 0;
     for (uint32_t n = 0; n < all; n++) {
         if (sim_part(w, n) != part || (!nodes(w)[n].running && !nodes(w)[n].leaving)) {

@@ -9,7 +9,7 @@
 
 bool sim_quorate(const struct sim_world *w, uint32_t node)
 {
-    return nodes(w)[node].running && sim_quorum(w, node)->quorate;
+    return nodes(w)[node].running && quorum(w)[node].quorate;
 }
 
 bool sim_ring_broken(const struct sim_world *w, uint32_t node)
@@ -202,6 +202,7 @@ static void move(struct sim_world *w, struct settling *s, uint32_t node)
     struct node *n = &nodes(w)[node];
     uint32_t out_of = part_of(w)[node], into = s->to[node];
 
+    sim_quorum_catch_up(w, node);
     s->from[node] = sim_part(w, node);
     if (out_of == into && !n->fresh) {
         return;
@@ -214,10 +215,12 @@ static void move(struct sim_world *w, struct settling *s, uint32_t node)
         begin_change(w, out_of);
         parts(w)[out_of].size--;
         parts(w)[out_of].stay--;
+        parts(w)[out_of].votes -= quorum(w)[node].votes;
     }
     if (into != NONE) {
         begin_change(w, into);
         parts(w)[into].size++;
+        parts(w)[into].votes += quorum(w)[node].votes;
         if (node < parts(w)[into].first) {
             parts(w)[into].first = node;
         }
@@ -343,6 +346,24 @@ static uint32_t list_members(const struct sim_world *w, const struct settling *s
     return count;
 }
 
+/* The usual change, which need not visit the members that stay. False if it is not that one. */
+static bool update_majority(struct sim_world *w, struct settling *s, uint32_t part)
+{
+    struct part *p = &parts(w)[part];
+    const struct cau_majority after = {.size = p->size, .lead = p->first, .votes = p->votes};
+    uint32_t all = w->scenario->node_count, count = 0;
+
+    if (!p->unanimous || p->stay == 0) {
+        return false;
+    }
+    for (uint32_t n = 0; (n = sim_set_next(moved(w), all, n)) < all; n++) {
+        if (s->to[n] == part && s->from[n] != part) {
+            s->members[count++] = n;
+        }
+    }
+    return cau_majority_update(&w->rules, quorum(w), &p->majority, after, s->members, count);
+}
+
 /* Its members learn of those who came and of those who are gone. */
 static void tell_members(struct sim_world *w, struct settling *s, uint32_t part)
 {
@@ -351,6 +372,11 @@ static void tell_members(struct sim_world *w, struct settling *s, uint32_t part)
     uint8_t *vote = votes(w) + all;
     uint32_t count = list_members(w, s, part);
 
+    for (uint32_t i = 0; parts(w)[part].unanimous && i < count; i++) {
+        if (!sim_set_has(moved(w), s->members[i])) {
+            sim_quorum_catch_up(w, s->members[i]);
+        }
+    }
     for (uint32_t i = 0; s->witness && i < count; i++) {
         votes(w)[s->members[i]] = vote[i] = witness(w)[s->members[i]].vote;
     }
@@ -361,6 +387,8 @@ static void tell_members(struct sim_world *w, struct settling *s, uint32_t part)
     }
     cau_quorum_change(&w->rules, quorum(w), s->members, count, left(w), left_count,
                       s->witness ? vote : NULL, sim_core_time(w));
+    parts(w)[part].unanimous = !s->witness && cau_majority_begin(&w->rules, quorum(w), s->members,
+                                                                 count, &parts(w)[part].majority);
 }
 
 /* The membership is the old one, but the witness may have changed its mind. */
@@ -386,7 +414,10 @@ static void tell(struct sim_world *w, struct settling *s, uint32_t part)
         tell_of_witness(w, s, part);
         return;
     }
-    tell_members(w, s, part);
+    parts(w)[part].stays_quorate = update_majority(w, s, part);
+    if (!parts(w)[part].stays_quorate) {
+        tell_members(w, s, part);
+    }
     merge(w, s, part);
     parts(w)[part].ring = ++w->ring_seq;
 }
@@ -434,13 +465,14 @@ void sim_settle(struct sim_world *w)
         if (parts(w)[i].changed && parts(w)[i].size == 0) {
             part_drop(w, i);
         }
-        parts(w)[i].changed = false;
+        parts(w)[i].changed = parts(w)[i].stays_quorate = false;
     }
     sim_store_settled(w);
 }
 
 void sim_stack_changed(struct sim_world *w, uint32_t node)
 {
+    sim_quorum_catch_up(w, node);
     sim_set_add(moved(w), node);
     touch_mark(w, node);
     sim_count_out(w, node);

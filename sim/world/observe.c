@@ -244,9 +244,10 @@ static void count_votes(const struct sim_world *w, uint32_t observer, struct cau
 {
     struct cau_quorum_facts facts_now;
     uint32_t part = sim_part(w, observer);
+    bool unanimous = part != NONE && parts(w)[part].unanimous && nodes(w)[observer].running;
 
     cau_quorum_report(&w->rules, w->scenario->quorum.device, sim_quorum(w, observer), &facts_now);
-    for (uint32_t n = 0, last = observer; n < w->scenario->node_count; n++) {
+    for (uint32_t n = 0, last = observer; !unanimous && n < w->scenario->node_count; n++) {
         if (!cau_quorum_report_the_same(sim_quorum(w, n), sim_quorum(w, last)) &&
             nodes(w)[n].running && sim_part(w, n) == part) {
             merge_facts(w, n, &facts_now);

@@ -104,8 +104,8 @@ static inline bool sim_manages(const struct sim_world *w, uint32_t node)
     const struct node *n = &nodes(w)[node];
 
     return n->running && n->timer_fence == NONE &&
-           (sim_quorum(w, node)->quorate || (w->scenario->no_quorum_policy == NO_QUORUM_IGNORE &&
-                                             sim_part(w, node) == w->strongest));
+           (quorum(w)[node].quorate || (w->scenario->no_quorum_policy == NO_QUORUM_IGNORE &&
+                                        sim_part(w, node) == w->strongest));
 }
 
 /* clients.c */

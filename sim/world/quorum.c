@@ -20,23 +20,34 @@ static void member_acts(struct sim_world *w, uint32_t node, bool has)
     }
 }
 
-/* Members of the partitions that have changed, or of all. */
+/* Members of the partitions that have changed, or of all. Where all of these keep their quorum,
+ * only the nodes that came are concerned. */
 static void members_act(struct sim_world *w, bool all)
 {
+    uint32_t count = w->scenario->node_count;
+    bool only_moved = true;
+
     for (uint32_t i = 0; i < w->part_count; i++) {
-        if (all || parts(w)[i].changed) {
-            parts(w)[i].quorate = 0;
+        struct part *p = &parts(w)[i];
+
+        if (p->size > 0 && (all || p->changed)) {
+            only_moved &= p->stays_quorate;
         }
     }
-    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+    for (uint32_t i = 0; i < w->part_count; i++) {
+        if (all || parts(w)[i].changed) {
+            parts(w)[i].quorate = only_moved ? parts(w)[i].size : 0;
+            parts(w)[i].speaker = NONE;
+        }
+    }
+    for (uint32_t n = 0; (n = only_moved ? sim_set_next(moved(w), count, n) : n) < count; n++) {
         struct part *p = part_of(w)[n] == NONE ? NULL : &parts(w)[part_of(w)[n]];
 
         if (p == NULL || (!all && !p->changed)) {
             continue;
         }
-        p->speaker = NONE;
         bool has = sim_quorate(w, n);
-        p->quorate += has;
+        p->quorate += has && !only_moved;
         member_acts(w, n, has);
     }
 }

@@ -95,10 +95,12 @@ void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from)
     }
     if (r->away_from != NONE) {
         nodes(w)[r->away_from].away--;
+        sim_set_drop(away(w), role);
         sim_touch(w, r->away_from);
     }
     if (from != NONE) {
         nodes(w)[from].away++;
+        sim_set_add(away(w), role);
         sim_touch(w, from);
     }
     r->away_from = from;
@@ -590,10 +592,13 @@ void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node)
 
 void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback, uint8_t policy)
 {
+    uint32_t all = w->scenario->role_count;
+
     if (cau_failback_returns(failback, policy, true)) {
         return;
     }
-    for (uint32_t i = 0; nodes(w)[node].away > 0 && i < w->scenario->role_count; i++) {
+    for (uint32_t i = 0; nodes(w)[node].away > 0 && (i = sim_set_next(away(w), all, i)) < all;
+         i++) {
         struct role *r = &roles(w)[i];
 
         bool with_primary = promoted(w, i) || w->scenario->roles[i].promotable || r->leader != NONE;

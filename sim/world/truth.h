@@ -14,7 +14,7 @@
 #ifndef SIM_TRUTH_H
 #define SIM_TRUTH_H
 
-#include "core/quorum/quorum.h"
+#include "core/quorum/majority.h"
 #include "core/services/hosts.h"
 #include "sim/world/chance.h"
 #include "sim/world/set.h"
@@ -167,11 +167,15 @@ struct part {
     uint32_t first, size; /* lowest member; members */
     uint32_t was;         /* members before the settling at work, */
     uint32_t stay;        /* and those of them who are in it all the time */
+    uint32_t votes;       /* of the members */
     uint32_t quorate;     /* members that are, at the last settling */
     uint32_t speaker;     /* see face.c; NONE: not known */
     uint32_t copy;        /* of the store */
     uint32_t next;        /* free one; or emptied one, in a settling */
     bool changed;         /* in the settling at work */
+    bool unanimous;       /* all members are quorate, and `majority` has what they know */
+    bool stays_quorate;   /* it was unanimous before the settling at work, and still is */
+    struct cau_majority majority;
 };
 
 /* One state of the store; its holders are partitions, and nodes in none. */
@@ -350,7 +354,7 @@ struct sim_world {
     size_t node_words; /* of a set of nodes */
     size_t at_quorum, at_witness, at_votes, at_part_of, at_parts, at_homes, at_site_end, at_moved,
         at_outside, at_offers, at_least_offers, at_replicas, at_slots, at_blobs, at_roles,
-        at_restless, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
+        at_restless, at_away, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
         at_fault_nodes, at_asked, at_sites, at_mark_changes, at_installed_in, at_withdrawn_at,
         at_have, at_tries, at_scans, at_updates, at_scratch, at_left, at_ids, at_services,
@@ -403,7 +407,7 @@ static inline struct node *nodes(const struct sim_world *w)
     {                                                                                              \
         return (type *)(void *)((char *)(uintptr_t)w + w->at_##name);                              \
     }
-TABLE(quorum, struct cau_quorum_node)
+TABLE(quorum, struct cau_quorum_node) /* only `quorate` is always current: use sim_quorum() */
 TABLE(witness, struct cau_quorum_witness)
 TABLE(votes, uint8_t)
 TABLE(part_of, uint32_t) /* per node: its partition as of the last settling, or NONE */
@@ -435,6 +439,7 @@ TABLE(planned_hosts, struct cau_levels)      /* of all nodes, while a note is wr
 TABLE(failures, uint8_t)  /* per (node, service), if starts can fail: START_FAILED, .. */
 TABLE(asked, bool)        /* per request that waits for a state: it has come */
 TABLE(restless, uint64_t) /* set of roles that may want something */
+TABLE(away, uint64_t)     /* set of roles that have an `away_from` */
 TABLE(wishes, uint32_t)   /* per role: where the placement has it, NONE nowhere, or SIM_ANYWHERE */
 TABLE(absent, uint64_t)   /* set of nodes that were there at the beginning and are not now */
 TABLE(ops, struct op)
@@ -465,16 +470,27 @@ TABLE(ids, uint64_t)           /* 64-bit ids of the updates, by index */
 TABLE(summary, struct summary) /* one */
 #undef TABLE
 
-/* What a node knows of quorum. */
-static inline const struct cau_quorum_node *sim_quorum(const struct sim_world *w, uint32_t node)
-{
-    return &quorum(w)[node];
-}
-
 /* The partition that a node is in, or NONE. */
 static inline uint32_t sim_part(const struct sim_world *w, uint32_t node)
 {
     return nodes(w)[node].fresh ? NONE : part_of(w)[node];
+}
+
+/* Members of a unanimous partition are brought up to date only when that is needed. */
+static inline void sim_quorum_catch_up(const struct sim_world *w, uint32_t node)
+{
+    uint32_t in = sim_part(w, node);
+
+    if (in != NONE && parts(w)[in].unanimous) {
+        cau_majority_catch_up(&w->rules, &quorum(w)[node], &parts(w)[in].majority);
+    }
+}
+
+/* What a node knows of quorum. */
+static inline const struct cau_quorum_node *sim_quorum(const struct sim_world *w, uint32_t node)
+{
+    sim_quorum_catch_up(w, node);
+    return &quorum(w)[node];
 }
 
 /* Its ring, or 0. */

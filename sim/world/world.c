@@ -85,6 +85,7 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     w->at_slots = reserve(&size, PROGRESS_SLOTS, sizeof(struct slot));
     w->at_roles = reserve(&size, s->role_count, sizeof(struct role));
     lay_out_services(w, s, &size);
+    w->at_away = reserve(&size, SIM_SET_WORDS(s->role_count), sizeof(uint64_t));
     w->at_restless = reserve(&size, SIM_SET_WORDS(s->role_count), sizeof(uint64_t));
     w->at_wishes = reserve(&size, s->role_count, sizeof(uint32_t));
     w->at_absent = reserve(&size, SIM_SET_WORDS(n), sizeof(uint64_t));
