@@ -29,6 +29,9 @@ static void begin(struct rig *rig, uint64_t seed)
     rig_init(rig, count);
     rig_site(rig, 1, count - count / 3, count / 3);
     rig->scenario.fencing = draw(&seed, 2);
+    if (draw(&seed, 4) == 0) { /* a node that starts expects fewer votes than the members do */
+        rig->scenario.quorum.expected_votes = 2;
+    }
     for (uint32_t n = draw(&seed, 2) ? 1 : count; n < count; n++) {
         rig->nodes[n].votes = (uint16_t)draw(&seed, 3);
     }
