@@ -204,7 +204,7 @@ caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.s
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
                         architectures packages undo upgrade role windows receivers check stack postgres services
                         tools minor_release large_cib verify margin questions databases outages crowded bad_update
-                        rehearsal life_cycle archive)
+                        rehearsal life_cycle archive from_windows)
     caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
 endforeach()
 caucus_test_long(tune.bad_updates verify "${CMAKE_CURRENT_SOURCE_DIR}/tune/bad_updates.sh")
@@ -241,7 +241,7 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       cli.tune cli.bad_update_rates released.waiting_run real.verdicts cli.replication_local cli.capabilities_lost
                       cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts
                       cli.members cli.marks plugin.undo_apt cli.watch cli.advice released.interrupted_run
-                      plugin.kernels cli.equivalent_cibs)
+                      plugin.kernels cli.equivalent_cibs cli.from_windows)
     math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})

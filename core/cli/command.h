@@ -45,6 +45,8 @@ struct cau_command {
     /* An option of a run, a switch with "true"; NULL: the command has none. */
     int (*option)(void *request, const struct cau_option *option, const char *text);
     bool (*allowed)(const void *request, const struct cau_option *option); /* NULL: all */
+    /* Where `word` receives CLUSTER: is it needed and still missing? -ClusterName supplies it. */
+    bool (*lacks_cluster)(const void *request);
 
     int (*run)(void *request); /* returns the exit code */
 };
@@ -59,6 +61,9 @@ void cau_command_help(FILE *file, const struct cau_command *command);
 
 /* Is it --help or -h? `arg` may be NULL. */
 bool cau_is_help(const char *arg);
+
+#define CAU_CLUSTER_NAME_HELP                                                                      \
+    "the same as CLUSTER; with both, refuse a cluster that has another name"
 
 /* For the help of the commands that read a saved configuration. */
 #define CAU_SAVED_FORMS                                                                            \

@@ -245,6 +245,74 @@ static int store_operand(const struct cau_command *command, void *into, const ch
                : wrong(command, "%s: unexpected argument; only options are allowed", arg);
 }
 
+/* Returns the row of a required operand that may be a cluster, or NULL. */
+static const struct cau_flag *find_cluster_operand(const struct cau_command *command)
+{
+    for (size_t i = 0; i < command->count; i++) {
+        const struct cau_flag *flag = &command->list[i];
+        if (flag->kind == CAU_FLAG_OPERAND && flag->min > 0 && is_ours(command, flag) &&
+            strstr(flag->name, "CLUSTER") != NULL) {
+            return flag;
+        }
+    }
+    return NULL;
+}
+
+/* Collects the value of -ClusterName, whose meaning depends on the operands. Returns the number of
+ * arguments that it has consumed: 0 for any other flag, and if the value is missing. */
+static int collect_cluster_name(const struct cau_command *command, char **argv, struct strv *names)
+{
+    const char *separator = cau_flags_separator(argv[0]);
+    const char *value = separator != NULL ? separator + 1 : argv[1];
+    CAU_OWNED char *name = xstrndup(argv[0], strcspn(argv[0], "=:"));
+    if ((command->lacks_cluster == NULL && find_cluster_operand(command) == NULL) ||
+        cau_option_find_any(name + strspn(name, "-")) != cau_option_find("cluster_name") ||
+        value == NULL || *value == '\0') {
+        return 0;
+    }
+    *ARRAY_APPEND(names->list, names->count) = (char *)(uintptr_t)value;
+    return separator != NULL ? 1 : 2;
+}
+
+/* Without CLUSTER, -ClusterName selects the cluster, as in CAU. Otherwise it checks its name. */
+static int apply_cluster_names(const struct cau_command *command, void *into,
+                               const struct strv *names, const char **values)
+{
+    const struct cau_flag *operand = find_cluster_operand(command);
+    bool selects =
+        names->count > 0 && (operand != NULL ? *operand_of(command, operand, into) == NULL
+                                             : command->lacks_cluster(into));
+    int code = 0;
+    for (uint32_t i = 0; code == 0 && i < names->count; i++) {
+        char *flag[] = {"--cluster-name", names->list[i], NULL};
+        if (selects) {
+            code = store_operand(command, into, names->list[i]);
+        } else {
+            int taken = take_dashed(command, into, flag, values);
+            code = taken < 0 ? -taken : 0;
+        }
+    }
+    return code;
+}
+
+static int read_arguments(const struct cau_command *command, void *into, char **argv)
+{
+    CAU_OWNED const char **values = xcalloc(command->count, sizeof *values);
+    struct strv cluster_names = {0}; /* it borrows the arguments */
+    int taken = 1;
+    for (; *argv != NULL && taken > 0; argv += MAX(taken, 0)) {
+        if (argv[0][0] != '-' || argv[0][1] == '\0') {
+            int code = store_operand(command, into, argv[0]);
+            taken = code != 0 ? -code : 1;
+        } else if ((taken = collect_cluster_name(command, argv, &cluster_names)) == 0) {
+            taken = take_dashed(command, into, argv, values);
+        }
+    }
+    int code = taken < 0 ? -taken : apply_cluster_names(command, into, &cluster_names, values);
+    free(cluster_names.list);
+    return code;
+}
+
 int cau_flags_read(const struct cau_command *command, void *into, char **argv)
 {
     for (char **word = argv; *word != NULL; word++) {
@@ -252,19 +320,9 @@ int cau_flags_read(const struct cau_command *command, void *into, char **argv)
             return CAU_FLAGS_HELP;
         }
     }
-    CAU_OWNED const char **values = xcalloc(command->count, sizeof *values);
-    while (*argv != NULL) {
-        int taken = 1, code = 0;
-        if (argv[0][0] == '-' && argv[0][1] != '\0') {
-            taken = take_dashed(command, into, argv, values);
-            code = taken < 0 ? -taken : 0;
-        } else {
-            code = store_operand(command, into, argv[0]);
-        }
-        if (code != 0) {
-            return code;
-        }
-        argv += taken;
+    int code = read_arguments(command, into, argv);
+    if (code != 0) {
+        return code;
     }
     for (size_t i = 0; i < command->count; i++) {
         const struct cau_flag *flag = &command->list[i];

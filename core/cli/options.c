@@ -355,6 +355,20 @@ static int set_table(struct cau_options *options, const struct cau_option *optio
     return cau_option_set(options, option, &value, reterr_why);
 }
 
+static int set_table_list(struct cau_options *options, const struct cau_option *option,
+                          const char *text, char **reterr_why)
+{
+    size_t size = 0;
+    for (const char *rest; (rest = cau_table_split(text, &size)) != NULL; text = rest) {
+        CAU_OWNED char *first = xstrndup(text, size);
+        int rc = set_table(options, option, first, reterr_why);
+        if (rc != 0) {
+            return rc;
+        }
+    }
+    return set_table(options, option, text, reterr_why);
+}
+
 int cau_option_set_text(struct cau_options *options, const struct cau_option *option,
                         const char *text, char **reterr_why)
 {
@@ -370,7 +384,7 @@ int cau_option_set_text(struct cau_options *options, const struct cau_option *op
         return set_list(options, option, text, reterr_why);
     }
     if (option->type == CAU_OPTION_TABLES) {
-        return set_table(options, option, text, reterr_why);
+        return set_table_list(options, option, text, reterr_why);
     }
     const char *word = text + (*text == '$'); /* PowerShell's $true and $false */
     if (truth && (strcasecmp(word, "true") == 0 || strcasecmp(word, "false") == 0)) {

@@ -112,6 +112,25 @@ int cau_table_read(struct cau_table *ret, const char *text, const char **reterr_
     return r;
 }
 
+const char *cau_table_split(const char *text, size_t *ret_size)
+{
+    char quote = '\0';
+    for (const char *at = text; starts_with(skip_blanks(text), "@{") && *at != '\0'; at++) {
+        if (*at == quote) {
+            quote = '\0';
+        } else if (quote == '\0' && (*at == '\'' || *at == '"')) {
+            quote = *at;
+        } else if (quote == '\0' && *at == '}') {
+            const char *comma = skip_blanks(at + 1);
+            if (*comma == ',' && starts_with(skip_blanks(comma + 1), "@{")) {
+                *ret_size = (size_t)(at + 1 - text);
+                return comma + 1;
+            }
+        }
+    }
+    return NULL;
+}
+
 /* ---- lists ------------------------------------------------------------------------------- */
 
 void cau_tables_free(struct cau_table *tables, size_t count)

@@ -25,6 +25,10 @@ void cau_table_done(struct cau_table *table);
 /* Reads one table. Returns 0, or -EINVAL with a static sentence. */
 int cau_table_read(struct cau_table *ret, const char *text, const char **reterr_why);
 
+/* Returns where the second table starts in PowerShell's list "@{A=1}, @{B=2}", or NULL if the text
+ * is one table. Then `ret_size` is the length of the first one. */
+const char *cau_table_split(const char *text, size_t *ret_size);
+
 /* Lists of tables. */
 void cau_tables_free(struct cau_table *tables, size_t count);
 struct cau_table *cau_tables_copy(const struct cau_table *tables, size_t count);

@@ -105,8 +105,8 @@ int run_command_main(const struct run_command *command, int argc, char **argv);
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
               struct real_answer *ret_answer);
 
-/* Applies --cluster-name, and gives the nodes in the options the cluster's spelling. Returns 0, or
- * an exit code after a message. */
+/* Applies --cluster-name, and gives the nodes and plug-ins in the options the names that they have
+ * in this cluster. Returns 0, or an exit code after a message. */
 int run_check_name(const struct run_request *request, const struct real_answer *answer);
 
 /* Replaces `answer` with a new snapshot, or leaves it as it is if no node replies. run_refresh then

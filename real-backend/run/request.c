@@ -20,6 +20,7 @@
 #include <pwd.h>
 #include <signal.h>
 #include <stddef.h>
+#include <strings.h>
 #include <sys/random.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -117,7 +118,7 @@ static const struct {
     {"--stop-on-plugin-failure", NULL, "skip a node's other plug-ins once one has failed",
      RUN_SCAN},
     {"--credential", "USER[:KEYFILE]", "the account to log in with [yours]", RUN_ANY},
-    {"--cluster-name", "NAME", "refuse a cluster that has another name", RUN_ANY},
+    {"--cluster-name", "NAME", CAU_CLUSTER_NAME_HELP, RUN_ANY},
 };
 
 void run_say(const struct run_request *request, const char *format, ...)
@@ -218,6 +219,13 @@ static int take_word(void *into, const char *word)
     return 0;
 }
 
+static bool lacks_cluster(const void *into)
+{
+    const struct run_request *request = into;
+    return request->cluster == NULL && request->plan.dir == NULL &&
+           (request->command->words == 0 || request->word != NULL);
+}
+
 static int start(void *into);
 static void print_flags(const struct cau_command *command);
 
@@ -233,6 +241,7 @@ static struct cau_command flags_of(const struct run_command *command)
                                 .word = take_word,
                                 .option = add_setting,
                                 .allowed = allowed,
+                                .lacks_cluster = lacks_cluster,
                                 .run = start};
 }
 
@@ -634,6 +643,53 @@ static int fail_to_reach(const struct run_request *request, char *why, int code)
     return run_say_why(request, why, code);
 }
 
+/* Returns what to do about an argument of Microsoft's plug-ins that has no counterpart, or NULL. */
+static const char *argument_remedy(const struct cau_pair *argument)
+{
+    if (strcasecmp(argument->name, "QueryString") == 0 ||
+        strcasecmp(argument->name, "IncludeRecommendedUpdates") == 0) {
+        return "only Windows Update knows it; remove it to install all updates, or select packages "
+               "with Query and Exclude";
+    }
+    if (strcasecmp(argument->name, "RequireSmbEncryption") == 0) {
+        return "the plug-in reads a directory; remove it, and mount the share with encryption";
+    }
+    if (strcasecmp(argument->name, "HotfixRootFolderPath") == 0 && *argument->value == '\\') {
+        return "must be a directory, not a UNC path; mount the share on every node, and give the "
+               "mount point";
+    }
+    return NULL;
+}
+
+/* Replaces the names of Microsoft's two plug-ins with those of their counterparts. */
+static int translate_plugins(const struct run_request *request, const struct real_answer *answer)
+{
+    const struct cau_options *options = &request->options;
+    for (uint32_t i = 0; i < options->plugin_name_count; i++) {
+        char **name = &options->plugin_names[i];
+        const char *counterpart = strcasecmp(*name, "Microsoft.WindowsUpdatePlugin") == 0
+                                      ? wire_usual_plugin(&answer->look.node)
+                                  : strcasecmp(*name, "Microsoft.HotfixPlugin") == 0 ? "hotfix"
+                                                                                     : NULL;
+        if (counterpart == NULL) {
+            continue;
+        }
+        uint32_t count =
+            i < options->plugin_argument_count ? options->plugin_arguments[i].count : 0;
+        for (uint32_t k = 0; k < count; k++) {
+            const struct cau_pair *argument = &options->plugin_arguments[i].pairs[k];
+            const char *remedy = argument_remedy(argument);
+            if (remedy != NULL) {
+                run_say(request, "%s: %s: %s", *name, argument->name, remedy);
+                return CAU_EXIT_USAGE;
+            }
+        }
+        run_say(request, "note: %s: using its counterpart, the plug-in %s", *name, counterpart);
+        cau_replace(name, xstrdup(counterpart));
+    }
+    return 0;
+}
+
 int run_check_name(const struct run_request *request, const struct real_answer *answer)
 {
     const char *asked = request->options.cluster_name, *name = capture_name(answer);
@@ -642,7 +698,7 @@ int run_check_name(const struct run_request *request, const struct real_answer *
         return CAU_EXIT_USAGE;
     }
     capture_fit_case(&answer->snapshot, &request->options);
-    return 0;
+    return translate_plugins(request, answer);
 }
 
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,

@@ -212,9 +212,40 @@ static void role_owners(struct check *check)
 static void ask_plugins(struct check *check)
 {
     const struct cau_options *options = &check->request->options;
-    check_ask(check, "plugins/self", "");
+    if (!check->quick) {
+        check_ask(check, "plugins/self", "");
+    }
     for (uint32_t i = 0; i < options->plugin_name_count; i++) {
         check_ask(check, "plugins", options->plugin_names[i]);
+    }
+}
+
+static bool all_nodes_report(const struct check *check, const struct wire_pair *note)
+{
+    EACH_NODE(i)
+    {
+        if (check_heard(check, i) &&
+            !run_pairs_have(&check->told[i].notes, note->name, note->value)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* One node that lacks a plug-in must not keep the others from being updated. */
+static void plugins_usable(struct check *check)
+{
+    bool reports = !check->quick;
+    EACH_NODE(i)
+    {
+        const struct run_pairs *notes = &check->told[i].notes;
+        for (uint32_t k = 0; check_heard(check, i) && k < notes->count; k++) {
+            reports |= streq(notes->list[k].name, check->rule->name) &&
+                       all_nodes_report(check, &notes->list[k]);
+        }
+    }
+    if (reports) {
+        check_said(check);
     }
 }
 
@@ -341,8 +372,10 @@ const struct check_rule check_rules[] = {
     {"role-enabled", CHECK_WARNING | CHECK_WITH_ROLE | CHECK_OFFLINE, NULL, role_enabled,
      "caucus role enable CLUSTER"},
     /* The plug-ins that the options name can be used on every node, and nothing, such as
-     * fapolicyd, keeps the helper from starting the built-in ones. */
-    {"plugins", CHECK_ERROR, ask_plugins, check_said, "caucus plugin register CLUSTER FILE"},
+     * fapolicyd, keeps the helper from starting the built-in ones. A run is refused if none of its
+     * nodes can use a plug-in; if only some cannot, these fail. */
+    {"plugins", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES, ask_plugins, plugins_usable,
+     "caucus plugin register CLUSTER FILE"},
     /* All nodes have identical plug-in files. */
     {"same-plugins", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_plugin_files,
      check_same_files, NULL},

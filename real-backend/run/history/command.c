@@ -76,7 +76,7 @@ static const struct cau_flag flag_list[] = {
      ANY, AT(reach.clusterless)},
     {"--credential", "USER[:KEYFILE]", "the account to log in with [yours]", CAU_FLAG_TEXT, ANY,
      AT(reach.options.credential)},
-    {"--cluster-name", "NAME", "refuse a cluster that has another name", CAU_FLAG_TEXT, ANY,
+    {"--cluster-name", "NAME", CAU_CLUSTER_NAME_HELP, CAU_FLAG_TEXT, ANY,
      AT(reach.options.cluster_name)},
 };
 

@@ -124,8 +124,9 @@ static int capture(struct plan *plan, struct strv *argv, cJSON **ret_answer)
     char *why = NULL;
     sim_progress_say(&plan->progress, NULL);
     STRV messages = messages_of(&reply);
-    for (uint32_t i = 0; plan->is_file && i < messages.count; i++) {
-        if (starts_with(messages.list[i], "assumed: ")) {
+    for (uint32_t i = 0; i < messages.count; i++) {
+        if ((plan->is_file && starts_with(messages.list[i], "assumed: ")) ||
+            starts_with(messages.list[i], "note: Microsoft.")) {
             cau_say(PLAN_COMMAND, "%s", messages.list[i]);
         }
     }
