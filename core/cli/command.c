@@ -1,5 +1,6 @@
 #include "core/cli/command.h"
 
+#include "core/cli/help.h"
 #include "core/cli/wrap.h"
 #include "core/util/strv.h"
 
@@ -7,7 +8,36 @@
 
 bool cau_is_help(const char *arg)
 {
-    return streq(arg, "--help") || streq(arg, "-h");
+    return streq(arg, "--help") || streq(arg, "-h") || streq(arg, "--help-all");
+}
+
+static const struct {
+    const char *command, *purpose, *arguments;
+} examples[] = {
+#define EXAMPLE(command, purpose, arguments) {command, purpose, arguments},
+#include "core/cli/examples.def"
+};
+
+void cau_print_examples(FILE *file, const char *command)
+{
+    const char *title = "\nExamples:\n";
+    for (size_t i = 0; i < ARRAY_SIZE(examples); i++) {
+        if (streq(examples[i].command, command)) {
+            fprintf(file, "%s  # %s\n", title, examples[i].purpose);
+            fprintf(cau_unwrapped(file), "  $ caucus %s\n", examples[i].arguments);
+            title = "";
+        }
+    }
+}
+
+/* Returns the length of the first paragraph, together with a list that directly follows it. */
+static size_t summary_size(const char *about)
+{
+    const char *end = strstr(about, "\n\n");
+    if (end != NULL && end[2 + strcspn(end + 2, "\t\n")] == '\t') {
+        end = strstr(end + 2, "\n\n");
+    }
+    return end != NULL ? (size_t)(end - about) : strlen(about);
 }
 
 static void print_text(FILE *file, const char *text)
@@ -27,19 +57,30 @@ static void print_text(FILE *file, const char *text)
     }
 }
 
-void cau_command_help(FILE *file, const struct cau_command *command)
+/* The whole help keeps the description together, as a manual page needs it. */
+static void print_help(FILE *file, const struct cau_command *command, bool whole)
 {
+    CAU_OWNED char *summary =
+        xstrndup(command->about, whole ? strlen(command->about) : summary_size(command->about));
+    const char *details = command->about + strlen(summary);
     const char *usage = command->usage, *line;
     size_t size;
     while (next_line(&usage, &line, &size)) {
         fprintf(file, "%-6s %-6s %.*s\n", line == command->usage ? "usage:" : "",
                 *line != ' ' ? "caucus" : "", (int)size, line);
     }
-    print_text(file, command->about);
+    print_text(file, summary);
+    cau_print_examples(file, command->name);
     if (command->print_flags != NULL) {
         command->print_flags(command);
     } else {
         cau_flags_help(file, command);
+    }
+    if (whole && command->print_more != NULL) {
+        command->print_more();
+    }
+    if (*details != '\0') {
+        print_text(file, details + strspn(details, "\n"));
     }
     if (command->notes != NULL) {
         print_text(file, command->notes);
@@ -47,15 +88,26 @@ void cau_command_help(FILE *file, const struct cau_command *command)
     if (command->exit_codes != NULL) {
         CAU_OWNED char *text = xasprintf("Exit code: %s", command->exit_codes);
         print_text(file, text);
+    } else if (command->has_run_exit_codes) {
+        fputc('\n', file);
+        cau_help_exit_codes(file);
     }
+}
+
+void cau_command_help(FILE *file, const struct cau_command *command)
+{
+    print_help(file, command, false);
 }
 
 int cau_command_run(const struct cau_command *command, void *request, char **args)
 {
     int code = cau_flags_read(command, request, args);
     if (code == CAU_FLAGS_HELP) {
+        while (!cau_is_help(*args)) {
+            args++;
+        }
         cau_wrap_stream(&stdout);
-        cau_command_help(stdout, command);
+        print_help(stdout, command, streq(*args, "--help-all"));
         return 0;
     }
     return code != 0 ? code : command->run(request);

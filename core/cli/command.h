@@ -19,7 +19,7 @@
  *
  * Help texts are wrapped when they are printed, so a newline is only needed to end a paragraph or
  * a list item. A line of the form "TERM\tTEXT" is printed as an item of a list, such as that of
- * the subcommands. */
+ * the subcommands. A command's examples are in examples.def. */
 #ifndef CAU_COMMAND_H
 #define CAU_COMMAND_H
 
@@ -31,11 +31,13 @@
 struct cau_command {
     const char *name;  /* "policy validate"; messages start with its first word */
     const char *usage; /* what follows "caucus ", one form per line; a blank continues a form */
-    const char *about; /* printed before the flags */
+    const char *about; /* its first paragraph is printed before the flags, the rest after them */
     const char *notes; /* printed after the flags; may be NULL */
-    const char *exit_codes; /* what follows "Exit code: "; may be NULL */
+    const char *exit_codes;  /* what follows "Exit code: "; may be NULL */
+    bool has_run_exit_codes; /* without `exit_codes`: those of a run are listed */
     /* Prints more than the list of flags, for which it calls cau_flags_help; may be NULL. */
     void (*print_flags)(const struct cau_command *command);
+    void (*print_more)(void); /* what only --help-all prints after the flags; may be NULL */
 
     const struct cau_flag *list;
     size_t count;
@@ -59,7 +61,7 @@ int cau_command_run(const struct cau_command *command, void *request, char **arg
 
 void cau_command_help(FILE *file, const struct cau_command *command);
 
-/* Is it --help or -h? `arg` may be NULL. */
+/* Is it --help, -h or --help-all? `arg` may be NULL. */
 bool cau_is_help(const char *arg);
 
 #define CAU_CLUSTER_NAME_HELP                                                                      \

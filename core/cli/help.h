@@ -7,6 +7,9 @@
 /* `caucus help options`: every option of a run, by topic. */
 void cau_help_options(FILE *file);
 
+/* Prints the rows of examples.def that belong to this command, if any. */
+void cau_print_examples(FILE *file, const char *command);
+
 struct cau_option;
 
 /* `caucus policy explain --format json`: an object for one option, or an array of all if NULL. */

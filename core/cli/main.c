@@ -64,32 +64,79 @@ static const char *meant_by(const char *name)
     return ret;
 }
 
+/* Each question leads to one command. A row without a command is a title. */
+static const struct {
+    const char *text, *command, *arguments;
+} questions[] = {
+    {.text = "Simulate a run"},
+    {"How do I describe my cluster?", "scenario", "new"},
+    {"What if this node or site fails?", "simulate", "SCENARIO --fault ..."},
+    {"How long, and how often does it fail?", "forecast", "SCENARIO"},
+    {"What is the worst that a fault can do?", "verify", "SCENARIO"},
+    {"Which value of one option is best?", "forecast", "SCENARIO --vary ..."},
+    {"Which options are faster, yet as safe?", "tune", "SCENARIO"},
+    {.text = "Update a real cluster"},
+    {"Is the cluster ready?", "check", "CLUSTER"},
+    {"What would a run change and risk?", "plan", "CLUSTER --out DIR"},
+    {"How do I carry out that plan?", "run", "--plan DIR"},
+    {"How far is the run?", "status", "CLUSTER"},
+    {"How do I undo a bad update?", "rollback", "CLUSTER"},
+};
+
+static bool answers_question(const char *command)
+{
+    for (size_t i = 0; i < ARRAY_SIZE(questions); i++) {
+        if (streq(questions[i].command, command)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void help(FILE *file)
 {
+    CAU_TEXT(others);
     fputs("usage: caucus COMMAND [ARGUMENT]...\n\n"
-          "Cluster-Aware Updating for Linux failover clusters.\n\n"
-          "Try it     caucus plan shop --out demo        an example; open demo/index.html\n"
-          "Plan       caucus plan root@node1 --out DIR   changes nothing\n"
-          "Run        caucus run --plan DIR              does exactly what was planned\n"
-          "Watch      caucus status root@node1\n"
-          "Go back    caucus rollback root@node1         after a bad update\n",
+          "Cluster-Aware Updating for Linux failover clusters. A run updates all nodes.\n"
+          "Try `caucus plan shop --out demo`, and open demo/index.html.\n",
           file);
+    for (size_t i = 0; i < ARRAY_SIZE(questions); i++) {
+        if (questions[i].command == NULL) {
+            fprintf(file, "\n%s:\n", questions[i].text);
+        } else {
+            fprintf(file, "  %-38s  caucus %s %s\n", questions[i].text, questions[i].command,
+                    questions[i].arguments);
+        }
+    }
+    for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
+        if (commands[i].name != NULL && !answers_question(commands[i].name)) {
+            cau_text_item(&others, ", ", "%s", commands[i].name);
+        }
+    }
+    fputs("\nSCENARIO is a file that describes a cluster, or an example such as shop.json.\n"
+          "CLUSTER is any of its nodes, such as root@node1, or `testbed`.\n\nOther commands: ",
+          file);
+    cau_wrap(file, others.data, 2, strlen("Other commands: "));
+    fputs("More help: `caucus help COMMAND`, `caucus help commands`, `caucus help options`,\n"
+          "  `caucus help exit-codes`, `caucus --version`\n",
+          file);
+}
+
+static void list_commands(FILE *file)
+{
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
         if (commands[i].name == NULL) {
-            fprintf(file, "\n%s:\n", commands[i].what);
+            fprintf(file, "%s%s:\n", i > 0 ? "\n" : "", commands[i].what);
         } else {
-            fprintf(file, "  caucus %s\n        %s\n", commands[i].usage, commands[i].what);
+            fprintf(file, "  caucus %s\n      %s\n", commands[i].usage, commands[i].what);
         }
     }
     fputc('\n', file);
     cau_wrap(file,
-             "CLUSTER is any of its nodes, such as root@node1, or `testbed`. A run is one update "
-             "of all nodes. A scenario is a file that describes a simulated cluster. A policy is "
-             "the set of options of a run, and a profile is a file that contains one.",
+             "A run is one update of all nodes. A policy is the set of options of a run, and a "
+             "profile is a file that contains one. `caucus COMMAND --help` describes a command; "
+             "--help-all adds what is rarely needed.",
              0, 0);
-    fputs("\nMore help: `caucus help COMMAND`, `caucus help options`, `caucus help exit-codes`.\n"
-          "`caucus --version` prints the version.\n",
-          file);
 }
 
 /* Replaces this process by the program beside it. */
@@ -129,6 +176,13 @@ static int explain_options(void *arguments)
     return 0;
 }
 
+static void print_older_forms(void)
+{
+    puts("\nOlder forms, which `caucus forecast --require` replaces:\n"
+         "  caucus policy validate [PROFILE] --on SCENARIO [--require 'P(EVENT)<X']...\n"
+         "  caucus policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X'");
+}
+
 static int policy(char **argv)
 {
     static const struct cau_flag flags[] = {
@@ -139,31 +193,29 @@ static int policy(char **argv)
     static const struct cau_command command = {
         .name = "policy",
         .usage = "policy explain [OPTION] [--format text|json]\n"
-                 "policy set FILE NAME=VALUE...\n"
-                 "policy validate [PROFILE] --on SCENARIO [--require 'P(EVENT)<X']...\n"
-                 "policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X'",
+                 "policy set FILE NAME=VALUE...",
         .about =
             "explain\tDescribes one option of a run, or all of them: its values, its default and "
             "its effect.\n"
             "set\tChanges options in a profile, or creates the profile. A profile is a file of "
-            "options for `caucus run --profile`.\n"
-            "validate\tSimulates many runs and estimates the probability of each kind of failure.\n"
-            "rare\tDoes the same for failures as rare as one run in ten thousand.",
-        .notes = "For details, see `caucus policy COMMAND --help`.\n\nExample: caucus policy "
-                 "explain max_failed_nodes",
+            "options for `caucus run --profile`.",
+        .notes = "For details, see `caucus policy set --help`.",
+        .print_more = print_older_forms,
         CAU_FLAGS(flags),
         .run = explain_options,
     };
     if (streq(argv[1], "set") || streq(argv[1], "validate") || streq(argv[1], "rare")) {
         return become("caucus-sim", argv);
     }
-    if (argv[1] == NULL || cau_is_help(argv[1]) || cau_is_help(argv[2])) {
-        cau_wrap_stream(&stdout);
-        cau_command_help(argv[1] == NULL ? stderr : stdout, &command);
-        return argv[1] == NULL ? CAU_EXIT_USAGE : 0;
+    if (argv[1] == NULL) {
+        cau_command_help(stderr, &command);
+        return CAU_EXIT_USAGE;
+    }
+    if (cau_is_help(argv[1]) || cau_is_help(argv[2])) {
+        return cau_command_run(&command, NULL, argv + 1);
     }
     if (!streq(argv[1], "explain")) {
-        return cau_usage_error("policy", "%s: must be explain, set, validate or rare", argv[1]);
+        return cau_usage_error("policy", "%s: must be explain or set", argv[1]);
     }
     bool named = argv[2] != NULL && !starts_with(argv[2], "--format"); /* it may look like a flag */
     return cau_command_run(&command, &(struct explain){.name = named ? argv[2] : NULL},
@@ -226,11 +278,10 @@ static int print_manual(void *request)
 
 static int man(char **argv)
 {
-    static const struct cau_command command = {
-        .name = "man",
-        .usage = "man",
-        .about = "Prints the manual page in roff format. To read it: `caucus man | man -l -`",
-        .run = print_manual};
+    static const struct cau_command command = {.name = "man",
+                                               .usage = "man",
+                                               .about = "Prints the manual page in roff format.",
+                                               .run = print_manual};
     return cau_command_run(&command, NULL, argv + 1);
 }
 
@@ -364,6 +415,10 @@ static int dispatch(char **argv)
 static int help_on(char **words)
 {
     cau_wrap_stream(&stdout);
+    if (streq(words[0], "commands")) {
+        list_commands(stdout);
+        return 0;
+    }
     if (streq(words[0], "options")) {
         cau_help_options(stdout);
         return 0;

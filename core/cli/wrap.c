@@ -20,10 +20,10 @@ uint32_t cau_columns_n(const char *text, size_t size)
 }
 
 /* The size of the first word. "5 %" is one word. So is a command, which is either in backquotes or
- * the rest of an example or a remedy. */
+ * the rest of a remedy. */
 static size_t word_size(const char *text)
 {
-    if (starts_with(text, "Example: caucus ") || starts_with(text, "fix it with: ")) {
+    if (starts_with(text, "fix it with: ")) {
         return strlen(text);
     }
     size_t size = 0;

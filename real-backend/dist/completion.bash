@@ -5,19 +5,18 @@
 _caucus_words() { # PROGRAM CURRENT PREVIOUS
     local command=${COMP_WORDS[1]} help subs
     if [[ $COMP_CWORD = 1 || ($COMP_CWORD = 2 && $command = help) ]]; then
-        help=$("$1" --help)
-        sed -n 's/^  caucus \([a-z-]*\).*/\1/p' <<<"$help"
+        "$1" help commands | sed -n 's/^  caucus \([a-z-]*\).*/\1/p'
         if [[ $COMP_CWORD = 1 ]]; then
             echo help --help --version
         else
-            grep -oE 'caucus help [a-z-]+' <<<"$help" | cut -d ' ' -f 3
+            "$1" --help | grep -oE 'caucus help [a-z-]+' | cut -d ' ' -f 3
         fi
         return
     fi
-    [[ $command =~ ^[a-z-]+$ ]] && help=$("$1" "$command" --help) || return
+    [[ $command =~ ^[a-z-]+$ ]] && help=$("$1" "$command" --help-all) || return
     subs=$(sed -n "s/^\(usage:\)\? \+caucus $command \([a-z][a-z|-]*\).*/\2/p" <<<"$help" | tr '|' '\n')
     if [[ $COMP_CWORD -gt 2 ]] && grep -qxF -e "${COMP_WORDS[2]}" <<<"$subs"; then
-        help=$("$1" "$command" "${COMP_WORDS[2]}" --help)
+        help=$("$1" "$command" "${COMP_WORDS[2]}" --help-all)
     fi
     if [[ $2 = -* ]]; then
         [[ $help != *'Options of a run'* ]] || help+=$'\n'$("$1" help options)

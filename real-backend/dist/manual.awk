@@ -36,6 +36,10 @@ current == "SYNOPSIS" {
 /^$/ { block = ""; next }
 sub(/^Exit( codes?)?: /, "") { section("EXIT STATUS"); block = "text" }
 sub(/^Environment: /, "") { section("ENVIRONMENT"); block = "text" }
+/^Examples:$/ { section("EXAMPLES"); next }
+sub(/^  # /, "") { print ".TP\n" roff($0); next }
+sub(/^  [$] /, "") { print "\\fB" roff($0) "\\fR"; next }
+current == "EXAMPLES" && !/:$/ { section("NOTES") }
 block == "" && /^[A-Z][^.]*:$/ {
     section("OPTIONS")
     if ($0 != "Options:") print ".SS " roff(substr($0, 1, length($0) - 1))

@@ -1,5 +1,5 @@
 #!/bin/sh
-# manual.sh CAUCUS DIR - writes the manual pages into DIR: caucus(1), and one for each command from its --help.
+# manual.sh CAUCUS DIR - writes the manual pages into DIR: caucus(1), and one for each command from its --help-all.
 set -eu
 caucus=$1 into=$2
 version=$("$caucus" --version)
@@ -11,12 +11,12 @@ page() { # NAME SUMMARY HELP SEE-ALSO
         -f "$(dirname "$0")/manual.awk" >"$into/$1.1"
 }
 
-"$caucus" --help | awk '/^  caucus / { name = $2; getline; print name, $0 }' | while read -r command summary; do
-    help=$("$caucus" "$command" --help 2>/dev/null) || continue # its program is left out of this build
+"$caucus" help commands | awk '/^  caucus / { name = $2; getline; print name, $0 }' | while read -r command summary; do
+    help=$("$caucus" "$command" --help-all 2>/dev/null) || continue # its program is left out of this build
     also=caucus
     # A subcommand gets a page if its help says more than the command's.
     for sub in $(printf '%s\n' "$help" | sed -n "s/^\(usage:\)\? \+caucus $command \([a-z][a-z-]*\).*/\2/p" | sort -u); do
-        more=$("$caucus" "$command" "$sub" --help 2>/dev/null) || continue
+        more=$("$caucus" "$command" "$sub" --help-all 2>/dev/null) || continue
         if printf '%s\n' "$more" | sed 1d | grep -qvxF -e "$help"; then
             page "caucus-$command-$sub" "a subcommand of caucus $command" "$more" "caucus caucus-$command"
             also="$also caucus-$command-$sub"

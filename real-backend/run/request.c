@@ -1,7 +1,6 @@
 /* Command lines: see command.h. */
 #include "core/cli/calendar.h"
 #include "core/cli/command.h"
-#include "core/cli/help.h"
 #include "core/cli/options_notes.h"
 #include "core/cli/options_unused.h"
 #include "core/cli/wrap.h"
@@ -226,6 +225,13 @@ static bool lacks_cluster(const void *into)
            (request->command->words == 0 || request->word != NULL);
 }
 
+#define RUN_SETS (CAU_SET_RUN | CAU_SET_SUSPEND | CAU_SET_RESUME)
+
+static void print_run_options(void)
+{
+    cau_options_help_more(stdout, RUN_SETS);
+}
+
 static int start(void *into);
 static void print_flags(const struct cau_command *command);
 
@@ -235,7 +241,10 @@ static struct cau_command flags_of(const struct run_command *command)
                                 .usage = command->usage,
                                 .about = command->what,
                                 .exit_codes = command->exit_codes,
+                                .has_run_exit_codes = true,
                                 .print_flags = print_flags,
+                                .print_more =
+                                    streq(command->name, "run") ? print_run_options : NULL,
                                 CAU_FLAGS(flags),
                                 .which = command->which,
                                 .word = take_word,
@@ -565,7 +574,7 @@ static void print_flags(const struct cau_command *command)
              "describes how to reach the nodes (its name must contain a / or end in .json); or "
              "`local`, if this machine is a node; or `testbed`.",
              0, 0);
-    unsigned sets = command->which == RUN_RUN       ? CAU_SET_RUN | CAU_SET_SUSPEND | CAU_SET_RESUME
+    unsigned sets = command->which == RUN_RUN       ? RUN_SETS
                     : command->which == RUN_RECOVER ? CAU_SET_RECOVER
                                                     : 0;
     if (sets != 0) {
@@ -573,14 +582,16 @@ static void print_flags(const struct cau_command *command)
     }
     help_on_others(command, false);
     cau_flags_help(stdout, command);
-    if (sets != 0) {
+    if (command->which == RUN_RUN) {
+        putchar('\n');
+        cau_wrap(stdout,
+                 "There are more options of a run, for maintenance windows, health checks, "
+                 "plug-ins, timeouts and access; `caucus help options` describes all of them.",
+                 0, 0);
+    } else if (sets != 0) {
         cau_options_help_more(stdout, sets);
     } else {
         help_on_others(command, true); /* for the others they are in the option table */
-    }
-    if (command->exit_codes == NULL) {
-        putchar('\n');
-        cau_help_exit_codes(stdout);
     }
 }
 

@@ -1,5 +1,6 @@
 /* caucus-testbed: what the front runs for `caucus testbed`. */
 #include "core/cli/command.h"
+#include "core/cli/help.h"
 #include "core/cli/wrap.h"
 #include "real-backend/testbed/testbed.h"
 #include "real-backend/testbed/up.h"
@@ -26,8 +27,8 @@ static const struct subcommand {
      "inject a fault; without arguments, list the kinds of fault"},
     {"heal", tb_cmd_heal, 0, 1, "heal [NODE]", "end the faults on one node, or all faults"},
     {"order", tb_cmd_order, 1, ANY, "order WORD...",
-     "control power and network directly: kill NODE, on NODE, off NODE, reset NODE, hang NODE,\n"
-     "        wake NODE, cut NODE, join NODE, split SITES, unsplit, fence NODE reboot, ..."},
+     "control power and network directly: kill NODE, on NODE, off NODE, reset NODE, hang NODE, "
+     "wake NODE, cut NODE, join NODE, split SITES, unsplit, fence NODE reboot, ..."},
     {"run", tb_cmd_run, 0, -1, "run SCENARIO [--out DIR]",
      "run a scenario on real nodes, and compare the result with its expectations"},
     {"connect", tb_cmd_connect, 0, ANY, "connect [--state DIRECTORY] NODE",
@@ -38,20 +39,24 @@ static const struct subcommand {
 static int help(FILE *file, int code)
 {
     fputs("usage: caucus testbed COMMAND [ARGUMENT]...\n\n"
-          "Runs a cluster of real Pacemaker and Corosync nodes on this machine.\n\n",
+          "Runs a cluster of real Pacemaker and Corosync nodes on this machine.\n",
           file);
+    cau_print_examples(file, "testbed");
+    fputs("\nCommands:\n", file);
     for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
-        fprintf(file, "  caucus testbed %s\n        %s\n", commands[i].usage, commands[i].what);
+        fprintf(file, "  caucus testbed %s\n        ", commands[i].usage);
+        cau_wrap(file, commands[i].what, 8, 8);
     }
     fputs("\nEnvironment:\n"
-          "  CAUCUS_TESTBED           the state directory, which must be new or empty for `up`;\n"
-          "                           by default `up` creates one, and the other commands find it\n"
+          "  CAUCUS_TESTBED           the state directory, which must be new or empty for\n"
+          "                           `up`; by default `up` creates one, and the other\n"
+          "                           commands find it\n"
           "  CAUCUS_TESTBED_OWNER     the default for `up --owner`\n"
           "  CAUCUS_TESTBED_SUITE     the default for `up --suite`\n"
           "  CAUCUS_TESTBED_PACKAGES  the default for `--packages`\n"
           "  CAUCUS_TESTBED_MIRROR    the Debian mirror from which the base image is built\n\n"
-          "Exit code: 0 success; 1 failure; 64 usage error; 65 the testbed does not support the\n"
-          "scenario; 77 this machine cannot run a testbed.\n",
+          "Exit code: 0 success; 1 failure; 64 usage error; 65 the testbed does not\n"
+          "support the scenario; 77 this machine cannot run a testbed.\n",
           file);
     return code;
 }
@@ -63,8 +68,8 @@ static int run(const struct subcommand *command, int argc, char **argv)
         return command->run(argc, argv);
     }
     cau_wrap_stream(&stdout);
-    fprintf(asked ? stdout : stderr, "usage: caucus testbed %s\n        %s\n", command->usage,
-            command->what);
+    fprintf(asked ? stdout : stderr, "usage: caucus testbed %s\n        ", command->usage);
+    cau_wrap(asked ? stdout : stderr, command->what, 8, 8);
     return asked ? 0 : CAU_EXIT_USAGE;
 }
 

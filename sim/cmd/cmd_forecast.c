@@ -164,8 +164,7 @@ static const struct cau_command command = {
              "one.\n\n" QUESTION_CLUSTER_HELP,
     CAU_FLAGS(flag_list),
     .print_flags = required_help,
-    .notes =
-        QUESTION_OPTIONS_HELP "\n\nExample: caucus forecast shop.json --vary max_failed_nodes=0..2",
+    .notes = QUESTION_OPTIONS_HELP,
     .exit_codes = "0 all requirements pass (with --vary: in the recommended row); 1 a requirement "
                   "fails or is inconclusive; 64 usage error; 65 invalid scenario, profile or "
                   "directory; 69 cluster unreachable; 70 internal error.",

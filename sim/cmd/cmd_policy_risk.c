@@ -386,8 +386,7 @@ int sim_cmd_policy_risk(char **argv)
         .which = rare ? RARE : VALIDATE,
         .print_flags = required_help,
         .notes = QUESTION_OPTIONS_HELP
-        " They override those in PROFILE, which override those in the scenario.\n\nExample: caucus "
-        "policy validate --on a-bad-night --require 'P(failed)<5%'",
+        " They override those in PROFILE, which override those in the scenario.",
         .exit_codes = "0 all requirements pass; 1 a requirement fails or is inconclusive; 64 usage "
                       "error; 65 invalid scenario or profile; 70 internal error.",
         .word = take_profile,

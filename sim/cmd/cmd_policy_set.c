@@ -23,8 +23,7 @@ static const struct cau_command command = {
         "earlier ones.\n\nFILE is replaced atomically and keeps its comments. Its new contents are "
         "printed. If FILE "
         "is -, the profile is read from standard input and only printed. A new file is readable "
-        "only by its owner, because the arguments of plug-ins may contain secrets.\n\nExample: "
-        "caucus policy set night.json max_failed_nodes=1 stop_after=4h",
+        "only by its owner, because the arguments of plug-ins may contain secrets.",
     .exit_codes = "0 success; 64 usage error; 65 invalid file or value.",
 };
 

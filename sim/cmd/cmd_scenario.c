@@ -340,7 +340,6 @@ int sim_cmd_scenario(char **argv)
                  "schema\tPrints the JSON Schema of scenario files.\n"
                  "test\tSimulates scenarios and compares each outcome with the key `expect` in the "
                  "file. Both engines are used unless --engine selects one.",
-        .notes = "Example: caucus scenario new --nodes 12 --sites 2 --witness >mine.json",
         CAU_FLAGS(flags),
         .which = cau_is_help(argv[1])      ? TEST | CHECK | LIST | NEW
                  : streq(argv[1], "list")  ? LIST

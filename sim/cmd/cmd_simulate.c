@@ -1,6 +1,5 @@
 /* caucus simulate: one scenario, one run, one run directory. */
 #include "core/caucus.h"
-#include "core/cli/help.h"
 #include "core/cli/options_notes.h"
 #include "core/cli/wrap.h"
 #include "core/driver/report/downtime.h"
@@ -51,9 +50,7 @@ static const struct cau_flag flag_list[] = {
     {"--seed", "N", "override the scenario's random seed",
      .given_offset = offsetof(struct question, seed_given),
      CAU_FLAG_NUMBER(question, seed, 0, UINT64_MAX)},
-    {"--run", "N",
-     "simulate run number N of that seed, as numbered by `caucus forecast` and `caucus policy "
-     "validate` [0]",
+    {"--run", "N", "simulate run number N of that seed, as numbered by `caucus forecast` [0]",
      CAU_FLAG_NUMBER(request, run, 0, UINT64_MAX)},
     SIM_OVER_FLAGS,
     {"--engine", "simgrid|heap",
@@ -90,11 +87,13 @@ static void print_flags(const struct cau_command *command)
 {
     cau_flags_help(stdout, command);
     print_fault_help();
+}
+
+static void print_run_options(void)
+{
     puts("\nThe options below change the policy of the scenario.");
     cau_options_help(stdout, CAU_SET_RUN, cau_option_find("force"));
     cau_options_help_more(stdout, CAU_SET_RUN);
-    putchar('\n');
-    cau_help_exit_codes(stdout);
 }
 
 /* ---- the run directory ---- */
@@ -474,9 +473,12 @@ static const struct cau_command command = {
     .about = "Simulates one run on the cluster that SCENARIO describes, and prints a summary. "
              "SCENARIO is a file, the name of an installed example, or - for standard input. No "
              "real cluster is contacted. If the last coordinator dies, the run is not over, and "
-             "the exit code is 5.\n\nExample: caucus simulate shop --out shop-run",
+             "the exit code is 5.",
     CAU_FLAGS(flag_list),
+    .notes = QUESTION_OPTIONS_HELP,
+    .has_run_exit_codes = true,
     .print_flags = print_flags,
+    .print_more = print_run_options,
     .option = sim_over_option,
     .run = execute,
 };

@@ -273,8 +273,8 @@ static const struct cau_command command = {
     .usage = "tune SCENARIO|CLUSTER [OPTION]...\ntune report DIR",
     .about =
         "Searches for the options that make runs fastest, without making them riskier. The result "
-        "is tested against the current policy in simulated runs that the search has not used. It "
-        "is recommended only if all of the following are true:\n\n"
+        "is tested against the current policy in simulated runs that the search has not used.\n\n"
+        "A policy is recommended only if all of the following are true:\n\n"
         "quorum\tQuorum is lost no more often. The time without a spare vote does not grow by "
         "significantly more than 20 %.\n"
         "services\tServices are down at most 10 % longer, and are not still down at the end "
@@ -293,8 +293,7 @@ static const struct cau_command command = {
         "\n\n`caucus tune report` draws the chart again from the files in DIR.",
     CAU_FLAGS(flag_list),
     .print_flags = required_help,
-    .notes = QUESTION_OPTIONS_HELP
-    " They override the profile and are not varied.\n\nExample: caucus tune shop.json --out tuned",
+    .notes = QUESTION_OPTIONS_HELP " They override the profile and are not varied.",
     .exit_codes = "0 a better policy is recommended; 1 none was found, and profile.json contains "
                   "the current policy; 64 usage error; 65 invalid scenario, profile or directory; "
                   "69 cluster unreachable; 70 internal error.",

@@ -8,10 +8,10 @@ if [ ! -e "$pages/caucus-run.1.gz" ] || [ ! -e "$pages/caucus-simulate.1.gz" ]; 
 fi
 
 flags() { grep -oE -e '--[a-z-]+' | sort -u; }
-for command in $("$CAUCUS" --help | sed -n 's/^  caucus \([a-z]*\).*/\1/p') policy-validate tune-report; do
+for command in $("$CAUCUS" help commands | sed -n 's/^  caucus \([a-z]*\).*/\1/p') policy-validate tune-report; do
     # shellcheck disable=SC2086 # a command and its subcommand
     want "the page of $command must have the flags of its help" \
-        [ "$("$CAUCUS" ${command/-/ } --help | flags)" = "$(zcat "$pages/caucus-$command.1.gz" | sed 's/\\-/-/g' | flags)" ]
+        [ "$("$CAUCUS" ${command/-/ } --help-all | flags)" = "$(zcat "$pages/caucus-$command.1.gz" | sed 's/\\-/-/g' | flags)" ]
 done
 
 . real-backend/dist/completion.bash
@@ -25,6 +25,8 @@ done <<'END'
 st:status stop
 help ex:exit-codes
 lock :release show take
+help co:commands compare continue
+run n1 --win:--window --window-probability
 run n1 --max-fa:--max-failed-nodes
 status n1 --max-fa:
 forecast a.json --max-fa:--max-failed-nodes

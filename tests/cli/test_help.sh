@@ -24,36 +24,54 @@ says() {
     want "$1: must say: $2" grep -q -e "$2" "$tmp/out"
 }
 
-ask 100 --help
+ask 80 --help
 cp "$tmp/out" "$tmp/help"
 says --help '^usage: caucus COMMAND'
-ask 100 help
+ask 80 help
 want "help: must be --help" cmp "$tmp/help" "$tmp/out"
-ask 100 -h
+ask 80 -h
 want "-h: must be --help" cmp "$tmp/help" "$tmp/out"
-sed -n 's/^  caucus \([a-z]*\).*/\1/p' "$tmp/help" >"$tmp/commands"
+want "--help: must fit on about one screen" [ "$(wc -l <"$tmp/help")" -le 28 ]
+ask 80 help commands
+sed -n 's/^  caucus \([a-z]*\).*/\1/p' "$tmp/out" >"$tmp/commands"
 need 6 commands "$(wc -l <"$tmp/commands")"
 while read -r command; do
     if [ "$command" = report ] && [ ! -x "$(dirname "$CAUCUS")/caucus-report" ]; then
         continue
     fi
-    ask 100 "$command" --help
+    ask 80 "$command" --help
     says "$command --help" "^usage: caucus $command"
+    want "--help: must name $command" grep -qw "$command" "$tmp/help"
+    want "$command --help: must begin with examples" \
+        [ "$(grep -m 1 -e '^Examples:' -e '^  --' "$tmp/out")" = Examples: ]
+    want "$command --help: must leave most options of a run to help options" [ "$(grep -c '^  --' "$tmp/out")" -le 30 ]
+    want "$command --help: must not offer the older commands" [ "$(grep -cE 'policy (validate|rare)' "$tmp/out")" = 0 ]
+    ask 80 "$command" --help-all
 done <"$tmp/commands"
-ask 100 scenario test --help
-ask 100 policy explain --help
-ask 100 policy set --help
-ask 100 policy validate --help
+
+# A command reads its arguments from left to right, so an unknown flag at the end shows that it has
+# accepted all others, and keeps it from starting. Two subcommands read theirs in another way.
+sed '1,/^ .*[*]\/$/d' core/cli/examples.def | tr -d '\n' | grep -o '"[^"]*")' | sed 's/^"//; s/")$//; s/ [|>].*//' |
+    grep -v -e '^policy set' -e '^campaign check' >"$tmp/examples"
+need 50 examples "$(wc -l <"$tmp/examples")"
+while read -r example; do
+    eval "ends 64 $example --unknown-flag"
+    want "the example '$example' is not accepted: $(cat "$tmp/err")" grep -q -e '--unknown-flag: no such option' "$tmp/err"
+done <"$tmp/examples"
+ask 80 scenario test --help
+ask 80 policy explain --help
+ask 80 policy set --help
+ask 80 policy validate --help
 ask 100 policy rare --help
-ask 100 campaign report --help
-ask 100 tune report --help
-for command in run recover "report list" "report show" "report export" "report keep"; do
+ask 80 campaign report --help
+ask 80 tune report --help
+for command in recover "report list" "report show" "report export" "report keep"; do
     # shellcheck disable=SC2086 # two words
-    ask 100 $command --help
+    ask 80 $command --help
     want "$command --help: must list --credential once" [ "$(grep -c '^  --credential' "$tmp/out")" -eq 1 ]
 done
 
-ask 100 --version
+ask 80 --version
 want "--version: one line, the name and the version" \
     grep -qx 'caucus [0-9]*\.[0-9]*\.[0-9]*' "$tmp/out"
 version=$(sed 's/caucus //' "$tmp/out")
@@ -67,7 +85,9 @@ awk '
 ' core/options.def >"$tmp/options"
 need 45 "options in the table" "$(wc -l <"$tmp/options")"
 
-ask 100 simulate --help
+ask 80 run --help-all
+cp "$tmp/out" "$tmp/run"
+ask 80 simulate --help-all
 cp "$tmp/out" "$tmp/simulate"
 ask 100 policy explain
 cp "$tmp/out" "$tmp/explained"
@@ -81,11 +101,12 @@ while read -r name cau sets; do
     flag=--$(echo "$name" | tr _ -)
     case $sets in
     *CAU_SET_RUN* | *CAU_SET_COMMON*)
-        want "simulate --help: must list $flag" grep -q -e "^  $flag\\( \\|$\\)" "$tmp/simulate"
+        want "simulate --help-all: must list $flag" grep -q -e "^  $flag\\( \\|$\\)" "$tmp/simulate"
+        want "run --help-all: must list $flag" grep -q -e "^  $flag\\( \\|$\\)" "$tmp/run"
         listed=$((listed + 1))
         ;;
     *)
-        want "simulate --help: must not list $flag, which it does not take" \
+        want "simulate --help-all: must not list $flag, which it does not take" \
             [ "$(grep -c -e "^  $flag\\( \\|$\\)" "$tmp/simulate")" -eq 0 ]
         ;;
     esac
@@ -109,7 +130,7 @@ need 30 "options in simulate --help" "$listed"
 want "policy explain: must be all of them, one after another" cmp "$tmp/ones" "$tmp/explained"
 
 # Each option of a run can be set for simulate, to its default or to something harmless.
-ask 100 help exit-codes
+ask 80 help exit-codes
 ask 100 help options
 cp "$tmp/out" "$tmp/topics"
 set_here=0

@@ -138,9 +138,9 @@ for command in run scan status stop pause continue recover lock plugin; do
     want "caucus $command --help must show its use" grep -q "^usage: caucus $command" "$tmp/help"
     want "caucus $command --help must name --backend" grep -q -e "--backend" "$tmp/help"
 done
-"$CAUCUS" --help >"$tmp/help"
+"$CAUCUS" help commands >"$tmp/help"
 for command in run scan status stop pause continue recover lock plugin testbed; do
-    want "caucus --help must name $command" grep -q "caucus $command " "$tmp/help"
+    want "caucus help commands must name $command" grep -q "caucus $command " "$tmp/help"
 done
 want "caucus run --help must list the options" \
     sh -c '"$1" run --help | grep -q -e --max-failed-nodes' sh "$CAUCUS"

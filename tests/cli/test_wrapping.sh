@@ -20,7 +20,7 @@ shows() {
 fits() {
     on_terminal "$1"
     # shellcheck disable=SC2016 # backquotes of the text
-    wide=$(grep '.\{61\}' seen | grep -vE '^ *([^ ]*|`[^`]*`.?|Example: .*)$|^    (here|on [^:]*): ' || true)
+    wide=$(grep '.\{61\}' seen | grep -vE '^ *([^ ]*|`[^`]*`.?|[$] caucus .*)$|^    (here|on [^:]*): ' || true)
     want "$1 must fit: $wide" [ -z "$wide" ]
     want "$1 splits a command: $(cat seen)" awk -F'`' 'NF > 0 && NF % 2 == 0 { exit 1 }' seen
 }
@@ -31,7 +31,7 @@ for command in --help 'help options' 'testbed --help' 'policy explain soak' 'cam
     in_file "$command"
     want "$command keeps its words" [ "$(tr -s ' \n' '  ' <seen)" = "$(tr -s ' \n' '  ' <out)" ]
 done
-shows '^Example: caucus plan .* --out saturday$'
+shows '^  $ caucus plan .* --out saturday$'
 fits 'simulate kinds-of-failure --engine heap'
 fits 'simulate shop --engine heap --what-if'
 on_terminal 'simulate shop --soak 1,5h 2>err'

@@ -195,7 +195,7 @@ nonsense | 64 | caucus: nonsense: no such command; `caucus help` lists them
 simluate x.json | 64 | caucus: simluate: no such command; did you mean simulate?
 --nonsense | 64 | caucus: --nonsense: no such command; `caucus help` lists them
 policy | 64 | +usage
-policy nonsense | 64 | caucus policy: nonsense: must be explain, set, validate or rare
+policy nonsense | 64 | caucus policy: nonsense: must be explain or set
 policy explain force confirm | 64 | caucus policy: confirm: unexpected argument; the option is force
 policy explain max_failed_node | 64 | caucus policy: max_failed_node: no such option; `caucus help options` lists them; did you mean max_failed_nodes?
 policy explain nonsense | 64 | caucus policy: nonsense: no such option; `caucus help options` lists them

@@ -59,8 +59,9 @@ def help_texts(program: Program) -> Iterator[tuple[str, str]]:
 def commands_page(program: Program) -> str:
     headings = {part.splitlines()[0] for part in paragraphs(program.run_options()) if listed_flags(part)}
     options = set(listed_flags(program.run_options()))
-    parts = ["This page shows what `caucus COMMAND --help` prints. The [options of a run](OPTIONS.md), which several "
-             "commands accept, and the [exit codes](EXIT-CODES.md) have their own pages.", verbatim(program.help())]
+    parts = ["This page shows what `caucus COMMAND --help-all` prints. The [options of a run](OPTIONS.md), which several "
+             "commands accept, and the [exit codes](EXIT-CODES.md) have their own pages.", verbatim(program.help()),
+             verbatim(program.output("help", "commands"))]
     for name, text in help_texts(program):
         own: list[str] = []
         shared: list[str] = []

@@ -28,13 +28,13 @@ class Program:
                               encoding="utf-8", check=True).stdout
 
     def commands(self) -> dict[str, str]:
-        """Each command with its line of usage, in the order of `caucus --help`."""
-        found = re.findall(r"^  caucus (([a-z]+).*)", self.output("--help"), re.M)
+        """Each command with its line of usage, in the order of `caucus help commands`."""
+        found = re.findall(r"^  caucus (([a-z]+).*)", self.output("help", "commands"), re.M)
         return {name: usage for usage, name in found}
 
     def help(self, *command: str) -> str:
         try:
-            return self.output(*command, "--help")
+            return self.output(*command, "--help-all")
         except subprocess.CalledProcessError:
             if len(command) == 1:
                 raise
@@ -55,4 +55,4 @@ class Program:
         """The flags of a command. A help text may refer to the options of a run instead of listing them."""
         text = self.help(*command)
         refers = re.search(r"policy\s+explain|help\s+options|options?\s+of\s+(a|`caucus)\s+run", text, re.I)
-        return flags_in(text) | {"--help"} | set(listed_flags(self.run_options()) if refers else [])
+        return flags_in(text) | {"--help", "--help-all"} | set(listed_flags(self.run_options()) if refers else [])

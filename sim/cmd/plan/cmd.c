@@ -430,8 +430,7 @@ static const struct cau_command command = {
         ". SCENARIO is a file that describes a cluster, or an installed example "
         "such as shop; for a host of that name, write USER@shop.",
     CAU_FLAGS(flag_list),
-    .notes = QUESTION_OPTIONS_HELP
-    "\n\nExample: caucus plan shop --window 'Sat 22:00-02:00' --out saturday",
+    .notes = QUESTION_OPTIONS_HELP,
     .exit_codes = "0 the run can go ahead, and all requirements pass; 1 otherwise; 64 usage error; "
                   "65 invalid file or directory; 69 cluster unreachable; 70 internal error.",
     .option = sim_over_option,

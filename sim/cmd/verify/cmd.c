@@ -434,8 +434,7 @@ static const struct cau_command command = {
         ".\n\n`caucus verify report` writes index.html again from the files in DIR.",
     CAU_FLAGS(flag_list),
     .print_flags = print_flags,
-    .notes =
-        QUESTION_OPTIONS_HELP "\n\nExample: caucus verify shop.json --faults 1 --require quorum",
+    .notes = QUESTION_OPTIONS_HELP,
     .exit_codes =
         "0 all requirements are met; 1 a requirement fails or is inconclusive; 64 usage error; 65 "
         "invalid scenario, profile, directory or part; 69 cluster unreachable; 70 a bug "
