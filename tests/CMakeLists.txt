@@ -200,6 +200,7 @@ caucus_test_long(report.accessibility report
                  "${CMAKE_CURRENT_SOURCE_DIR}/report/accessibility.sh")
 caucus_test_long(report.plan report "${CMAKE_CURRENT_SOURCE_DIR}/report/plan.sh")
 caucus_test_long(report.patch_night report "${CMAKE_CURRENT_SOURCE_DIR}/report/patch_night.sh")
+caucus_test_long(report.site report "${CMAKE_CURRENT_SOURCE_DIR}/report/site.sh")
 caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
                         architectures packages undo upgrade role windows receivers check stack postgres services
@@ -241,7 +242,7 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       cli.tune cli.bad_update_rates released.waiting_run real.verdicts cli.replication_local cli.capabilities_lost
                       cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts
                       cli.members cli.marks plugin.undo_apt cli.watch cli.advice released.interrupted_run
-                      plugin.kernels cli.equivalent_cibs cli.from_windows)
+                      plugin.kernels cli.equivalent_cibs cli.from_windows manual.real_output)
     math(EXPR cost "${cost} - 1")
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})

@@ -1,6 +1,7 @@
 #!/bin/sh
-# install.sh build|test|lint|fuzz|archive - installs what is missing of tests/packages.txt (build: what the program needs;
-# test: the tests besides; lint: the linters too; fuzz: the program and the fuzzers; archive: what archive.sh needs),
+# install.sh KIND - installs what is missing of tests/packages.txt (build: what the program needs; test: the tests
+# besides; lint: the linters too; fuzz: the program and the fuzzers; archive: what archive.sh needs; site: the program
+# and the browsable manual; package: the Debian package),
 # as root or through sudo, and nothing when nothing is missing.
 set -eu
 list=$(cd "$(dirname "$0")" && pwd)/packages.txt
@@ -10,8 +11,10 @@ test) kinds="build test" ;;
 lint) kinds="build test lint" ;;
 fuzz) kinds="build fuzz" ;;
 archive) kinds="build archive" ;;
+site) kinds="build site" ;;
+package) kinds="build site package" ;;
 *)
-    echo "usage: install.sh build|test|lint|fuzz|archive" >&2
+    echo "usage: install.sh build|test|lint|fuzz|archive|site|package" >&2
     exit 64
     ;;
 esac

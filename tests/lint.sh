@@ -41,6 +41,6 @@ logs=${newest#* }
 phase lint-install sh tests/install.sh lint
 phase lint-shell shell
 phase lint-perl perl_scripts
-phase lint-python find tests -name '*.py' -exec pyflakes3 '{}' +
+phase lint-python find real-backend tests -name '*.py' -exec pyflakes3 '{}' +
 phase lint-js javascript
 phase lint-c c_files

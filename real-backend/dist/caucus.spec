@@ -1,4 +1,4 @@
-# Caucus without SimGrid's engine. real-backend/manual/INSTALL.md says how to build it.
+# Caucus without SimGrid's engine. real-backend/manual/BUILDING.md says how to build it.
 Name:           caucus
 Version:        0.3.0
 Release:        1%{?dist}

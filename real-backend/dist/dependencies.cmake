@@ -57,7 +57,7 @@ endif()
 
 if(problems)
     list(JOIN problems "\n  " problems)
-    message(FATAL_ERROR "Caucus cannot be built:\n  ${problems}\nSee real-backend/manual/INSTALL.md.")
+    message(FATAL_ERROR "Caucus cannot be built:\n  ${problems}\nSee real-backend/manual/BUILDING.md.")
 endif()
 
 # glibc has close_range() since 2.34.

@@ -28,3 +28,14 @@ add_custom_command(OUTPUT man1/caucus.1.gz VERBATIM COMMENT "Manual pages"
                    DEPENDS ${programs} "${dist}/manual.sh" "${dist}/manual.awk")
 add_custom_target(manual ALL DEPENDS man1/caucus.1.gz)
 install(DIRECTORY "${CMAKE_BINARY_DIR}/man1" DESTINATION ${CMAKE_INSTALL_MANDIR})
+
+# The browsable manual. Only a Debian package needs it; elsewhere it is installed if the target `site` has been built.
+find_program(CAUCUS_SPHINX sphinx-build DOC "Sphinx, with MyST-Parser and Furo, for the target site")
+if(CAUCUS_SPHINX)
+    add_custom_target(site VERBATIM COMMENT "The browsable manual: site/index.html"
+                      COMMAND "${dist}/site/build.py" --sphinx "${CAUCUS_SPHINX}" "$<TARGET_FILE:caucus>" site)
+    add_dependencies(site ${programs})
+    install(DIRECTORY "${CMAKE_BINARY_DIR}/site/" DESTINATION ${CMAKE_INSTALL_DOCDIR}/html OPTIONAL)
+else()
+    caucus_left_out("the target site" "Sphinx is missing (Debian: python3-sphinx python3-myst-parser furo)")
+endif()

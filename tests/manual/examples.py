@@ -134,6 +134,8 @@ def stays_local(words: list[str]) -> bool:
         return True
     if name == "plan" and rest[:1] == ["shop"]:
         return True
+    if name in ("plan", "check") and rest and re.fullmatch(r"\./\w+\.xml", rest[0]):  # a saved configuration
+        return True
     if name == "report" and not REPORTS_OF_HOST & set(rest):
         return True
     return name in LOCAL_COMMANDS or rest == ["--help"]

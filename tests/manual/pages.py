@@ -1,11 +1,12 @@
 #!/usr/bin/env -S python3 -B
-"""Checks the links in all Markdown pages."""
+"""Checks the links in all Markdown pages, or in the site that is built from them."""
 import argparse
 import re
 import sys
 from collections.abc import Iterator
+from html.parser import HTMLParser
 from pathlib import Path
-from urllib.parse import unquote
+from urllib.parse import unquote, urlsplit
 
 TOP = Path(__file__).resolve().parents[2]
 
@@ -82,11 +83,46 @@ def broken_links(top: Path) -> Iterator[str]:
                 yield f"{page.relative_to(top)}:{line}: {link}: no such heading"
 
 
+class HtmlPage(HTMLParser):
+    """The anchors of a page, and the addresses that it links to or loads."""
+
+    def __init__(self, path: Path) -> None:
+        super().__init__()
+        self.anchors: set[str] = set()
+        self.addresses: list[tuple[str, str]] = []
+        self.feed(path.read_text("utf-8"))
+
+    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
+        for name, value in attrs:
+            if value and name == "id":
+                self.anchors.add(value)
+            elif value and name in ("href", "src"):
+                self.addresses.append((tag, value))
+
+
+def broken_site_links(top: Path) -> Iterator[str]:
+    top = top.resolve()
+    pages = {path: HtmlPage(path) for path in sorted(top.rglob("*.html"))}
+    if top / "index.html" not in pages:
+        yield f"{top}: there is no index.html"
+    for path, page in pages.items():
+        for tag, address in page.addresses:
+            url = urlsplit(address)
+            target = (path.parent / unquote(url.path)).resolve() if url.path else path
+            if url.scheme or url.netloc:
+                if tag != "a":
+                    yield f"{path.relative_to(top)}: {address}: needs a network"
+            elif not target.is_file() or not target.is_relative_to(top):
+                yield f"{path.relative_to(top)}: {address}: no such file"
+            elif url.fragment and target in pages and unquote(url.fragment) not in pages[target].anchors:
+                yield f"{path.relative_to(top)}: {address}: no such anchor"
+
+
 def main() -> int:
-    checks = {"links": broken_links}
+    checks = {"links": broken_links, "site": broken_site_links}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("check", choices=checks)
-    parser.add_argument("--top", type=Path, default=TOP, help="the top directory of the sources")
+    parser.add_argument("--top", type=Path, default=TOP, help="the top directory of the sources or the site")
     arguments = parser.parse_args()
     problems = list(checks[arguments.check](arguments.top))
     for problem in problems:

@@ -41,6 +41,7 @@ cat >"$tmp/unmarked.md" <<'END'
     $ echo $(true)
     $ echo '#'; true
     $ ls /
+    $ caucus check ./missing
 END
 refuses examples.py "$CAUCUS_BUILD" "$tmp/wrong.md" "$tmp/unmarked.md"
 reports "wrong.md:1: there is no command"
@@ -51,11 +52,17 @@ reports "wrong.md:7: the exit code is 0, not 3"
 reports "wrong.md:10: the help of"
 reports "wrong.md:11: there is no command"
 want "a marked block was executed" [ "$(grep -c 'wrong.md:1[2-6]:' "$tmp/out")" = 0 ]
-for line in 1 2 3 4 5 6 7; do reports "unmarked.md:$line: this command might"; done
+for line in 1 2 3 4 5 6 7 8; do reports "unmarked.md:$line: this command might"; done
 
 refuses pages.py links --top "$tmp"
 reports "missing.md: no such file"
 reports "#missing: no such heading"
+
+echo '<a href="gone.html"></a><a href="#gone"></a><script src="https://example.org/x.js"></script>' >"$tmp/index.html"
+refuses pages.py site --top "$tmp"
+reports "gone.html: no such file"
+reports "#gone: no such anchor"
+reports "x.js: needs a network"
 
 page() {
     printf '    %s\n' "\$ cat <<'END'" first second third fourth END '[...]' "$1" '[...]'

@@ -10,7 +10,7 @@ for machine in ppc64le s390x aarch64; do
         machines+=("$machine")
     fi
 done
-[ ${#machines[@]} -gt 0 ] || skip "needs qemu-user and a cross compiler of real-backend/manual/INSTALL.md"
+[ ${#machines[@]} -gt 0 ] || skip "needs qemu-user and a cross compiler of real-backend/manual/BUILDING.md"
 
 cd "$work"
 {

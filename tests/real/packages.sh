@@ -60,8 +60,9 @@ from_git() {
 }
 
 build_deb() {
-    install_packages dpkg-dev file lintian
+    install_packages lintian
     cd caucus
+    sh tests/install.sh package
     cmake -B build -DCAUCUS_DEB=ON
     cmake --build build --target package
     lintian --fail-on error,warning build/*.deb
@@ -129,6 +130,7 @@ else
 fi
 inside user use_deb
 python3 -B "$top/tests/manual/pages.py" links --top "$work/shared/manual" || fail "the installed manual has dead links"
+python3 -B "$top/tests/manual/pages.py" site --top "$work/shared/manual/html" || fail "the installed site has dead links"
 [ $# = 0 ] || exit 0
 for step in first_minutes use_rpm; do inside user $step; done
 cat "$work/shared/transcript"
