@@ -719,6 +719,9 @@ void service_checker_event(struct service_checker *c, const struct sim_world *wo
         if (!actual.quorate) { /* with wait_for_all, other members may still have quorum */
             c->nodes[event->node].away_at = event->at;
         }
+        if (actual.isolated || !actual.clean) { /* it may have come before the loss was noticed */
+            note_trouble(c, c->scenario->roles[event->value].service, event->at);
+        }
     } else if (event->kind == SIM_MEMBERSHIP) {
         c->last_change = event->at;
     } else if (checks[event->kind] != NULL) {
