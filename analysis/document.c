@@ -24,6 +24,9 @@
 #define DURATION(ms) cau_format_duration(ms, (char[32]){0})
 #define CLOCK(ms)    run_word_clock(ms, (char[32]){0})
 
+/* The arguments of "%.*s" for a message whose remedy may have been given already. */
+#define ONCE(advised, message) cau_advise_once(advised, message), (message)
+
 static void add_duration(struct output *out, int64_t ms)
 {
     output_cell(out, "%s", ms > 0 ? DURATION(ms) : "-");
@@ -83,7 +86,7 @@ static void add_lines(struct output *out, const char *label, const struct strv *
     }
 }
 
-static void add_account(struct output *out, const char *dir)
+static void add_account(struct output *out, const char *dir, struct cau_text *advised)
 {
     CAU_OWNED char *text = read_report(dir);
     CAU_REPORT report;
@@ -93,16 +96,17 @@ static void add_account(struct output *out, const char *dir)
         add_lines(out, "Cause", &account.cause);
         add_lines(out, "Now", &account.now);
         add_lines(out, "Next", &account.next);
+        cau_account_collect_advice(&account, advised);
     }
 }
 
-static void add_warnings(struct output *out, const struct run *run)
+static void add_warnings(struct output *out, const struct run *run, struct cau_text *advised)
 {
     output_field(out, "Warning", "%s", run->warning);
     for (size_t i = 0, count = 0; i < run->node_count && count < 4; i++) {
         if (run->nodes[i].service_failure != NULL) {
-            output_field(out, "Warning", "on %s: %s", run->nodes[i].name,
-                         run->nodes[i].service_failure);
+            output_field(out, "Warning", "on %s: %.*s", run->nodes[i].name,
+                         ONCE(advised, run->nodes[i].service_failure));
             count++;
         }
     }
@@ -110,7 +114,7 @@ static void add_warnings(struct output *out, const struct run *run)
         output_field(out, "At risk", "%s", run->risks[i]);
     }
     for (size_t i = 0; i < run->note_count; i++) {
-        output_field(out, "Note", "%s", run->notes[i]);
+        output_field(out, "Note", "%.*s", ONCE(advised, run->notes[i]));
     }
 }
 
@@ -195,7 +199,8 @@ static void append_attempts(struct cau_text *to, const struct run_node *node, si
 }
 
 /* Appends its errors, equal ones in a row once, and what it ended with. */
-static void append_errors(struct cau_text *to, const struct run_node *node)
+static void append_errors(struct cau_text *to, const struct run_node *node,
+                          struct cau_text *advised)
 {
     bool is_result = false;
     for (size_t i = 0, last; i < node->error_count; i = last + 1) {
@@ -206,13 +211,14 @@ static void append_errors(struct cau_text *to, const struct run_node *node)
         }
         is_result = last + 1 == node->error_count && streq(node->errors[i].reason, node->reason);
         append_attempts(to, node, i, last);
-        cau_text_printf(to, " %s%s", node->errors[i].why, is_result ? "" : ".");
+        cau_text_printf(to, " %.*s%s", ONCE(advised, node->errors[i].why), is_result ? "" : ".");
     }
     if (!is_result && *node->why == '\0') {
         return;
     }
     if (!is_result) {
-        cau_text_printf(to, "%s %s", node->error_count > 0 ? " In the end:" : "", node->why);
+        cau_text_printf(to, "%s %.*s", node->error_count > 0 ? " In the end:" : "",
+                        ONCE(advised, node->why));
     }
     if (is_result || cau_sentence_canceled(node->status, node->reason) == NULL) {
         cau_text_printf(to, " (%s)", node->reason);
@@ -245,57 +251,78 @@ static const char *describe_restart(const struct run_node *node)
     return "";
 }
 
-static void add_story(struct output *out, const struct run_node *node)
+/* Returns what happened to the node and why, malloc'd; "" if there is nothing to report. */
+static char *describe_node(const struct run_node *node, struct cau_text *advised)
 {
     const char *const more[] = {
         describe_restart(node),
         node->omission_count ? "Something was left out: see above." : "",
         node->restart_pending ? "It still has to restart to complete an update." : "",
-        node->left_suspended
-            ? "It is still out of service; return it to service when it is repaired."
-            : "",
         node->lane.now.down ? "It was down when last seen." : "",
         node->details_missing
             ? "An earlier coordinator updated this node; the details are not available."
             : "",
     };
     CAU_TEXT(story);
-    append_errors(&story, node);
+    append_errors(&story, node, advised);
     for (size_t i = 0; i < ARRAY_SIZE(more); i++) {
         cau_text_printf(&story, "%s%s", *more[i] ? " " : "", more[i]);
+    }
+    if (node->left_suspended) {
+        cau_text_printf(
+            &story, " %.*s.",
+            ONCE(advised, "It is still out of service; return it to service when it is repaired"));
     }
     if (node->trial_detail != NULL) {
         cau_text_printf(&story, " Restart: %s.", node->trial_detail);
     }
-    output_cell(out, "%s",
-                story.size > 0                     ? story.data
-                : streq(node->status, "Succeeded") ? "Nothing to report."
-                                                   : "-");
+    return cau_text_take(&story);
 }
 
-static void add_nodes(struct output *out, const struct run *run)
+/* The text has one line for each node, and the descriptions follow the table. */
+static void add_nodes(struct output *out, const struct run *run, bool page,
+                      struct cau_text *advised)
 {
     if (run->node_count == 0) {
         return;
     }
     CAU_OWNED char *columns =
-        xasprintf("Node|Result|#Attempts|#Restarts|#Out of service|#Updates %s|#Updates failed|"
-                  "What happened and why",
-                  run->rollback ? "undone" : "installed");
+        page ? xasprintf("Node|Result|#Attempts|#Restarts|#Out of service|#Updates %s|"
+                         "#Updates failed|What happened and why",
+                         run->rollback ? "undone" : "installed")
+             : xasprintf("Node|Result|#Attempts|#Restarts|#Out for|#%s",
+                         run->rollback ? "Undone" : "Installed");
+    STRV below = {0};
     output_heading(out, "Nodes");
     output_table(out, "Nodes", columns);
     for (size_t i = 0; i < run->node_count; i++) {
         const struct run_node *node = &run->nodes[i];
         bool flawed = node->omission_count > 0 || node->lane.now.down;
+        CAU_OWNED char *story = describe_node(node, advised);
         output_cell(out, "%s", node->name);
         output_cell(out, "%s", run_node_status_text(node))->status =
             flawed && streq(node->status, "Succeeded") ? "PartiallyFailed" : run_node_verdict(node);
         output_cell(out, "%" PRIu32, node->attempts);
         output_cell(out, "%" PRIu32, node->restarts);
         add_duration(out, node->suspended_ms);
-        output_cell(out, "%" PRIu32, node->succeeded);
-        output_cell(out, "%" PRIu32, node->failed);
-        add_story(out, node);
+        if (!page && node->failed > 0) {
+            output_cell(out, "%" PRIu32 " of %" PRIu32, node->succeeded,
+                        node->succeeded + node->failed);
+        } else {
+            output_cell(out, "%" PRIu32, node->succeeded);
+        }
+        if (page) {
+            output_cell(out, "%" PRIu32, node->failed);
+            output_cell(out, "%s",
+                        *story != '\0'                     ? story
+                        : streq(node->status, "Succeeded") ? "Nothing to report."
+                                                           : "-");
+        } else if (*story != '\0') {
+            strv_addf(&below, "%s:%s", node->name, story);
+        }
+    }
+    for (uint32_t i = 0; i < below.count; i++) {
+        output_item(out, "%s", below.list[i]);
     }
 }
 
@@ -322,7 +349,7 @@ static int compare_waits(const void *a, const void *b)
     return (int)(x->node != y->node ? x->node - y->node : x->span - y->span);
 }
 
-static void add_waits(struct output *out, const struct run *run)
+static void add_waits(struct output *out, const struct run *run, struct cau_text *advised)
 {
     CAU_OWNED struct wait *waits = NULL;
     size_t count = 0;
@@ -347,7 +374,7 @@ static void add_waits(struct output *out, const struct run *run)
         output_cell(out, "%s", span->state);
         add_duration(out, span->to_ms - span->from_ms);
         if (*span->reason != '\0') {
-            output_cell(out, "%s (%s)", span->why, span->reason);
+            output_cell(out, "%.*s (%s)", ONCE(advised, span->why), span->reason);
         } else {
             output_cell(out, "it waited for storage to be repaired");
         }
@@ -360,11 +387,11 @@ static bool is_same_step(const struct cau_span *a, const struct cau_span *b)
            a->down == b->down && a->attempt == b->attempt;
 }
 
-static void add_steps(struct output *out, const struct run_node *node)
+static void add_steps(struct output *out, const struct run_node *node, struct cau_text *advised)
 {
     const struct cau_span *spans = node->lane.spans;
-    output_paragraph(out, "%s: %s%s%s", node->name, run_node_status_text(node),
-                     *node->why ? ": " : "", node->why);
+    output_paragraph(out, "%s: %s%s%.*s", node->name, run_node_status_text(node),
+                     *node->why ? ": " : "", ONCE(advised, node->why));
     output_table(out, node->name, "#At|State|#For|Remarks");
     for (size_t i = 0; i < node->lane.count; i++) {
         int64_t from_ms = spans[i].from_ms;
@@ -374,11 +401,11 @@ static void add_steps(struct output *out, const struct run_node *node)
         output_cell(out, "%s", CLOCK(from_ms));
         output_cell(out, "%s", spans[i].state);
         add_duration(out, spans[i].to_ms - from_ms);
-        output_cell(out, "%s",
-                    *spans[i].why                         ? spans[i].why
-                    : spans[i].down                       ? "it is down"
-                    : spans[i].phase == RUN_PHASE_STANDBY ? "it is in standby"
-                                                          : "");
+        const char *remark = *spans[i].why                         ? spans[i].why
+                             : spans[i].down                       ? "it is down"
+                             : spans[i].phase == RUN_PHASE_STANDBY ? "it is in standby"
+                                                                   : "";
+        output_cell(out, "%.*s", ONCE(advised, remark));
     }
 }
 
@@ -538,23 +565,24 @@ static int add_report(struct output *out, enum output_target target, const struc
                       const char *missing, const char *dir)
 {
     bool page = target == OUTPUT_PAGE;
+    CAU_TEXT(advised);
     output_select(out, target);
     add_lead(out, run);
-    add_account(out, dir);
-    add_warnings(out, run);
+    add_account(out, dir, &advised);
+    add_warnings(out, run, &advised);
     add_figures(out, run);
     left_out_output(out, run);
     int error = page ? add_pictures(out, run, missing, dir) : 0;
-    add_nodes(out, run);
+    add_nodes(out, run, page, &advised);
     if (page) {
-        add_waits(out, run);
+        add_waits(out, run, &advised);
     }
     services_output(out, run);
     add_updates(out, run);
     add_roles(out, run);
     add_events(out, run);
     for (size_t i = 0; !page && i < run->node_count; i++) {
-        add_steps(out, &run->nodes[i]);
+        add_steps(out, &run->nodes[i], &advised);
     }
     if (page) {
         add_settings(out, run, dir);

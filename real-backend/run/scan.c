@@ -177,19 +177,44 @@ static void print_json(const struct scan *scan)
     }
 }
 
+/* Returns "215 kB" or "1.4 MB", or "-" if the size is not known. */
+static const char *format_size(uint64_t bytes, char buf[CAU_UNIT_MAX])
+{
+    static const char *const units[] = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
+    double number = (double)bytes;
+    size_t unit = 0;
+    while (number >= 999.5 && unit + 1 < ARRAY_SIZE(units)) {
+        number /= 1000;
+        unit++;
+    }
+    snprintf(buf, CAU_UNIT_MAX, "%.*f %s", unit > 0 && number < 9.95, number, units[unit]);
+    return bytes > 0 ? buf : "-";
+}
+
+/* The title of a package only repeats its name and version, which its id has too. */
+static const char *title_of(const struct wire_update *update)
+{
+    const char *title = wire_text(update->title);
+    CAU_OWNED char *package =
+        xasprintf("%s %s", wire_text(update->name), wire_text(update->version));
+    return streq(title, update->id) || streq(title, package) ? "" : title;
+}
+
+/* The short columns come first, so that a long id moves nothing but its own title. */
 static void print_offer(const struct scan *scan, const struct offer *offer)
 {
     const struct wire_update *update = real_texts_get(scan->run->texts, offer->id);
-    const char *id = wire_text(update->id), *title = wire_text(update->title);
-    char size[CAU_UNIT_MAX] = "-";
-    if (update->size > 0 && update->size <= CAU_SIZE_MAX) {
-        cau_size_write(update->size, size);
+    const char *title = title_of(update);
+    CAU_TEXT(text);
+    cau_text_printf(&text, "  %6s  %-7s  ", format_size(update->size, (char[CAU_UNIT_MAX]){0}),
+                    update->restart ? "restart" : "");
+    if (scan->run->plan.plugin_count > 1) {
+        cau_text_printf(&text, "%s: ", cau_name_plugin(&scan->run->names, offer->plugin));
     }
-    CAU_OWNED char *line = cau_plain_line(xasprintf(
-        "  %-12s  %-36s  %-8s  %10s  %s%s", cau_name_plugin(&scan->run->names, offer->plugin), id,
-        update->restart ? "restart" : "", size, strcmp(title, id) != 0 ? title : "",
-        update->feature_set ? "  (changes the cluster's software)" : ""));
-    puts(line);
+    cau_text_printf(&text, "%s%s%s%s", wire_text(update->id),
+                    update->feature_set ? " (changes the cluster's software)" : "",
+                    *title != '\0' ? " - " : "", title);
+    puts(cau_plain_line(text.data));
 }
 
 static void print_text(const struct scan *scan)

@@ -1,4 +1,5 @@
 /* `caucus status`: what the cluster itself knows about a run, from any machine. */
+#include "core/cli/wrap.h"
 #include "core/driver/exit.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
@@ -11,6 +12,7 @@
 #include "real-backend/run/nodes.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 #define NODES_MS 15000 /* for the nodes' own answers; what does not come is left out */
 
@@ -204,7 +206,7 @@ static void say_held_up(const struct shown *shown, struct cau_text *text)
     }
 }
 
-static void print_remarks(const struct shown *shown)
+static char *format_remarks(const struct shown *shown)
 {
     const struct cau_node_facts *facts = &shown->node->facts;
     bool waits = strcmp(shown->node->node_state, cau_word_node_state(CAU_NODE_WAITING)) == 0;
@@ -230,28 +232,38 @@ static void print_remarks(const struct shown *shown)
     for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
         cau_text_item(&remarks, *all[i] != '\0' ? ", " : "", "%s", all[i]);
     }
-    puts(remarks.data);
+    return cau_text_take(&remarks);
 }
 
+/* One line for each node. Remarks that do not fit the terminal follow the table. */
 static void print_nodes(const struct known *known)
 {
     const struct snapshot *snapshot = &known->answer->snapshot;
-    size_t width = 4;
+    int name_width = strlen("Node"), state_width = strlen("State");
+    CAU_TEXT(below);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        size_t size = strlen(snapshot->nodes[i].name);
-        width = size > width ? size : width;
+        const struct shown shown = shown_of(known, i);
+        name_width = MAX(name_width, (int)strlen(shown.node->name));
+        state_width = MAX(state_width, (int)strlen(state_of(&shown)));
     }
-    printf("\n%-*s  %-9s  %-17s  %9s  %10s  %s\n", (int)width, "Node", "Cluster", "State",
-           "Resources", "Moved away", "Remarks");
+    printf("\n%-*s  Cluster  %-*s  Resources  Moved away  Remarks\n", name_width, "Node",
+           state_width, "State");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct shown shown = shown_of(known, i);
         const struct cau_node_facts *facts = &shown.node->facts;
         const char *there = !facts->member ? "offline" : !facts->clean ? "unclean" : "online";
         const char *state = state_of(&shown);
-        printf("%-*s  %-9s  %-17s  %9" PRIu32 "  %10" PRIu32 "  ", (int)width, shown.node->name,
-               there, *state != '\0' ? state : "-", facts->roles, facts->roles_away);
-        print_remarks(&shown);
+        CAU_OWNED char *remarks = format_remarks(&shown);
+        CAU_OWNED char *row = xasprintf(
+            "%-*s  %-7s  %-*s  %9" PRIu32 "  %10" PRIu32 "  ", name_width, shown.node->name, there,
+            state_width, *state != '\0' ? state : "-", facts->roles, facts->roles_away);
+        bool fits = *remarks == '\0' || strlen(row) + strlen(remarks) <= cau_wrap_width(stdout);
+        printf("%s%s\n", row, fits ? remarks : "below");
+        if (!fits) {
+            cau_text_printf(&below, "%s: %s\n", shown.node->name, remarks);
+        }
     }
+    printf("%s%s", below.size > 0 ? "\n" : "", below.data);
 }
 
 /* ---- what is still owed --------------------------------------------------------------------- */

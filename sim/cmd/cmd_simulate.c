@@ -3,6 +3,7 @@
 #include "core/cli/options_notes.h"
 #include "core/cli/wrap.h"
 #include "core/driver/report/downtime.h"
+#include "core/driver/report/model.h"
 #include "core/driver/report/summary.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
@@ -282,12 +283,12 @@ static void print_coordinators(const struct scenario *scenario, const struct sim
         const char *because = other->ended && other->status.why != CAU_WHY_NONE
                                   ? cau_sentence_reason(other->status.why)
                                   : "";
-        printf("Coordinator %s: %s%s%s\n", scenario->coordinators[i].name,
+        printf("Coordinator %s: %s%s%.*s\n", scenario->coordinators[i].name,
                !other->started ? "never started"
                : other->died   ? "died"
                : other->ended  ? cau_word_status(other->status.status)
                                : "did not end",
-               *because != '\0' ? ", " : "", because);
+               *because != '\0' ? ", " : "", cau_message_lead(because), because);
     }
 }
 

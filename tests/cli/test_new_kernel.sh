@@ -14,7 +14,7 @@ chmod +x "$paper/bin/dkms"
 start --nodes n1 --reboot-timeout-minutes 10s --max-retries-per-node 0 --out "$tmp/run"
 wait "$coordinator" || :
 has_logged "^Left out  n1: kernel $new lacks DKMS modules .*: drbd"
-has_logged '^n1 .*(no trial boot)'
+has_logged '^n1.*: no trial boot$'
 want "the report must have both: $(cat "$tmp/run/report.json")" jq -e '.ClusterResult | .NodesWithOmissions == 1 and
     (.NodeResults[] | select(.Node == "n1") | .TrialBoot == false and .LeftOut[0].Kind == "module")' "$tmp/run/report.json"
 want "so must the page" grep -q "Restart: kernel $new has no trial boot" "$tmp/run/report.html"

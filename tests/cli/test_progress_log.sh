@@ -10,7 +10,7 @@ for retries in 0 2; do
 done
 
 ends 3 simulate scenarios/testbed/real-28-one-failback.json --engine heap --node-order node1 --stop-after 13500ms
-want "a stop before the retry leaves web away: $(cat "$tmp/out")" grep -q '^node1 .*(failback incomplete)' "$tmp/out"
+want "a stop before the retry leaves web away: $(cat "$tmp/out")" grep -q '^node1: failback incomplete$' "$tmp/out"
 
 sites=scenarios/testbed/real-27-first-site-not-now.json
 ends 0 simulate $sites --engine heap --speed 100000

@@ -48,6 +48,28 @@ crm_attribute --set-name caucus-lock --id caucus-lock-marks --name caucus-marks 
 fits 'status root@n1'
 shows '^Marked '
 in_file 'status root@n1'
+crm_attribute --node n1 --name standby --update on
+converge
+fits 'status root@n1'
+want "a node has one line: $(cat seen)" [ "$(sed -n '/^Node /,/^$/p' seen | grep -c .)" = 2 ]
+
+mkdir -p "$paper/n1/usr/local/lib/caucus/plugins"
+cat >"$paper/n1/usr/local/lib/caucus/plugins/sizes" <<'END'
+#!/bin/sh
+case $(cat) in
+*Capabilities*) echo '{"capabilities":{"verbs":["Capabilities","Scan","Install"]}}' ;;
+*) for size in 999 999600 215232 1449000 68400000; do
+    jq -nc --argjson size $size '{name: "libexample\($size)", version: "1:2.36-9+deb12u10", $size, restart: true}
+        | {update: (. + {id: "\(.name)=\(.version)", title: "\(.name) \(.version)"})}'
+done ;;
+esac
+echo '{"result":"ok"}'
+END
+chmod 755 "$paper/n1/usr/local/lib/caucus/plugins/sizes"
+on_terminal 'scan root@n1 --cau-plugin-name sizes'
+want "an update has one line, and a readable size: $(cat seen)" \
+    [ "$(sed '1,/^n1: /d' seen | cut -c 1-8 | xargs)" = '999 B 1.0 MB 215 kB 1.4 MB 68 MB' ]
+
 crm_attribute --name maintenance-mode --update true
 fits 'check root@n1'
 shows ': crm_attribute --name maintenance-mode --delete$'

@@ -173,10 +173,10 @@ summary() {
     want "$1: no line of the summary may end with blanks" [ -z "$(grep ' $' "$tmp/summary")" ]
 }
 summary contoso-fc1 '^Status    Succeeded$'
-summary contoso-fc1 '^CONTOSO-N3 *Succeeded *1 *1 *2 *0 *7m[0-9s]*$'
+summary contoso-fc1 '^CONTOSO-N3 *Succeeded *1 *1 *2 *7m[0-9s]*$'
 summary contoso-fc1-two-plugins '^CONTOSO-N4 *Failed .* UpdateFailed$'
 summary contoso-fc1-recovery '^Note      the lock of a dead run was cleared'
-summary contoso-fc1-recovery '^CONTOSO-N1 .*(left out of service)$'
+summary contoso-fc1-recovery '^CONTOSO-N1: left out of service$'
 summary lock-held '^Because   Locked: another coordinator is updating this cluster'
 summary two-coordinators-alive '^Coordinator c1: Failed, '
 

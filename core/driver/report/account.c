@@ -434,6 +434,23 @@ void cau_account_clear(struct cau_account *account)
     strv_clear(&account->next);
 }
 
+void cau_account_collect_advice(const struct cau_account *account, struct cau_text *advised)
+{
+    for (uint32_t i = 0; i < account->cause.count; i++) {
+        cau_text_printf(advised, "%s\n", account->cause.list[i]);
+    }
+}
+
+int cau_advise_once(struct cau_text *advised, const char *message)
+{
+    int lead = cau_message_lead(message);
+    if (strstr(advised->data, message + lead) != NULL) {
+        return lead;
+    }
+    cau_text_printf(advised, "%s\n", message);
+    return (int)strlen(message);
+}
+
 void cau_account_print(FILE *file, const struct cau_account *account)
 {
     const struct {

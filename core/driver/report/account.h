@@ -6,6 +6,7 @@
 #include "core/driver/report/advice.h"
 #include "core/driver/report/model.h"
 #include "core/util/strv.h"
+#include "core/util/text.h"
 
 #include <stdio.h>
 
@@ -26,6 +27,12 @@ void cau_account_clear(struct cau_account *account);
 
 /* Prints its lines with the labels Cause, Now and Next. */
 void cau_account_print(FILE *file, const struct cau_account *account);
+
+/* A message is "what happened; remedy", and one output gives each remedy once. `advised` holds the
+ * text that has given remedies so far. The first function appends the account's. The second returns
+ * how much of the message to print: all, unless its remedy has been given. */
+void cau_account_collect_advice(const struct cau_account *account, struct cau_text *advised);
+int cau_advise_once(struct cau_text *advised, const char *message);
 
 /* ---- the parts, for an account of the live cluster ---- */
 

@@ -10,12 +10,8 @@
 #include <sys/param.h>
 
 #define OMISSIONS_LISTED 20
-#define TABLE_COLUMNS    79 /* of the usual header, without the names of the nodes */
-
-struct widths {
-    int name, status, suspended;
-    bool narrow; /* a node's error gets a line of its own */
-};
+#define USUAL_WIDTH      80u /* of a table in a file or a pipe */
+#define GAP              2u  /* between columns */
 
 static const char *or_dash(const char *text)
 {
@@ -34,38 +30,120 @@ static bool is_bystander(const struct cau_node_result *node)
     return failed_elsewhere || cau_sentence_canceled(node->status, node->error.id) != NULL;
 }
 
-static void print_node(FILE *file, const struct cau_report *report,
-                       const struct cau_node_result *node, struct widths widths)
+/* ---- the table of nodes ---- */
+
+enum column { NAME, STATUS, ATTEMPTS, RESTARTS, INSTALLED, OUT, ERROR, COLUMNS };
+
+/* Was it canceled for the reason that ended the run? The line "Because" has that. */
+static bool ended_with_run(const struct cau_report *report, const struct cau_node_result *node)
 {
-    const char *error = is_bystander(node) ? "(not started)" : node->error.id;
-    if (would_be_updated(node)) {
-        fprintf(file, "%-*s  " CAU_WOULD_BE_UPDATED "\n", widths.name, node->name);
-        return;
-    }
-    if (*node->status == '\0') { /* its coordinator died before there was a result */
-        fprintf(file, "%-*s  (%s)\n", widths.name, node->name, or_dash(node->state));
-        return;
-    }
+    return streq(node->status, cau_word_status(CAU_STATUS_CANCELED)) && *node->error.id != '\0' &&
+           streq(node->error.id, report->error.id);
+}
+
+static void add_row(struct strv *cells, const struct cau_report *report,
+                    const struct cau_node_result *node)
+{
+    bool not_started = is_bystander(node) || (ended_with_run(report, node) && node->attempts == 0);
+    const char *error = not_started ? "(not started)" : node->error.id;
     if (*error == '\0' && node->service_failure != NULL) {
         error = cau_word_reason(CAU_WHY_SERVICE_FAILED);
     }
-    fprintf(file, "%-*s  %-*s  %8" PRIu32 "  %8" PRIu32 "  %9" PRIu32 "  %6" PRIu32 "  %*s",
-            widths.name, node->name, widths.status, or_dash(node->status), node->attempts,
-            node->restarts, node->succeeded, node->failed, widths.suspended,
-            cau_format_stored_duration(node->suspended, (char[32]){0}));
-    if (widths.narrow && streq(node->status, cau_word_status(CAU_STATUS_CANCELED)) &&
-        streq(node->error.id, report->error.id)) {
-        error = ""; /* the line "Because" has it */
+    strv_add(cells, node->name);
+    if (would_be_updated(node)) {
+        strv_add(cells, CAU_WOULD_BE_UPDATED);
+    } else if (*node->status == '\0') { /* its coordinator died before there was a result */
+        strv_addf(cells, "(%s)", or_dash(node->state));
+    } else {
+        strv_add(cells, node->status);
+        strv_addf(cells, "%" PRIu32, node->attempts);
+        strv_addf(cells, "%" PRIu32, node->restarts);
+        if (node->failed > 0) {
+            strv_addf(cells, "%" PRIu32 " of %" PRIu32, node->succeeded,
+                      node->succeeded + node->failed);
+        } else {
+            strv_addf(cells, "%" PRIu32, node->succeeded);
+        }
+        strv_add(cells, cau_format_stored_duration(node->suspended, (char[32]){0}));
+        strv_add(cells, error);
     }
-    CAU_OWNED char *remarks = xasprintf("%s%s%s%s%s%s", *error != '\0' ? "  " : "", error,
-                                        node->restart_pending ? "  (still has to restart)" : "",
-                                        node->left_suspended ? "  (left out of service)" : "",
-                                        node->roles_away ? "  (failback incomplete)" : "",
-                                        node->no_trial_boot ? "  (no trial boot)" : "");
-    if (widths.narrow && *remarks != '\0') {
-        fprintf(file, "\n%*s", widths.name + 2, "");
+    while (cells->count % COLUMNS != 0) {
+        strv_add(cells, "");
     }
-    fprintf(file, "%s\n", remarks);
+}
+
+/* One line for each node. If that is too wide, the attempts and then the restarts are left out. */
+static void print_table(FILE *file, const struct cau_report *report, uint32_t columns)
+{
+    STRV cells = {0};
+    uint32_t widths[COLUMNS] = {0}, total = GAP * (COLUMNS - 1);
+    strv_split(&cells,
+               report->rollback ? "Node|Status|Attempts|Restarts|Undone|Out for|Error"
+                                : "Node|Status|Attempts|Restarts|Installed|Out for|Error",
+               "|");
+    for (size_t i = 0; i < report->node_count; i++) {
+        add_row(&cells, report, &report->nodes[i]);
+    }
+    for (uint32_t i = 0; i < cells.count; i++) {
+        widths[i % COLUMNS] = MAX(widths[i % COLUMNS], (uint32_t)strlen(cells.list[i]));
+    }
+    for (uint32_t i = 0; i < COLUMNS; i++) {
+        total += widths[i];
+    }
+    for (uint32_t i = ATTEMPTS; i <= RESTARTS && total > columns; i++) {
+        total -= widths[i] + GAP;
+        widths[i] = 0;
+    }
+    for (uint32_t i = 0, blanks = 0; i < cells.count; i++) {
+        uint32_t column = i % COLUMNS, size = (uint32_t)strlen(cells.list[i]);
+        if (column == NAME) {
+            fputc('\n', file);
+            blanks = 0;
+        }
+        if (widths[column] > 0 && size > 0) {
+            uint32_t spare = widths[column] - size;
+            uint32_t before = column > STATUS && column < ERROR ? spare : 0;
+            fprintf(file, "%*s%s", (int)(blanks + before), "", cells.list[i]);
+            blanks = spare - before + GAP;
+        }
+    }
+    fputc('\n', file);
+}
+
+/* ---- the lines below it ---- */
+
+/* Each message, and the nodes to which it applies. */
+struct details {
+    struct strv messages, subjects;
+};
+
+static void add_detail(struct details *details, const char *subject, const char *message)
+{
+    for (uint32_t i = 0; i < details->messages.count; i++) {
+        char **subjects = &details->subjects.list[i];
+        if (streq(details->messages.list[i], message)) {
+            cau_replace(subjects, xasprintf("%s, %s", *subjects, subject));
+            return;
+        }
+    }
+    strv_add(&details->messages, message);
+    strv_add(&details->subjects, subject);
+}
+
+static void add_remarks(struct details *details, const struct cau_node_result *node)
+{
+    const struct {
+        bool applies;
+        const char *text;
+    } remarks[] = {{node->restart_pending, "a restart is still needed"},
+                   {node->left_suspended, "left out of service"},
+                   {node->roles_away, "failback incomplete"},
+                   {node->no_trial_boot, "no trial boot"}};
+    for (size_t i = 0; i < ARRAY_SIZE(remarks); i++) {
+        if (remarks[i].applies && !would_be_updated(node)) {
+            add_detail(details, node->name, remarks[i].text);
+        }
+    }
 }
 
 /* What the name of its error does not tell, or NULL. */
@@ -75,33 +153,6 @@ static const char *particulars_of(const struct cau_report_message *error)
     bool names_roles = why == CAU_WHY_SUSPEND_NOT_BEGUN || why == CAU_WHY_SUSPEND_FAILED ||
                        (why > 0 && cau_why_names_service((uint8_t)why));
     return error->detail != NULL ? error->detail : names_roles ? error->text : NULL;
-}
-
-static struct widths print_header(FILE *file, const struct cau_report *report, uint32_t columns)
-{
-    const char *counts = report->rollback ? "Attempts  Restarts     Undone  Failed"
-                                          : "Attempts  Restarts  Installed  Failed";
-    struct widths widths = {strlen("Node"), strlen("Status"), strlen("service"), false};
-    for (size_t i = 0; i < report->node_count; i++) {
-        const struct cau_node_result *node = &report->nodes[i];
-        char span[32];
-        int length = (int)strlen(cau_format_stored_duration(node->suspended, span));
-        widths.name = MAX(widths.name, (int)strlen(node->name));
-        widths.status = MAX(widths.status, (int)strlen(node->status));
-        widths.suspended = MAX(widths.suspended, length);
-    }
-    bool narrow = (uint32_t)widths.name + TABLE_COLUMNS > columns;
-    widths.narrow = narrow;
-    if (narrow) {
-        fprintf(file, "\n%*s  %*s  %*s  %*s", widths.name, "", widths.status, "",
-                (int)strlen(counts), "", widths.suspended, "Out of");
-    } else {
-        widths.status = strlen("PartiallyFailed");
-        widths.suspended = strlen("Out of service");
-    }
-    fprintf(file, "\n%-*s  %-*s  %s  %*s\n", widths.name, "Node", widths.status, "Status", counts,
-            widths.suspended, narrow ? "service" : "Out of service  Error");
-    return widths;
 }
 
 static bool is_in_account(const struct cau_account *account, const char *node, const char *message)
@@ -115,36 +166,45 @@ static bool is_in_account(const struct cau_account *account, const char *node, c
     return false;
 }
 
-static void print_nodes(FILE *file, const struct cau_report *report,
-                        const struct cau_account *account, uint32_t columns)
+static void print_details(FILE *file, const struct cau_report *report,
+                          const struct cau_account *account)
 {
-    CAU_TEXT(details);
+    struct details details = {0};
     STRV explained = {0};
     strv_add(&explained, report->error.id); /* in the line "Because" */
     strv_add(&explained, report->first_cause.id);
-    struct widths widths = print_header(file, report, columns);
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         const char *more = particulars_of(&node->error);
         int why = cau_word_value(&cau_words_reason, node->error.id);
-        print_node(file, report, node, widths);
+        add_remarks(&details, node);
         if (would_be_updated(node) || is_bystander(node)) {
             continue;
         }
         if (node->service_failure != NULL && !streq(more, node->service_failure) &&
             !is_in_account(account, node->name, node->service_failure)) {
-            cau_text_printf(&details, "%s: %s\n", node->name, node->service_failure);
+            add_detail(&details, node->name, node->service_failure);
         }
-        if (more != NULL && !is_in_account(account, node->name, more)) {
-            cau_text_printf(&details, "%s: %s\n", node->name, more);
+        bool is_repeated = ended_with_run(report, node) && streq(more, report->error.text);
+        if (more != NULL && !is_repeated && !is_in_account(account, node->name, more)) {
+            add_detail(&details, node->name, more);
         } else if (more == NULL && why > 0 && !strv_contains(&explained, node->error.id)) {
             strv_add(&explained, node->error.id);
-            cau_text_printf(&details, "%s: %s\n", node->error.id,
-                            cau_sentence_reason((uint8_t)why));
+            add_detail(&details, node->error.id, cau_sentence_reason((uint8_t)why));
         }
     }
-    fprintf(file, "%s%s", details.size > 0 ? "\n" : "", details.data);
+    CAU_TEXT(advised);
+    cau_account_collect_advice(account, &advised);
+    for (uint32_t i = 0; i < details.messages.count; i++) {
+        const char *message = details.messages.list[i];
+        fprintf(file, "%s%s: %.*s\n", i == 0 ? "\n" : "", details.subjects.list[i],
+                cau_advise_once(&advised, message), message);
+    }
+    strv_clear(&details.messages);
+    strv_clear(&details.subjects);
 }
+
+/* ---- the lines above it ---- */
 
 /* The note about a loss of quorum, or all others. */
 static void print_notes(FILE *file, const struct cau_report *report, bool quorum)
@@ -224,7 +284,8 @@ int cau_summary_print_within(FILE *file, const char *text, uint32_t columns)
     }
     print_notes(file, &report, false);
     if (report.node_count > 0) {
-        print_nodes(file, &report, &account, columns);
+        print_table(file, &report, columns != UINT32_MAX ? columns : USUAL_WIDTH);
+        print_details(file, &report, &account);
     }
     cau_downtime_print(file, downtime, service_at_risk);
     return 0;
@@ -306,9 +367,10 @@ void cau_summary_what_if(FILE *file, const char *records)
         } else {
             const char *canceled =
                 cau_sentence_canceled(json_get_string(result, "Status", ""), error.id);
-            fprintf(file, "   -  %s %s%s\n", node,
+            const char *why = canceled != NULL ? canceled : error.text;
+            fprintf(file, "   -  %s %s%.*s\n", node,
                     *error.id == '\0' ? "has no updates" : "is not updated: ",
-                    canceled != NULL ? canceled : error.text);
+                    cau_message_lead(why), why); /* the summary has the remedy */
         }
     }
 }

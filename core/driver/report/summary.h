@@ -13,7 +13,7 @@
 /* Prints a report.json as text. Returns 0, or -EINVAL when it is none. */
 int cau_summary_print(FILE *file, const char *text);
 
-/* The same, with a narrower table of nodes if the usual one needs more than `columns`. */
+/* The same, for a terminal with that many columns instead of 80. UINT32_MAX: no terminal. */
 int cau_summary_print_within(FILE *file, const char *text, uint32_t columns);
 
 /* The same in one line, for the end of a long table: how it ended, when, and for how many nodes. */
