@@ -20,13 +20,36 @@ static const char style[] =
     ".scroll{overflow:visible}td{overflow-wrap:anywhere}tr.choice{background:none}"
     "th,td{padding-block:.2rem}figure svg{max-height:22cm}}\n";
 
+/* A `sheet` is printed on its own, and a `row` sets its parts side by side where they fit. */
+static const char box_style[] =
+    ".sheet{max-width:62rem;break-after:page}.sheet h2{font-size:1.05rem;margin:0 0 .2rem}\n"
+    ".sheet p,.sheet dd{max-width:none}.sheet figure{margin:0}\n"
+    ".row{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(14rem,100%),1fr));gap:0 "
+    ".7rem}\n"
+    ".box{border:1px solid var(--line);border-radius:6px;padding:.5rem .8rem;margin:.35rem 0;"
+    "break-inside:avoid}\n"
+    ".box dl{display:block;margin:.2rem 0;font-size:.9em}.box dd{margin-bottom:.15rem}\n"
+    ".box dt{float:left;clear:left;margin-right:.4em;font-weight:600}.box dt::after{content:':'}\n"
+    ".box .outcome{font-size:1.2rem;line-height:1.3;margin:.1rem 0}\n"
+    ".good,.bad,.caution{border-left-width:.5rem}.good{border-color:var(--good)}"
+    ".bad{border-color:var(--bad)}.caution{border-color:var(--warn)}\n"
+    "p.blank{margin:2.6rem 0 .4rem;border-top:1px solid "
+    "var(--ink);color:var(--soft);font-size:.9em}\n"
+    /* On paper, the chart shrinks to the height that the boxes leave. */
+    "@media print{.sheet{display:flex;flex-direction:column;min-height:calc(100vh - 3rem);"
+    "font-size:9pt;line-height:1.3}.box{margin:.2rem 0;padding:.35rem .7rem}"
+    ".sheet>.scroll{flex:1 0 3.5cm;max-height:max-content;margin:.2rem 0}"
+    ".sheet>.scroll,.sheet figure{display:grid;grid-template-rows:minmax(0,1fr);min-height:0}"
+    ".sheet figure svg{height:100%}.sheet figcaption{font-size:.8em;max-width:none}}\n";
+
 void output_html_begin(FILE *to, const char *title)
 {
-    markup_begin_styled_page(to, title, style);
+    CAU_OWNED char *styles = xasprintf("%s%s", style, box_style);
+    markup_begin_styled_page(to, title, styles);
     markup_say(to, "<h1>%s</h1>\n", title);
 }
 
-/* Backquotes around a single word, other than a flag, may belong to a name, so they stay. */
+/* Backquotes that open within a word belong to a name, so they stay. */
 void output_html(FILE *to, const char *before, const char *text, const char *after)
 {
     const char *open, *close;
@@ -34,8 +57,7 @@ void output_html(FILE *to, const char *before, const char *text, const char *aft
     while ((open = strchr(text, '`')) != NULL && (close = strchr(open + 1, '`')) != NULL) {
         CAU_OWNED char *plain = xstrndup(text, (size_t)(open - text));
         CAU_OWNED char *code = xstrndup(open + 1, (size_t)(close - open - 1));
-        bool is_command =
-            (open == text || open[-1] == ' ') && (*code == '-' || strchr(code, ' ') != NULL);
+        bool is_command = open == text || strchr(" \n(", open[-1]) != NULL;
         markup_say(to, is_command ? "%s<code>%s</code>" : "%s`%s`", plain, code);
         text = close + 1;
     }

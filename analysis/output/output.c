@@ -28,6 +28,7 @@ struct output {
     size_t page_size;
     struct position in_text, in_page;
     const struct strv *omitted; /* labels; or NULL */
+    struct strv *recorded;      /* see output_record; or NULL */
     bool omits_field;           /* the current one */
     struct output_table table;  /* open if it has a name */
 };
@@ -221,6 +222,11 @@ void output_omit(struct output *out, const struct strv *labels)
     out->omitted = labels;
 }
 
+void output_record(struct output *out, struct strv *fields)
+{
+    out->recorded = fields;
+}
+
 static void add_field(struct output *out, const char *label, const char *text, bool is_command)
 {
     end_table(out);
@@ -238,6 +244,10 @@ static void add_field(struct output *out, const char *label, const char *text, b
     }
     if (begin_in_page(out, FIELDS)) {
         markup_say(out->page, change_label(&out->in_page, label) ? "<dt>%s</dt>" : "", label);
+        if (out->recorded != NULL) {
+            strv_add(out->recorded, out->in_page.label);
+            strv_add(out->recorded, text);
+        }
         if (is_command) {
             markup_say(out->page, "<dd><code>%s</code></dd>\n", text);
         } else {
@@ -269,7 +279,7 @@ void output_preformatted(struct output *out, const char *text)
 {
     end_table(out);
     if (begin_in_page(out, PARAGRAPH)) {
-        markup_say(out->page, "<pre tabindex=\"0\">%s</pre>\n", text);
+        output_html(out->page, "<pre tabindex=\"0\">", text, "</pre>\n");
     }
 }
 
@@ -279,6 +289,32 @@ void output_fold(struct output *out, const char *summary)
     if (begin_in_page(out, PARAGRAPH)) {
         markup_say(out->page, summary != NULL ? "<details><summary>%s</summary>\n" : "</details>\n",
                    summary);
+    }
+}
+
+void output_begin_box(struct output *out, const char *class, const char *heading)
+{
+    end_table(out);
+    if (begin_in_page(out, PARAGRAPH)) {
+        markup_say(out->page,
+                   heading != NULL ? "<div class=\"%s\">\n<h2>%s</h2>\n" : "<div class=\"%s\">\n",
+                   class, heading);
+    }
+}
+
+void output_end_box(struct output *out)
+{
+    end_table(out);
+    if (begin_in_page(out, PARAGRAPH)) {
+        fputs("</div>\n", out->page);
+    }
+}
+
+void output_blank(struct output *out, const char *label)
+{
+    end_table(out);
+    if (begin_in_page(out, PARAGRAPH)) {
+        markup_say(out->page, "<p class=\"blank\">%s</p>\n", label);
     }
 }
 

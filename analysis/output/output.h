@@ -53,6 +53,18 @@ void output_remark(struct output *out, const char *format, ...) OUTPUT_PRINTF(2)
 void output_preformatted(struct output *out, const char *text);
 void output_fold(struct output *out, const char *summary);
 
+/* Only on the page: starts a box of one of the classes in html.c, under a heading or NULL. Boxes
+ * can be nested. */
+void output_begin_box(struct output *out, const char *class, const char *heading);
+void output_end_box(struct output *out);
+
+/* Only on the page: an empty line to write on, with its label. */
+void output_blank(struct output *out, const char *label);
+
+/* Appends each later field of the page to `fields`, as its label and its text. The list is
+ * borrowed. */
+void output_record(struct output *out, struct strv *fields);
+
 /* Leaves later fields with these labels out of the text. The list is borrowed. */
 void output_omit(struct output *out, const struct strv *labels);
 

@@ -18,6 +18,17 @@ has() {
     done
 }
 
+# first_sheet DIR: its text is in `sheet`. It must have all that the screen in `out` has, apart from routine fields.
+first_sheet() {
+    sed '/<h2>The run in detail/,$d; s/<[^>]*>//g; s/&lt;/</g; s/&gt;/>/g; s/&#39;/'"'/g" "$1/index.html" >sheet
+    want "the page shows a backquote" [ "$(grep -c '`' "$1/index.html")" = 0 ]
+    awk '/^[^ ]/ { routine = /^(Order|Waits|Page) |^Searched   all/ } !routine && NF { print substr($0, 12) }' out |
+        tr -d '`' | tr -s ' ' | sed 's/^ //' | grep . >fields
+    need 8 "lines of the screen" "$(wc -l <fields)"
+    while IFS= read -r line; do has sheet "$line"; done <fields
+    has sheet 'What changes' 'What is interrupted' 'The worst case' 'The way back' "$(jq -r .Digest "$1/plan.json")"
+}
+
 echo "one screen, one page, and the figures of the forecast"
 set -- --window 'Sat 22:00-23:00 UTC' --set start=2027-01-04 --reason '<b>x</b>' --gate 'command=probe hunter2'
 ends 0 plan pair.json "$@" --require 'out<=2' --out p
@@ -26,6 +37,8 @@ want "it must fit a screen: $(cat out)" awk 'length > 80 || NR > 24 { exit 1 }' 
 has out 'out<=2: PASS' '2 updates on 2 of 2 nodes (kernel, tool); 2 restarts' 'Sat 2027-01-09 22:00' 'Searched all'
 has p/index.html '&lt;b&gt;x' "$(jq -r .Digest p/plan.json)" 'caucus rollback' 'needs a restart'
 ! command -v gnuplot >/dev/null || has p/index.html '<svg' 'to Sat 2027-01-09 23:00'
+first_sheet p
+has sheet 'Approved by Date Signature'
 want "no secret may be saved" [ -z "$(grep -rl hunter2 p)" ]
 want "each update must be listed once" jq -e '[.Updates[].Nodes] == [["node1", "node2"], ["node2"]]' p/plan.json
 has p/plan.json "$(sed 's/,"Digest":"[0-9a-f]*"}$/}/' p/plan.json | tr -d '\n' | sha256sum | cut -c 1-64)"
@@ -50,6 +63,9 @@ jq '.roles += [{name: "db1", node: "node1", promoted: true}, {name: "db2", node:
 ends 1 plan db.json --runs 10 --require 'down:db<=1s' --out db
 has out 'interrupts db' 'db has no spare copy for' 'one fault can' '--assume typical'
 has db/index.html 'Worst found with one fault' 'it: tool cannot be undone' 'running kernel' 'Tool &lt;2' '1 node out of service'
+first_sheet db
+has sheet 'Not ready' 'tool cannot be undone' 'This plan cannot be approved'
+want "a plan that is not ready has no line to sign on" [ "$(grep -c Signature sheet)" = 0 ]
 has db/index.html 'after the start</th><td>db'
 ends 0 plan db.json --runs 10 --nodes node1 --failback-mode NoFailback --out db
 has db/index.html 'db</th><td>node1</td><td>node2<'

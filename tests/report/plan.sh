@@ -21,8 +21,10 @@ cd "$keep"
 NODE_PATH=$work/node_modules node "$top/tests/report/look.js" "small=$work/small/index.html" "large=$work/large/index.html"
 for name in small large; do
     sheet=$(pdftotext -l 1 -layout "$name.pdf" - | tr -s ' \n' ' ')
-    for text in 'Ready: takes' '<b>bold</b>' '<script>' Downtime 'Worst case' 'Going back' 'caucus run --plan' Digest; do
+    for text in 'Ready: takes' '<b>bold</b>' '<script>' 'A typical run' 'What changes' 'What is interrupted' 'The worst case' \
+        'The way back' 'skipped: packages' 'caucus run --plan' Digest Signature; do
         [[ $sheet = *"$text"* ]] || { echo "FAILED: $name: the first sheet lacks '$text'"; exit 1; }
     done
+    [[ $sheet != *'The run in detail'* ]] || { echo "FAILED: $name: the details must start on a new sheet"; exit 1; }
 done
 [ "$(pdftotext large.pdf - | grep -c package-1000)" = 1 ] || { echo "FAILED: each update must be listed once"; exit 1; }

@@ -1,5 +1,5 @@
-/* A plan for people. The screen and the page start with what the decision needs; the page goes on
- * with the details, for a reader who does not know Caucus. */
+/* A plan for people. The screen and the page's first sheet have what the decision needs; the page
+ * goes on with the details, for a reader who does not know Caucus. */
 #include "core/cli/calendar.h"
 #include "sim/cmd/plan/plan.h"
 #include "sim/cmd/verify/answer.h"
@@ -287,7 +287,7 @@ static void output_failure_handling(struct output *out, const struct plan *plan)
     output_item(out,
                 "Nothing is undone automatically. `caucus rollback %s` reinstalls the old packages "
                 "on the marked nodes, or on those given with `--nodes`, within the limits under "
-                "\"Going back\" above. It does not restore data, so make a backup first. The "
+                "\"The way back\" above. It does not restore data, so make a backup first. The "
                 "manual's page \"After a bad update\" has the steps.",
                 cluster.data);
 }
@@ -304,19 +304,21 @@ static void output_unknowns(struct output *out, const struct plan *plan)
         streq(plan->answer.options.engine, "heap")
             ? ""
             : " The worst cases ignore delays on shared network links.");
-    forecast_output_basis(out, &plan->answer);
     if (scenario->captured && scenario->note != NULL) {
         output_field(out, "Assumed", "%s", scenario->note);
     }
 }
 
-static void output_details(struct output *out, const struct plan *plan)
+static void output_details(struct output *out, const struct plan *plan, const struct strv *fields)
 {
-    plan_output_timeline(out, plan);
+    output_heading(out, "The run in detail");
     output_paragraph(
         out, "In a run, each server (node) in turn hands its services over to the others (it is "
              "drained), installs the updates, restarts if necessary, and returns to service. The "
              "cluster works only while it has quorum: a majority of the nodes' votes.");
+    plan_output_routine(out, plan, fields);
+    output_field(out, "Version", "Caucus " CAUCUS_VERSION);
+    plan_output_timeline(out, plan, false);
     if (plan->question.scenario->service_count > 0) {
         output_heading(out, "Downtime of each service");
         forecast_output_services(out, &plan->answer, plan->worst_down);
@@ -337,21 +339,57 @@ static void output_details(struct output *out, const struct plan *plan)
     plan_output_updates(out, plan);
 }
 
-char *plan_render_page(const struct plan *plan)
+/* What is signed, and the lines to sign on. A plan that is not ready has none. */
+static void output_approval(struct output *out, const struct plan *plan)
 {
     const struct question *question = &plan->question;
     const char *created = json_get_string(plan->json, "Created", "");
-    OUTPUT *out = output_new("Update plan for cluster %s", question->scenario->cluster);
-    output_decision(out, plan);
-    output_summary(out, plan);
-    output_execution(out, plan);
-    question_output_origin(out, question);
+    CAU_OWNED char *options = question_options(question);
+    CAU_OWNED char *heading = xasprintf("Approval of the plan made on %.10s at %.5s UTC, for %s",
+                                        created, created + 11, question->subject);
+    output_begin_box(out, "box", heading);
+    output_paragraph(out, "All times are predictions. The details list every update, finding and "
+                          "assumption, and further risks.");
+    output_field(out, "Options", "%s", options);
     output_field(out, "Approved", plan->approved != NULL ? "only the versions in %s" : "%s",
                  plan->approved != NULL ? plan->approved : "");
-    output_field(out, "Planned", "%.10s %.5s UTC, for %s", created, created + 11,
-                 question->subject);
     output_field(out, "Digest", "%s", plan_file_digest(plan->json));
-    output_details(out, plan);
+    output_execution(out, plan);
+    if (json_get_bool(plan->json, "Ready")) {
+        output_begin_box(out, "row", NULL);
+        output_blank(out, "Approved by");
+        output_blank(out, "Date");
+        output_blank(out, "Signature");
+        output_end_box(out);
+    } else {
+        output_paragraph(out,
+                         "This plan cannot be approved. Remove its obstacles, and plan again.");
+    }
+    output_end_box(out);
+}
+
+static struct strv record_summary(const struct plan *plan)
+{
+    struct strv fields = {0};
+    OUTPUT *out = output_new(PLAN_COMMAND);
+    output_record(out, &fields);
+    output_summary(out, plan);
+    forecast_output_basis(out, &plan->answer);
+    return fields;
+}
+
+char *plan_render_page(const struct plan *plan)
+{
+    STRV fields = record_summary(plan);
+    OUTPUT *out = output_new("Update plan for cluster %s", plan->question.scenario->cluster);
+    output_begin_box(out, "sheet", NULL);
+    output_begin_box(out, json_get_bool(plan->json, "Ready") ? "box good" : "box bad", NULL);
+    output_decision(out, plan);
+    output_end_box(out);
+    plan_output_sheet(out, plan, &fields);
+    output_approval(out, plan);
+    output_end_box(out);
+    output_details(out, plan, &fields);
     return output_page(out);
 }
 

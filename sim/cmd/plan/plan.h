@@ -74,11 +74,17 @@ void plan_output_coverage(struct output *out, const struct plan *plan);
 
 /* timeline.c: repeats the typical run for its spans, and for the updates of a scenario. */
 int plan_replay(struct plan *plan);
-void plan_output_timeline(struct output *out, const struct plan *plan);
+/* Draws the run in its first window, or else in the later ones. */
+void plan_output_timeline(struct output *out, const struct plan *plan, bool first);
 
 /* services.c: when each service is interrupted, and where promoted roles end up. */
 void plan_output_outages(struct output *out, const struct plan *plan);
 void plan_output_primaries(struct output *out, const struct plan *plan);
+
+/* sheet.c: arranges recorded fields (see output_record) on the first sheet, and prints those that
+ * are left for the details. */
+void plan_output_sheet(struct output *out, const struct plan *plan, const struct strv *fields);
+void plan_output_routine(struct output *out, const struct plan *plan, const struct strv *fields);
 
 /* page.c: both are malloc'd. A screen that is too long leaves out minor fields, and names them. */
 char *plan_render_screen(const struct plan *plan);

@@ -14,7 +14,7 @@
 #define LANES_MAX   40u
 #define MINUTE_MS   INT64_C(60000)
 
-enum { WIDTH = 760, LEFT = 130, RIGHT = 24, TOP = 6, LANE = 17 }; /* pixels */
+enum { WIDTH = 900, LEFT = 130, RIGHT = 24, TOP = 6, LANE = 17 }; /* pixels */
 
 static const struct chart_look window_look = {.colour = 0xb7dfc0};
 static const struct chart_look outage_look = {
@@ -321,7 +321,7 @@ static bool output_chart(struct output *out, struct part *part, const char *dir,
     return why == NULL;
 }
 
-void plan_output_timeline(struct output *out, const struct plan *plan)
+void plan_output_timeline(struct output *out, const struct plan *plan, bool first)
 {
     const struct scenario *scenario = plan->question.scenario;
     struct cau_window windows[WINDOWS_MAX];
@@ -343,6 +343,14 @@ void plan_output_timeline(struct output *out, const struct plan *plan)
         uint32_t turn_count;
         CAU_OWNED struct plan_stretch *turns = list_turns(&part, &turn_count);
         if (part.to == 0) {
+            continue;
+        }
+        if (first && drawn == 1) {
+            output_paragraph(out, "This is only the first window; the details show the next ones.");
+            break;
+        }
+        if (!first && drawn == 0) {
+            drawn++;
             continue;
         }
         if (drawn == CHARTS_MAX) {
