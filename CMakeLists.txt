@@ -115,7 +115,8 @@ target_compile_options(caucus_core PRIVATE -U_GNU_SOURCE)
 caucus_library(util core/util LINK PkgConfig::CJSON)
 caucus_library(driver core/driver core/driver/report LINK caucus_core caucus_util)
 caucus_library(cli core/cli LINK caucus_driver ${MATH_LIBRARY})
-caucus_library(scenarios scenarios/format LINK caucus_cli caucus_driver PkgConfig::CJSON PkgConfig::LIBXML)
+caucus_library(scenarios scenarios/format scenarios/format/inputs
+               LINK caucus_cli caucus_driver PkgConfig::CJSON PkgConfig::LIBXML)
 
 caucus_library(stats sim/study/stats LINK caucus_cli PkgConfig::GSL ${MATH_LIBRARY})
 caucus_library(analysis analysis analysis/output LINK caucus_cli caucus_driver PkgConfig::CJSON ${MATH_LIBRARY})
@@ -139,9 +140,9 @@ else()
     set(have_simgrid TRUE)
 endif()
 caucus_library(rivals sim/rivals LINK caucus_cli caucus_driver)
-set(simulated sim/engine sim/world sim/world/services sim/checker sim/run sim/study sim/study/verify
+set(simulated sim/engine sim/world sim/world/services sim/world/recorded sim/checker sim/run sim/study sim/study/verify
     sim/study/assess)
-set(simgrid_only sim/engine/simgrid_engine.c sim/engine/platform.c)
+set(simgrid_only sim/engine/simgrid_engine.c sim/engine/simgrid_setup.c)
 caucus_library(sim ${simulated} EXCEPT ${simgrid_only}
                LINK caucus_rivals caucus_stats caucus_scenarios PkgConfig::GSL ${MATH_LIBRARY} ${CMAKE_DL_LIBS})
 caucus_library(tune sim/study/tune LINK caucus_sim)
@@ -303,7 +304,8 @@ caucus_executable(caucus-testbed real-backend/testbed/main.c caucus_testbed)
 file(RELATIVE_PATH module_dir "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBEXECDIR}/caucus")
 set_property(SOURCE sim/engine/simgrid_module.c APPEND PROPERTY COMPILE_DEFINITIONS "CAUCUS_MODULE_DIR=\"${module_dir}\"")
 if(have_simgrid)
-    add_library(caucus-simgrid MODULE ${simgrid_only} sim/engine/transfers.c sim/engine/way.c core/util/alloc.c)
+    add_library(caucus-simgrid MODULE ${simgrid_only} sim/engine/platform.c sim/engine/transfers.c sim/engine/way.c
+                core/util/alloc.c core/util/strv.c core/util/text.c)
     set_target_properties(caucus-simgrid PROPERTIES PREFIX "" C_VISIBILITY_PRESET hidden
                           LIBRARY_OUTPUT_DIRECTORY "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
     target_include_directories(caucus-simgrid PRIVATE "${CMAKE_SOURCE_DIR}")

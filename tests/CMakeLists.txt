@@ -154,6 +154,7 @@ endforeach()
 
 if(TARGET rr)
     target_link_libraries(rr PRIVATE PkgConfig::SIMGRID)
+    target_link_libraries(plain_download PRIVATE PkgConfig::SIMGRID)
 endif()
 add_dependencies(tests_bench caucus caucus-sim caucus-report caucus-run caucus-node)
 

@@ -11,7 +11,8 @@ function(caucus_install_tree destination)
     endforeach()
 endfunction()
 
-caucus_install_tree(${CMAKE_INSTALL_DATADIR}/caucus scenarios/*.json scenarios/*/*.json scenarios/*/*/*.json)
+caucus_install_tree(${CMAKE_INSTALL_DATADIR}/caucus scenarios/*.json scenarios/*/*.json scenarios/*/*/*.json
+                    scenarios/inputs/*)
 file(GLOB manual RELATIVE "${CMAKE_SOURCE_DIR}" README.md "${dist}/sudoers*" "${dist}/alerts.yml" "${dist}/dashboard.json")
 install(CODE "set(top [[${CMAKE_SOURCE_DIR}]])\nset(destination [[${CMAKE_INSTALL_DOCDIR}]])\nset(pending [[${manual}]])")
 install(SCRIPT "${dist}/install_manual.cmake")

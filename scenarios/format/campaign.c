@@ -252,6 +252,7 @@ void campaign_free(struct campaign *campaign)
     free(campaign->folder);
     free(campaign->plan_text);
     free(campaign->scenario_text);
+    scenario_free(campaign->scenario);
     free(campaign);
 }
 
@@ -289,6 +290,31 @@ static bool read_plan(struct campaign *campaign, const char *path, char **reterr
     return true;
 }
 
+/* Replaces the names of the scenario's other files by their contents, so that the campaign's copy
+ * of the scenario is complete, and differs from it once one of those files has changed. */
+static void embed_files(struct campaign *campaign, const struct scenario *scenario)
+{
+    static const char *const keys[] = {"failure_trace", "platform"};
+    CAU_OWNED char *why = NULL, *full = scenario_write(scenario);
+    JSON_OWNED *from = xcheck(json_parse(full, strlen(full), &why));
+    JSON_OWNED *root =
+        xcheck(json_parse(campaign->scenario_text, strlen(campaign->scenario_text), &why));
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        cJSON *value = cJSON_DetachItemFromObjectCaseSensitive(from, keys[i]);
+        if (value != NULL) {
+            cJSON_ReplaceItemInObjectCaseSensitive(root, keys[i], value);
+        }
+    }
+    cau_replace(&campaign->scenario_text, json_print(root));
+}
+
+static bool names_engine(const struct campaign *campaign)
+{
+    CAU_OWNED char *why = NULL;
+    JSON_OWNED *root = json_parse(campaign->plan_text, strlen(campaign->plan_text), &why);
+    return json_get_string(root, "engine", NULL) != NULL;
+}
+
 static bool read_scenario(struct campaign *campaign, char **reterr_why)
 {
     size_t size = 0;
@@ -298,9 +324,15 @@ static bool read_scenario(struct campaign *campaign, char **reterr_why)
         return false;
     }
     struct scenario *scenario = scenario_read_file(path, NULL, reterr_why);
-    bool valid = scenario != NULL;
-    scenario_free(scenario);
-    return valid;
+    if (scenario == NULL) {
+        return false;
+    }
+    if (scenario->trace.given || scenario->platform.given) {
+        embed_files(campaign, scenario);
+    }
+    campaign->simgrid |= scenario->platform.given && !names_engine(campaign);
+    campaign->scenario = scenario;
+    return true;
 }
 
 struct campaign *campaign_read_file(const char *path, char **reterr_why)

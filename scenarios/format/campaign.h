@@ -109,7 +109,8 @@ struct campaign {
     sim_nsec **value_lists; /* of distributions */
     uint32_t value_list_count;
     char *folder;                    /* of the plan; what its paths start from */
-    char *plan_text, *scenario_text; /* as they were read */
+    char *plan_text, *scenario_text; /* as they were read; the scenario with its files embedded */
+    struct scenario *scenario;       /* without the plan's factors and policies */
 };
 
 /* Reads a plan, its scenario, and which profiles there are. NULL with one sentence (malloc'd) that

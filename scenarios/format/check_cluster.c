@@ -192,4 +192,5 @@ void scn_check_scenario(struct scn_reader *reader, const struct scn_at *at, void
     if (reader->over.assume && !reader->failed) {
         scn_assume(reader, at);
     }
+    scn_finish_trace(reader, at);
 }

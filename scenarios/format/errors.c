@@ -13,6 +13,7 @@
 #define BYTES_MAX  ((size_t)64 << 20) /* read in all rounds together */
 
 struct search {
+    const char *directory;
     cJSON *root;
     cJSON *removed; /* a list that owns the removed members */
     struct removal {
@@ -203,7 +204,7 @@ static bool find_next(struct search *search)
 {
     struct scn_blame blame;
     CAU_OWNED char *why = NULL;
-    struct scenario *scenario = scn_read_tree(search->root, &blame, &why);
+    struct scenario *scenario = scn_read_tree(search->root, search->directory, &blame, &why);
 
     if (scenario) {
         scenario_free(scenario);
@@ -221,11 +222,13 @@ static bool find_next(struct search *search)
     return more;
 }
 
-void scenario_find_errors(const char *text, size_t size, struct scenario_errors *ret)
+void scenario_find_errors(const char *text, size_t size, const char *directory,
+                          struct scenario_errors *ret)
 {
     JSON_OWNED *root = parse_with_lines(text, size);
     JSON_OWNED *removed = xcheck(cJSON_CreateArray());
-    struct search search = {.root = root, .removed = removed, .errors = ret};
+    struct search search = {
+        .directory = directory, .root = root, .removed = removed, .errors = ret};
     bool more = root != NULL;
 
     *ret = (struct scenario_errors){0};

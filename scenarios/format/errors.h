@@ -17,8 +17,9 @@ struct scenario_errors {
     bool incomplete; /* the search gave up, so there may be more */
 };
 
-/* Finds none in a text that is not JSON. */
-void scenario_find_errors(const char *text, size_t size, struct scenario_errors *ret);
+/* Finds none in a text that is not JSON. `directory` is as in struct scenario_over. */
+void scenario_find_errors(const char *text, size_t size, const char *directory,
+                          struct scenario_errors *ret);
 void scenario_errors_clear(struct scenario_errors *errors);
 
 #endif

@@ -9,6 +9,7 @@
 #include "scenarios/format/read.h"
 
 #include <errno.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -137,22 +138,37 @@ bool scn_is_saved_configuration(const char *path)
            !starts_with(start, "/*");
 }
 
-char *scn_read_scenario_text(const char *path, size_t *ret_size, char **reterr_why)
+/* Text from a pipe or from standard input has no directory of its own. */
+static char *directory_of(const char *path)
+{
+    struct stat about;
+    CAU_OWNED char *copy = xstrdup(path);
+    bool regular = !streq(path, "-") && !starts_with(path, "/dev/std") && stat(path, &about) == 0 &&
+                   S_ISREG(about.st_mode);
+
+    return xstrdup(regular ? dirname(copy) : ".");
+}
+
+char *scn_read_scenario_text(const char *path, size_t *ret_size, char **ret_directory,
+                             char **reterr_why)
 {
     CAU_OWNED char *example = find_example(path);
     char *text = scn_read_text(example ? example : path, ret_size, reterr_why);
 
+    *ret_directory = directory_of(example ? example : path);
     if (!text && !example && !strpbrk(path, "/.") && access(path, F_OK) != 0 && !streq(path, "-")) {
         cau_replace(reterr_why,
                     xasprintf("%s: no such file or example; see `caucus scenario list`", path));
     }
     if (text && scn_is_xml(text, *ret_size)) {
+        const char *hint =
+            strstr(text, "<platform") ? "; a scenario names a SimGrid platform in platform.file"
+            : scn_is_saved_configuration(path)
+                ? ""
+                : "; a CIB must be in a regular file whose name does not end in .json";
+
         cau_replace(&text, NULL);
-        *reterr_why =
-            xasprintf("%s: is XML, but a scenario is JSON%s", scn_file_name(path),
-                      scn_is_saved_configuration(path)
-                          ? ""
-                          : "; a CIB must be in a regular file whose name does not end in .json");
+        *reterr_why = xasprintf("%s: is XML, but a scenario is JSON%s", scn_file_name(path), hint);
     }
     return text;
 }
@@ -161,14 +177,19 @@ struct scenario *scenario_read_file(const char *path, const struct scenario_over
                                     char **reterr_why)
 {
     size_t size = 0;
-    CAU_OWNED char *text = scn_read_scenario_text(path, &size, reterr_why);
-    struct scenario *scenario = text ? scenario_read(text, size, over, reterr_why) : NULL;
+    CAU_OWNED char *directory = NULL;
+    CAU_OWNED char *text = scn_read_scenario_text(path, &size, &directory, reterr_why);
+    struct scenario_over all = over ? *over : (struct scenario_over){0};
+
+    all.directory = directory;
+    struct scenario *scenario = text ? scenario_read(text, size, &all, reterr_why) : NULL;
 
     if (text && !scenario) {
         /* The file is named only if it is wrong by itself, without the overrides. */
         CAU_OWNED char *alone = NULL;
 
-        scenario_free(scenario_read(text, size, NULL, &alone));
+        scenario_free(
+            scenario_read(text, size, &(struct scenario_over){.directory = directory}, &alone));
         if (alone && streq(*reterr_why, alone)) {
             cau_replace(reterr_why, xasprintf("%s: %s", scn_file_name(path), alone));
         }

@@ -14,8 +14,10 @@ char *scn_read_text(const char *path, size_t *ret_size, char **reterr_why);
  * configuration of Pacemaker beside their own files then read it as one. */
 bool scn_is_saved_configuration(const char *path);
 
-/* The same for a scenario, which may also be named as an example. */
-char *scn_read_scenario_text(const char *path, size_t *ret_size, char **reterr_why);
+/* The same for a scenario, which may also be named as an example. *ret_directory (malloc'd) is
+ * where the files are that it names. */
+char *scn_read_scenario_text(const char *path, size_t *ret_size, char **ret_directory,
+                             char **reterr_why);
 
 /* The directory of the examples; malloc'd. */
 char *scn_examples_directory(void);

@@ -448,6 +448,43 @@ static const struct scn_table bad_updates = {
     ROWS("list of probabilities", bad_update_rows, scenario_bad_updates),
     .check = scn_check_bad_updates};
 
+static WORDS(model, "network model", SCENARIO_NETWORK_MODELS);
+static const struct scn_row platform_rows[] = {
+    KEY(scenario_platform, file, TEXT, OR_EMPTY),
+    KEY(scenario_platform, repository, TEXT, "\"repository\""),
+    KEY(scenario_platform, network_model, WORD, "\"platform\"", .words = &model_words),
+    KEY(scenario_platform, reference_gflops, REAL, "1", .max = 1000000),
+    KEY(scenario_platform, xml, TEXT, OR_EMPTY),
+};
+static const struct scn_table platform = {ROWS("platform", platform_rows, scenario_platform),
+                                          .check = scn_check_platform};
+
+static const struct scn_row outage_rows[] = {
+    NEEDED(scenario_outage, node, NODE),
+    SPAN(scenario_outage, start, NULL, .required = ALWAYS),
+    KEY(scenario_outage, end, SPAN, "\"never\"", .max = SIM_NEVER),
+    SPAN(scenario_outage, every, OR_NONE(0), .min = SCN_PERIOD_MIN),
+};
+static const struct scn_table outages = {ROWS("outage", outage_rows, scenario_outage),
+                                         .check = scn_check_outage};
+static const struct scn_row state_file_rows[] = {
+    NEEDED(scenario_state_file, node, NODE),
+    NEEDED(scenario_state_file, file, TEXT),
+};
+static const struct scn_table state_files = {
+    ROWS("state file", state_file_rows, scenario_state_file)};
+static const struct scn_row trace_rows[] = {
+    KEY(scenario_trace, csv, TEXT, OR_EMPTY),
+    KEY(scenario_trace, origin, DATE, OR_NONE(0)),
+    LIST(scenario_trace, state_files, state_file_count, "[]", .max = CAU_NODES_MAX),
+    SPAN(scenario_trace, length, OR_NONE(0), .min = 1),
+    SPAN(scenario_trace, offset, OR_NONE(SIM_NEVER)),
+    {"outages", "[]", .type = SCN_LIST, .table = &outages, .max = SCN_OUTAGES_MAX,
+     ARRAY(scenario_trace, outages.list, outages.count)},
+};
+static const struct scn_table failure_trace = {ROWS("failure trace", trace_rows, scenario_trace),
+                                               .check = scn_check_trace};
+
 static const struct scn_row root_rows[] = {
     {"caucus", .type = SCN_SKIP, .required = ALWAYS},
     KEY(scenario, name, NAME, "\"unnamed\""),
@@ -475,6 +512,8 @@ static const struct scn_row root_rows[] = {
     KEY_OF(scenario, options, policy, POLICY, "{}"),
     LIST(scenario, coordinators, coordinator_count, "[{\"name\": \"c1\"}]", .min = 1, .max = 1000),
     LIST(scenario, faults, fault_count, "[]", .max = 100000),
+    PERHAPS(failure_trace, IN(scenario, trace), IN(scenario, trace.given)),
+    PERHAPS(platform, IN(scenario, platform), IN(scenario, platform.given)),
     LIST(scenario, requests, request_count, "[]", .max = 1000),
     PERHAPS(expect, IN(scenario, expect), IN(scenario, expect.given)),
     KEY(scenario, check, JSON, OR_NONE(0), .form = "{}"),

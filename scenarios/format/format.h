@@ -13,6 +13,9 @@
 
 #define NS_MAX (INT64_C(36525) * 86400 * 1000000000) /* the longest duration: a hundred years */
 
+#define SCN_OUTAGES_MAX 100000
+#define SCN_PERIOD_MIN  INT64_C(1000000000) /* of an outage that repeats */
+
 enum scn_type {
     SCN_SKIP,  /* known, read elsewhere, not written; with a table: the defaults of its elements */
     SCN_NAME,  /* char *: letters, digits and ._-+~:@ */

@@ -104,10 +104,10 @@ static bool has_rate(const struct scenario *scenario, enum scenario_fault_kind k
             return true;
         }
     }
-    return false;
+    return kind == FAULT_CRASH && scenario->trace.outages.count + scenario->trace.all.count > 0;
 }
 
-static struct scenario_fault *add_fault(struct scenario *scenario, enum scenario_fault_kind kind)
+struct scenario_fault *scn_add_fault(struct scenario *scenario, enum scenario_fault_kind kind)
 {
     struct scenario_fault *fault = ARRAY_APPEND(scenario->faults, scenario->fault_count);
 
@@ -124,7 +124,7 @@ static struct scenario_fault *add_fault(struct scenario *scenario, enum scenario
 static struct scenario_fault *add_outage(struct scenario *scenario, enum scenario_fault_kind kind,
                                          const struct outage *outage)
 {
-    struct scenario_fault *fault = add_fault(scenario, kind);
+    struct scenario_fault *fault = scn_add_fault(scenario, kind);
     bool repaired = scenario_fault_traits[kind] & UNTIL_REPAIR;
 
     fault->when.every = (struct scenario_dist){.law = LAW_EXPONENTIAL, .a = outage->mean_interval};
@@ -214,7 +214,7 @@ static void assume_bad_updates(struct scenario *scenario, double probability, st
 static void add_rates(struct scenario *scenario, const struct rates *rates, struct cau_text *text)
 {
     if (!has_rate(scenario, FAULT_NO_RETURN)) {
-        struct scenario_when *when = &add_fault(scenario, FAULT_NO_RETURN)->when;
+        struct scenario_when *when = &scn_add_fault(scenario, FAULT_NO_RETURN)->when;
 
         when->per = PER_RESTART;
         when->probability = rates->no_return;

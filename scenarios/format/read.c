@@ -182,10 +182,12 @@ static struct scenario *read_scenario(struct scn_reader reader, const cJSON *roo
     return NULL;
 }
 
-struct scenario *scn_read_tree(const cJSON *root, struct scn_blame *ret_blame, char **reterr_why)
+struct scenario *scn_read_tree(const cJSON *root, const char *directory,
+                               struct scn_blame *ret_blame, char **reterr_why)
 {
     *ret_blame = (struct scn_blame){.item = (cJSON *)(uintptr_t)root};
-    return read_scenario((struct scn_reader){.blame = ret_blame}, root, reterr_why);
+    return read_scenario((struct scn_reader){.blame = ret_blame, .over.directory = directory}, root,
+                         reterr_why);
 }
 
 struct scenario *scenario_read(const char *text, size_t size, const struct scenario_over *over,

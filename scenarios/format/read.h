@@ -56,7 +56,8 @@ struct scn_reader {
 };
 
 /* As scenario_read, from a tree. List elements of the type cJSON_Invalid are skipped. */
-struct scenario *scn_read_tree(const cJSON *root, struct scn_blame *ret_blame, char **reterr_why);
+struct scenario *scn_read_tree(const cJSON *root, const char *directory,
+                               struct scn_blame *ret_blame, char **reterr_why);
 
 /* Calls `check`, unless it is NULL or reading has failed. */
 void scn_run_check(struct scn_reader *reader, scn_check *check, const struct scn_at *at,
@@ -94,6 +95,7 @@ bool scn_is(struct scn_reader *reader, const struct scn_at *at, enum json_kind k
 
 /* A text without the blanks around it, as far as there is room. Returns `to`. */
 const char *scn_trim(const char *text, char *to, size_t size);
+bool scn_parse_date(const char *text, cau_msec *ret);
 void scn_read_date(struct scn_reader *reader, const struct scn_at *at, const char *text,
                    cau_msec *ret);
 
@@ -155,6 +157,15 @@ scn_check scn_check_scenario, scn_check_node, scn_check_role, scn_check_roles, s
     scn_check_expect, scn_check_engine;
 
 scn_check scn_check_bad_updates;
+
+/* These read the files that their keys name (inputs/). */
+scn_check scn_check_platform, scn_check_trace, scn_check_outage;
+
+/* Collects the outages from all sources, and adds their fault. No fault may be added after it. */
+void scn_finish_trace(struct scn_reader *reader, const struct scn_at *at);
+
+/* Appends a repeating fault that has no rate and no nodes yet. */
+struct scenario_fault *scn_add_fault(struct scenario *scenario, enum scenario_fault_kind kind);
 
 /* Adds the example rates that reader->over.assume names, once all else is read. */
 void scn_assume(struct scn_reader *reader, const struct scn_at *at);

@@ -289,7 +289,7 @@ static bool read_zone(const char *text, char ret[CAU_ZONE_MAX])
     return (utc || offset || word > text) && cau_zone_read(name, strlen(name), ret);
 }
 
-static bool parse_date(const char *text, cau_msec *ret)
+bool scn_parse_date(const char *text, cau_msec *ret)
 {
     char zone[CAU_ZONE_MAX];
     int year, month, day;
@@ -312,7 +312,7 @@ static bool parse_date(const char *text, cau_msec *ret)
 void scn_read_date(struct scn_reader *reader, const struct scn_at *at, const char *text,
                    cau_msec *ret)
 {
-    if (!parse_date(text, ret)) {
+    if (!scn_parse_date(text, ret)) {
         scn_fail(reader, at,
                  "must be a time like \"2030-01-01T00:00:00Z\", \"2030-01-01 22:00+01:00\" or "
                  "\"2030-01-01 22:00 Europe/London\", from 1970 on");

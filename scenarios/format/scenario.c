@@ -101,7 +101,18 @@ void scenario_free(struct scenario *scenario)
     free(scenario->services);
     free(scenario->service_roles);
     free(scenario->place_nodes);
+    free(scenario->trace.all.list);
+    free(scenario->platform.source);
+    free(scenario->platform.loaded);
+    free(scenario->platform.ignored);
     free(scenario);
+}
+
+uint32_t scenario_listed_faults(const struct scenario *scenario)
+{
+    uint32_t count = scenario->fault_count;
+
+    return count - (count > 0 && scenario->faults[count - 1].recorded);
 }
 
 const struct scenario_plugin *scenario_restarter(const struct scenario *scenario,
@@ -166,6 +177,10 @@ bool scenario_contended(const struct scenario *scenario, const char **ret_why)
 
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         moves += scenario->roles[i].size > 0 && scenario->roles[i].movable;
+    }
+    if (scenario->platform.given) {
+        *ret_why = "the platform has its own routes, links and host speeds";
+        return true;
     }
     *ret_why = !scenario->sharing              ? "links are not shared"
                : loads > 1                     ? "several downloads share links"

@@ -338,6 +338,7 @@ struct scenario_fault {
     uint32_t node_count;
     uint32_t *sites; /* of a kind that hits sites; of others the nodes are there instead */
     uint32_t site_count;
+    bool recorded; /* in no file: the last fault stands for the outages of the failure trace */
     bool together; /* a repeating fault strikes all its nodes at once, for the same time */
     uint32_t coordinator;
     uint8_t part;    /* COORDINATOR_DEATH: enum cau_turn_part after which the turn is cut */
@@ -352,6 +353,54 @@ static inline bool scenario_fault_spoils_boot(enum scenario_fault_kind kind)
 {
     return (scenario_fault_traits[kind] & HITS_NODE) && (scenario_fault_traits[kind] & UNTIL_USED);
 }
+
+/* A recorded failure: the node crashes at `start` and boots again at `end`. */
+struct scenario_outage {
+    uint32_t node;
+    sim_nsec start, end; /* since the beginning of the trace; `end` may be SIM_NEVER */
+    sim_nsec every;      /* it repeats with this period; 0: it does not */
+};
+
+struct scenario_outages {
+    struct scenario_outage *list;
+    uint32_t count;
+};
+
+struct scenario_state_file {
+    uint32_t node;
+    char *file;
+};
+
+struct scenario_trace {
+    bool given;
+    char *csv; /* the reader empties these three, and adds what they contain to `outages` */
+    cau_msec origin;
+    struct scenario_state_file *state_files;
+    uint32_t state_file_count;
+    struct scenario_outages outages;
+    sim_nsec length; /* 0: not given */
+    sim_nsec offset; /* where in the trace a run starts; SIM_NEVER: each run draws that */
+    /* Derived by the reader, even if the trace is not given: */
+    struct scenario_outages all; /* `outages` and those of the platform, by node */
+    sim_nsec span;               /* `length`, or else the time that the outages cover */
+};
+
+/* SimGrid's names of its network models, after the value that leaves the choice to the platform. */
+#define SCENARIO_NETWORK_MODELS "platform", "LV08", "CM02", "SMPI", "IB", "Constant"
+
+/* A SimGrid platform that the user supplies. */
+struct scenario_platform {
+    bool given;
+    char *file; /* the reader empties it, and fills `xml` */
+    char *xml;  /* refers to no other file */
+    char *repository;
+    uint8_t network_model; /* index in SCENARIO_NETWORK_MODELS */
+    double reference_gflops;
+    /* Derived by the reader: */
+    char *source;  /* what `file` was, for messages */
+    char *loaded;  /* `xml` without what SimGrid must not act on */
+    char *ignored; /* a list of the parts that have no effect, or NULL */
+};
 
 struct scenario_request {
     sim_nsec at;               /* SIM_NEVER: it waits for a state, */
@@ -482,6 +531,8 @@ struct scenario {
         plugin_count, update_count, coordinator_count, fault_count, request_count;
     struct scenario_script pre, post, gate;
     struct scenario_bad_updates bad_updates;
+    struct scenario_platform platform;
+    struct scenario_trace trace;
     sim_nsec repeat_after;      /* from the end of a run to the next one */
     struct cau_options options; /* of "policy" */
     sim_nsec **value_lists;     /* of distributions */
@@ -494,8 +545,9 @@ struct scenario_over {
     const char *profile;         /* the path of a file of options (profile.h), or NULL */
     const char *const *settings; /* each "policy.NAME=VALUE" */
     size_t setting_count;
-    const char *command; /* prints notes about replaced values in this name; NULL: none */
-    const char *assume;  /* one of SCENARIO_ASSUMPTIONS, or NULL */
+    const char *command;   /* prints notes about replaced values in this name; NULL: none */
+    const char *assume;    /* one of SCENARIO_ASSUMPTIONS, or NULL */
+    const char *directory; /* of the files that the scenario names; NULL: it may name none */
 };
 
 /* The sets of example failure rates that can be added to a scenario. */
@@ -504,6 +556,9 @@ struct scenario_over {
 /* Which of its rates are assumed: "typical rates, not measured on this cluster: ..." on one line,
  * malloc'd; NULL if none are. */
 char *scenario_assumptions(const struct scenario *scenario);
+
+/* The number of faults that a file lists, which excludes the one for the failure trace. */
+uint32_t scenario_listed_faults(const struct scenario *scenario);
 
 bool scenario_update_is_bad(const struct scenario_update *update);
 /* May chance make this update one of that kind? May it do so with any of the scenario's? */
@@ -577,7 +632,7 @@ uint32_t scenario_service_names(const struct scenario *scenario, const char **re
 /* Does an update break a service, or a former primary not rejoin? */
 bool scenario_starts_can_fail(const struct scenario *scenario);
 
-/* True when two bulk flows can ever share a link, so that the engines may differ. */
+/* True when the engines may differ: two bulk flows can share a link, or there is a platform. */
 bool scenario_contended(const struct scenario *scenario, const char **ret_why);
 
 /* The member that breaks ties while all are there, or CAU_NO_NODE. */

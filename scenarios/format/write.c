@@ -577,9 +577,14 @@ char *scenario_profile_write(const struct cau_options *options)
 
 static char *write_scenario(struct out *out)
 {
+    struct scenario listed = *out->scenario;
+
+    listed.fault_count = scenario_listed_faults(&listed);
+    out->scenario = &listed;
     out->line = (struct json_writer){.out = &out->text, .layout = JSON_SPACED};
     cau_text_init(&out->text);
-    write_rows(out, &scn_root, out->scenario);
+    write_rows(out, &scn_root, &listed);
+    out->scenario = NULL;
     return lay_out(&out->text);
 }
 

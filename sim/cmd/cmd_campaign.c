@@ -7,6 +7,7 @@
 #include "sim/cmd/campaign_open.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/question.h"
+#include "sim/run/inputs.h"
 #include "sim/run/room.h"
 #include "sim/study/campaign/parts.h"
 #include "sim/study/campaign/work.h"
@@ -16,11 +17,34 @@
 #include <unistd.h>
 
 /* Reads a plan and checks all its cells; campaign_close is due in any case. */
+/* Does the platform fit every cell? Factors can change the nodes and the network model. */
+static bool check_platform(const struct design *design, char **reterr_why)
+{
+    for (uint32_t cell = 0; design->campaign->scenario->platform.given && cell < design->cells;
+         cell++) {
+        struct scenario *scenario = design_scenario(design, cell, reterr_why);
+        if (scenario != NULL) {
+            *reterr_why = sim_simgrid_check(scenario);
+        }
+        scenario_free(scenario);
+        if (*reterr_why != NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void note_platform(struct strv *notes, const struct campaign *campaign)
+{
+    sim_note_inputs(notes, campaign->scenario);
+    sim_note_engine(notes, campaign->scenario, campaign_engine(campaign));
+}
+
 static bool open_plan(struct open_campaign *c, const char *plan, char **reterr_why)
 {
     c->campaign = campaign_read_file(plan, reterr_why);
     return c->campaign != NULL && design_init(&c->design, c->campaign, reterr_why) == 0 &&
-           design_check(&c->design, reterr_why) == 0;
+           design_check(&c->design, reterr_why) == 0 && check_platform(&c->design, reterr_why);
 }
 
 /* ---- the work ---- */
@@ -169,6 +193,13 @@ static int run(const struct request *request)
     if (code == 0 && folder_make(request->out, plan.campaign, &why) != 0) {
         code = campaign_fail(why);
     }
+    STRV notes = {0};
+    if (code == 0 && !request->parts.sharded) {
+        note_platform(&notes, plan.campaign);
+    }
+    for (uint32_t i = 0; i < notes.count; i++) {
+        cau_say("campaign", "note: %s", notes.list[i]);
+    }
     campaign_close(&plan);
     code = code == 0 ? open_out(&c, request) : code;
     if (code == 0 && !request->parts.scheduled) {
@@ -209,6 +240,7 @@ static void find_notes(struct strv *notes, const struct design *design)
         }
         scenario_free(scenario);
     }
+    note_platform(notes, design->campaign);
     if (campaign_pins_max_lost(design->campaign)) {
         strv_add(notes, "the factor max_failed_nodes leaves max_lost_nodes as it is. The flag "
                         "--max-failed-nodes sets both, so give a run --max-lost-nodes too");

@@ -13,6 +13,7 @@
 #include "sim/cmd/scenario/scenario.h"
 #include "sim/run/bad_update.h"
 #include "sim/run/expect.h"
+#include "sim/run/inputs.h"
 #include "sim/run/room.h"
 
 #include <unistd.h>
@@ -23,6 +24,7 @@ static void find_notes(struct strv *notes, const struct scenario *scenario)
     if (note != NULL) {
         strv_add(notes, note);
     }
+    sim_note_inputs(notes, scenario);
     if (scenario->role_count > 0 && scenario->place_count == 0) {
         strv_addf(notes, "a role moves to the node with the fewest roles; `caucus capture` knows "
                          "where Pacemaker would put it");
@@ -200,14 +202,14 @@ static int refuse(const struct request *request, const char *path, char *why)
 }
 
 /* Reports every error in a text that was refused with `first`, which is freed. */
-static int refuse_text(const struct request *request, const char *path, const char *text,
-                       size_t size, char *first)
+static int refuse_text(const struct request *request, const char *path, const char *directory,
+                       const char *text, size_t size, char *first)
 {
     CAU_AT_END(scenario_errors_clear) struct scenario_errors errors = {0};
     const char *name = scn_file_name(path);
     cau_replace(&first, xasprintf("%s: %s", name, first));
     if (streq(request->verb, "check")) {
-        scenario_find_errors(text, size, &errors);
+        scenario_find_errors(text, size, directory, &errors);
     }
     if (errors.count == 0) {
         return refuse(request, path, first);
@@ -229,24 +231,27 @@ static int run_on_file(const struct request *request, const char *path)
 {
     char *why = NULL;
     size_t size = 0;
-    CAU_OWNED char *source = scn_read_scenario_text(path, &size, &why);
+    CAU_OWNED char *directory = NULL;
+    CAU_OWNED char *source = scn_read_scenario_text(path, &size, &directory, &why);
     if (source == NULL) {
         return refuse(request, path, why);
     }
-    struct scenario *scenario = scenario_read(source, size, NULL, &why);
+    struct scenario *scenario =
+        scenario_read(source, size, &(struct scenario_over){.directory = directory}, &why);
     if (scenario == NULL) {
-        return refuse_text(request, path, source, size, why);
+        return refuse_text(request, path, directory, source, size, why);
     }
     int code = 0;
-    CAU_OWNED char *too_large = sim_too_large(scenario);
+    CAU_OWNED char *unusable = sim_too_large(scenario);
     if (streq(request->verb, "expand")) {
         CAU_OWNED char *text = scenario_write(scenario);
         fputs(text, stdout);
-    } else if (too_large != NULL) {
-        code = refuse(request, path, xasprintf("%s: %s", path, too_large));
+    } else if (unusable != NULL || (unusable = sim_simgrid_check(scenario)) != NULL) {
+        code = refuse(request, path, xasprintf("%s: %s", path, unusable));
     } else if (streq(request->verb, "check")) {
         check(scenario, path, request->json);
     } else {
+        sim_trace_from_start(scenario);
         code = test(scenario, path, request->engine, request->json);
     }
     scenario_free(scenario);

@@ -17,6 +17,8 @@
 #include "sim/cmd/scenario/scenario.h"
 #include "sim/run/bad_update.h"
 #include "sim/run/expect.h"
+#include "sim/run/inputs.h"
+#include "sim/run/paje.h"
 #include "sim/run/progress.h"
 #include "sim/run/room.h"
 #include "sim/run/show.h"
@@ -30,7 +32,7 @@ struct request {
     const char *factory;
     uint64_t run;
     double speed; /* 0: not paced, not watched */
-    bool force, progress, no_charts;
+    bool run_given, force, progress, no_charts;
 };
 
 static int take_speed(void *into, const struct cau_flag *flag, const char *text)
@@ -52,6 +54,7 @@ static const struct cau_flag flag_list[] = {
      .given_offset = offsetof(struct question, seed_given),
      CAU_FLAG_NUMBER(question, seed, 0, UINT64_MAX)},
     {"--run", "N", "simulate run number N of that seed, as numbered by `caucus forecast` [0]",
+     .given_offset = offsetof(struct request, run_given),
      CAU_FLAG_NUMBER(request, run, 0, UINT64_MAX)},
     SIM_OVER_FLAGS,
     {"--engine", "simgrid|heap",
@@ -231,6 +234,10 @@ static int write_rundir(struct cau_rundir *dir, const struct request *r,
 {
     struct writer to = {.dir = dir, .outcome = outcome};
     put_run(&to, r, scenario);
+    put(&to, "", "trace.paje", sim_paje_trace(outcome, sim_principal(outcome)));
+    if (streq(r->question.engine, "simgrid")) {
+        put(&to, "", "platform.xml", sim_platform_file(scenario));
+    }
     bool pictures = to.error == 0 && !r->no_charts && render(dir->stage);
     int rc = finish(&to);
     if (rc != 0) {
@@ -459,6 +466,15 @@ static int execute(void *request)
         cau_say("simulate", "note: %s", room);
     }
     cau_options_note_warnings("simulate", &scenario->options, scenario->plugin_count);
+    if (!r->run_given) {
+        sim_trace_from_start(scenario);
+    }
+    STRV notes = {0};
+    sim_note_engine(&notes, scenario, r->question.engine);
+    sim_note_trace_offset(&notes, scenario, r->run);
+    for (uint32_t i = 0; i < notes.count; i++) {
+        cau_say("simulate", "note: %s", notes.list[i]);
+    }
     SIM_DRAWN drawn = {0};
     const struct scenario *of_run = sim_draw_bad_update(&drawn, scenario, scenario->seed, r->run);
     CAU_OWNED char *bad_update = sim_drawn_describe(&drawn);

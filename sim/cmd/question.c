@@ -9,6 +9,7 @@
 #include "core/util/strv.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/write.h"
+#include "sim/run/inputs.h"
 #include "sim/run/room.h"
 #include "sim/run/stage.h"
 #include "sim/study/estimate.h"
@@ -121,7 +122,24 @@ static int check_simgrid(const struct question *question)
     bool needed = question->engine == NULL && sim_simgrid_available() &&
                   scenario_contended(question->scenario, &shared);
     char *error = needed ? sim_simgrid_load() : NULL;
+    if (error == NULL) {
+        error = sim_simgrid_check(question->scenario);
+    }
     return error != NULL ? cau_say_why(question->command, error, CAU_EXIT_INPUT) : 0;
+}
+
+/* `simulate` searches no faults, and `verify` says in its answer what the search leaves out. */
+static void note_inputs(const struct question *question)
+{
+    STRV notes = {0};
+    sim_note_inputs(&notes, question->scenario);
+    if (question->scenario->platform.given && !streq(question->command, "simulate") &&
+        !streq(question->command, "verify")) {
+        strv_add(&notes, "fault searches use the heap engine, which " SIM_WITHOUT_PLATFORM);
+    }
+    for (uint32_t i = 0; i < notes.count; i++) {
+        cau_say(question->command, "note: %s", notes.list[i]);
+    }
 }
 
 /* A scenario or profile may have options for its real runs, so only typed ones get a note. The
@@ -195,7 +213,11 @@ int question_load(struct question *question)
         note_unused(question);
     }
     question->seed = question->seed_given ? question->seed : question->scenario->seed;
-    return check_simgrid(question);
+    code = check_simgrid(question);
+    if (code == 0) {
+        note_inputs(question);
+    }
+    return code;
 }
 
 struct sim_again question_again(const struct question *question)

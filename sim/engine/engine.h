@@ -42,7 +42,7 @@ struct sim_engine_ops {
     /* Host power. Off: all its flows and jobs fail, and only those. */
     void (*power)(struct sim_engine *engine, uint32_t node, bool on);
     /* Cuts or heals a pair of sites: flows across stall, keep what they have, and go on at the
-     * heal. */
+     * heal. On a user's SimGrid platform they start over instead. */
     void (*cut)(struct sim_engine *engine, uint32_t site_a, uint32_t site_b, bool cut);
     /* The same for one node's access link. */
     void (*isolate)(struct sim_engine *engine, uint32_t node, bool cut);
@@ -86,12 +86,15 @@ struct sim_engine *sim_heap_copy(const struct sim_engine *engine);
 /* The SimGrid engine, the reference. One in a process; running it twice needs two processes: load
  * once, then fork for each run (not with factory "thread"). `context_factory` is NULL, "raw",
  * "boost", "ucontext" or "thread". Returns NULL and one sentence (malloc'd) when the factory is
- * none of these, the process has had its engine, the module cannot be loaded, or no temporary file
- * can be written. */
+ * none of these, the process has had its engine, the module cannot be loaded, no temporary file can
+ * be written, or sim_simgrid_check() fails. */
 struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *context_factory,
                                    char **reterr_why);
 void sim_simgrid_run(struct sim_engine *engine, const struct sim_loop *loop);
 void sim_simgrid_free(struct sim_engine *engine);
+/* Checks that SimGrid accepts the scenario's own platform, and that this has the hosts and routes
+ * which a run needs. Returns NULL, also without a platform or SimGrid, or a message (malloc'd). */
+char *sim_simgrid_check(const struct scenario *scenario);
 /* Is its module installed? This does not load it. */
 bool sim_simgrid_available(void);
 /* Loads the module. Returns NULL, or an error message (malloc'd). */

@@ -18,11 +18,17 @@
  *   5. A cut is a bandwidth of almost nothing: a link that is off would fail its flows at once.
  *
  * Latency is not SimGrid's business here (platform.c says why): a flow sets out when its latency
- * has passed, and one that is cut then waits for the heal. */
+ * has passed, and one that is cut then waits for the heal.
+ *
+ * On a user's platform, SimGrid alone decides how long a flow or a job takes, latency included. Any
+ * link there may serve other hosts too, and a node's host may be the repository, so the engine
+ * changes neither links nor hosts. It kills the helpers of a flow that is cut, and starts the flow
+ * over after the heal, because SimGrid's C interface does not tell how much of it is left. */
 #include "core/util/owned.h"
 #include "sim/engine/platform.h"
 #include "sim/engine/simgrid_compat.h"
 #include "sim/engine/simgrid_module.h"
+#include "sim/engine/simgrid_setup.h"
 #include "sim/engine/transfers.h"
 
 #include <assert.h>
@@ -31,11 +37,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
-#define STALLED_BANDWIDTH 1e-9 /* bytes per second: 30 years for one byte */
-#define WAIT_LIMIT        1e12 /* s: for ever, but finite */
-#define LOOP_STACK_KIB    2048 /* the world, the cores and their journals run on it */
+#define STALLED_BANDWIDTH 1e-9            /* bytes per second: 30 years for one byte */
+#define WAIT_LIMIT        1e12            /* s: for ever, but finite */
+#define LATEST_END        0x1p62          /* ns: on a very slow platform, the time could overflow */
+#define UNKNOWN_TIME      (INT64_MAX / 4) /* of a work that only SimGrid can time */
+#define LOOP_STACK_KIB    2048            /* the world, the cores and their journals run on it */
 
 struct simgrid_work {
     struct sim_work base;
@@ -52,8 +59,10 @@ struct simgrid_engine {
     struct sim_transfers transfers;
     struct sim_queue arrivals; /* works by the moment when they begin */
     const struct sim_loop *loop;
-    sg_sem_t wake;   /* released whenever a work has ended */
-    size_t starting; /* helpers created that have not begun yet */
+    sg_sem_t wake;    /* released whenever a work has ended */
+    size_t starting;  /* helpers created that have not begun yet */
+    sg_host_t *hosts; /* by place */
+    bool users_platform;
     bool finished;
 };
 
@@ -63,12 +72,6 @@ static struct simgrid_engine *the_engine;
 static struct simgrid_engine *simgrid_of(struct sim_engine *engine)
 {
     return (struct simgrid_engine *)engine;
-}
-
-static sg_host_t host_of(const struct simgrid_engine *sim, uint32_t place)
-{
-    char name[SIM_PLATFORM_NAME];
-    return sg_host_by_name(sim_platform_host(name, sim->transfers.scenario, place));
 }
 
 static void set_bandwidth(const char *link, uint64_t bandwidth, bool cut)
@@ -92,7 +95,7 @@ static void report(char **argv, bool done)
         return;
     }
     sim_transfers_end(&the_engine->transfers, &work->base, done ? SIM_WORK_DONE : SIM_WORK_FAILED,
-                      llround(simgrid_get_clock() * 1e9 + work->early));
+                      llround(fmin(simgrid_get_clock() * 1e9 + work->early, LATEST_END)));
     sg_sem_release(the_engine->wake);
 }
 
@@ -140,7 +143,7 @@ static aid_t create_helper(struct simgrid_engine *sim, uint32_t place, xbt_main_
     char argument[20], name[] = "helper";
     char *argv[] = {name, argument, NULL};
     snprintf(argument, sizeof argument, "%" PRIx64, id);
-    sg_actor_t actor = sg_actor_create(name, host_of(sim, place), code, 2, argv);
+    sg_actor_t actor = sg_actor_create(name, sim->hosts[place], code, 2, argv);
     sg_actor_daemonize(actor); /* ends with the loop */
     sim->starting++;
     return sg_actor_get_pid(actor);
@@ -284,6 +287,11 @@ static void simgrid_flow(struct sim_engine *engine, uint64_t id, uint32_t from, 
     struct simgrid_engine *sim = simgrid_of(engine);
     struct sim_way way = sim_transfers_way(&sim->transfers, from, to);
     struct sim_load load = sim_load_flow(way, bytes);
+    if (sim->users_platform && from != to) {
+        way.latency -=
+            sim_way_between(sim->transfers.scenario, from, to).latency; /* a slow link's stays */
+        load = (struct sim_load){.time = UNKNOWN_TIME, .bytes = bytes};
+    }
     struct simgrid_work *work = sim_transfers_add(&sim->transfers, sizeof *work, id, from, to);
     work->amount = fmin((double)load.bytes, 0x1p62); /* it travels as a long */
     admit(sim, work, way.latency, load);
@@ -297,6 +305,10 @@ static void simgrid_job(struct sim_engine *engine, uint64_t id, uint32_t node, s
     struct simgrid_work *work = sim_transfers_add(&sim->transfers, sizeof *work, id, node, node);
     work->job = true;
     work->amount = ((double)load.time - load.early) * 1e-9 * sim_platform_speed(scenario, node);
+    if (sim->users_platform && duration > 0) {
+        work->amount = (double)duration * scenario->platform.reference_gflops;
+        load = (struct sim_load){.time = UNKNOWN_TIME};
+    }
     admit(sim, work, 0, load);
 }
 
@@ -315,7 +327,7 @@ static void simgrid_power(struct sim_engine *engine, uint32_t node, bool on)
 {
     struct simgrid_engine *sim = simgrid_of(engine);
     struct sim_transfers *transfers = &sim->transfers;
-    sg_host_t host = host_of(sim, node);
+    sg_host_t host = sim->hosts[node];
     transfers->off[node] = !on;
     if (on) {
         if (!sg_host_is_on(host)) {
@@ -334,8 +346,21 @@ static void simgrid_power(struct sim_engine *engine, uint32_t node, bool on)
             sim_transfers_end(transfers, &work->base, SIM_WORK_FAILED, transfers->now);
         }
     }
-    if (sg_host_is_on(host)) {
+    if (sg_host_is_on(host) && !sim->users_platform) {
         sg_host_turn_off(host);
+    }
+}
+
+/* On a user's platform: makes the flows that are now cut wait for the heal. */
+static void interrupt_stalled(struct simgrid_engine *sim)
+{
+    struct simgrid_work *work;
+    for (size_t at = 0; (work = sim_transfers_each(&sim->transfers, &at));) {
+        if (work->begun && !work->base.queue &&
+            sim_transfers_stalled(&sim->transfers, &work->base)) {
+            kill_helpers(work);
+            work->begun = false;
+        }
     }
 }
 
@@ -358,8 +383,12 @@ static void simgrid_cut(struct sim_engine *engine, uint32_t site_a, uint32_t sit
     struct simgrid_engine *sim = simgrid_of(engine);
     char link[SIM_PLATFORM_NAME];
     sim_transfers_cut(&sim->transfers, site_a, site_b, cut);
-    set_bandwidth(sim_platform_pair(link, site_a, site_b),
-                  sim_way_pair(sim->transfers.scenario, site_a, site_b).bandwidth, cut);
+    if (sim->users_platform) {
+        interrupt_stalled(sim);
+    } else {
+        set_bandwidth(sim_platform_pair(link, site_a, site_b),
+                      sim_way_pair(sim->transfers.scenario, site_a, site_b).bandwidth, cut);
+    }
     reconsider(sim);
 }
 
@@ -369,8 +398,12 @@ static void simgrid_isolate(struct sim_engine *engine, uint32_t node, bool cut)
     const struct scenario *scenario = sim->transfers.scenario;
     char link[SIM_PLATFORM_NAME];
     sim->transfers.isolated[node] = cut;
-    set_bandwidth(sim_platform_access(link, scenario, node),
-                  scenario->sites[scenario->nodes[node].site].bandwidth, cut);
+    if (sim->users_platform) {
+        interrupt_stalled(sim);
+    } else {
+        set_bandwidth(sim_platform_access(link, scenario, node),
+                      scenario->sites[scenario->nodes[node].site].bandwidth, cut);
+    }
     reconsider(sim);
 }
 
@@ -407,31 +440,6 @@ static const char *refuse(const char *factory)
     return factory ? "SimGrid: the context factory must be raw, boost, ucontext or thread" : NULL;
 }
 
-static void initialize(const char *factory)
-{
-    static char arguments[][48] = {
-        "caucus",
-        "--log=root.thres:critical",
-        SIM_SIMGRID_PRECISION,
-        "--cfg=network/model:CM02",
-        "--cfg=network/crosstraffic:no",
-        "--cfg=network/TCP-gamma:0",
-        "--cfg=contexts/stack-size:32",
-        "--cfg=contexts/guard-size:0",
-        "", /* the factory */
-    };
-    enum { COUNT = ARRAY_SIZE(arguments) };
-    char *argv[COUNT + 1] = {0};
-    int argc = factory ? COUNT : COUNT - 1;
-    for (int i = 0; i < argc; i++) {
-        argv[i] = arguments[i];
-    }
-    if (factory) {
-        snprintf(arguments[COUNT - 1], sizeof *arguments, "--cfg=contexts/factory:%s", factory);
-    }
-    simgrid_init(&argc, argv);
-}
-
 static struct sim_engine *create_engine(const struct scenario *scenario,
                                         const char *context_factory, char **reterr_why)
 {
@@ -440,16 +448,15 @@ static struct sim_engine *create_engine(const struct scenario *scenario,
         *reterr_why = xstrdup(why);
         return NULL;
     }
-    CAU_OWNED char *path = sim_platform_write(scenario, reterr_why);
-    if (!path) {
+    char *error = sim_setup_simgrid(scenario, context_factory);
+    if (error) {
+        *reterr_why = error;
         return NULL;
     }
-    initialize(context_factory);
-    simgrid_load_platform(path);
-    unlink(path);
-    simgrid_run_until(0); /* seals the platform, so that forked children need not */
     struct simgrid_engine *sim = xcalloc(1, sizeof *sim);
     sim->engine.ops = &simgrid_ops;
+    sim->users_platform = scenario->platform.given;
+    sim->hosts = sim_setup_hosts(scenario);
     sim_transfers_init(&sim->transfers, &sim->engine, scenario);
     sim->wake = sg_sem_init(0);
     the_engine = sim;
@@ -463,7 +470,7 @@ static void run_engine(struct sim_engine *engine, const struct sim_loop *loop)
     char *argv[] = {name, NULL};
     sim->loop = loop;
     sg_actor_t actor =
-        sg_actor_init(name, host_of(sim, SIM_PLACE_REPOSITORY(sim->transfers.scenario)));
+        sg_actor_init(name, sim->hosts[SIM_PLACE_REPOSITORY(sim->transfers.scenario)]);
     sg_actor_set_stacksize(actor, LOOP_STACK_KIB);
     sg_actor_start(actor, run_loop, 1, argv);
     simgrid_run();
@@ -475,9 +482,10 @@ static void destroy_engine(struct sim_engine *engine)
     struct simgrid_engine *sim = simgrid_of(engine);
     sim_transfers_done(&sim->transfers);
     free(sim->arrivals.works);
+    free(sim->hosts);
     sg_sem_destroy(sim->wake);
     free(sim);
 }
 
 __attribute__((visibility("default"))) const struct sim_simgrid_module sim_simgrid_module = {
-    CAUCUS_VERSION, create_engine, run_engine, destroy_engine};
+    CAUCUS_VERSION, create_engine, run_engine, destroy_engine, sim_setup_check_platform};

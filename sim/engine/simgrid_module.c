@@ -61,6 +61,15 @@ void sim_simgrid_preload(void)
     free(sim_simgrid_load());
 }
 
+char *sim_simgrid_check(const struct scenario *scenario)
+{
+    if (!scenario->platform.given || !sim_simgrid_available()) {
+        return NULL;
+    }
+    char *error = sim_simgrid_load();
+    return error != NULL ? error : module->check(scenario);
+}
+
 struct sim_engine *sim_simgrid_new(const struct scenario *scenario, const char *context_factory,
                                    char **reterr_why)
 {

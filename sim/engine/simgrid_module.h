@@ -12,6 +12,7 @@ struct sim_simgrid_module {
                                  char **reterr_why);
     void (*run)(struct sim_engine *engine, const struct sim_loop *loop);
     void (*destroy)(struct sim_engine *engine);
+    char *(*check)(const struct scenario *scenario);
 };
 
 #endif

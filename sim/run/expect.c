@@ -35,9 +35,9 @@ static uint32_t predecessor(const struct sim_outcome *outcome, uint32_t than)
     return found;
 }
 
-/* Of the coordinator and of all before it. One that is resumed on its host goes on in the same
- * file, so its records already begin with those of its predecessor. */
-static char *all_records(const struct sim_outcome *outcome, uint32_t coordinator)
+/* A coordinator that is resumed on its host goes on in the same file, so its records already begin
+ * with those of its predecessor. */
+char *sim_all_records(const struct sim_outcome *outcome, uint32_t coordinator)
 {
     char *text = sim_outcome_text(outcome, coordinator, SIM_TEXT_RECORDS, NULL);
     uint32_t at = predecessor(outcome, coordinator);
@@ -52,7 +52,7 @@ static char *all_records(const struct sim_outcome *outcome, uint32_t coordinator
 
 char *sim_earlier_records(const struct sim_outcome *outcome, uint32_t coordinator)
 {
-    char *all = all_records(outcome, coordinator);
+    char *all = sim_all_records(outcome, coordinator);
     CAU_OWNED char *own = sim_outcome_text(outcome, coordinator, SIM_TEXT_RECORDS, NULL);
     all[strlen(all) - strlen(own)] = '\0';
     return all;
@@ -60,7 +60,7 @@ char *sim_earlier_records(const struct sim_outcome *outcome, uint32_t coordinato
 
 char *sim_report_of(const struct sim_outcome *outcome, uint32_t coordinator, char **reterr_why)
 {
-    char *records = all_records(outcome, coordinator), *report = NULL;
+    char *records = sim_all_records(outcome, coordinator), *report = NULL;
     const struct sim_outcome_coordinator *own = &outcome->coordinators[coordinator];
     bool what_if = (own->status.notes & CAU_NOTE_WHAT_IF) != 0;
     bool rollback = outcome->plans->of[coordinator].plan.policy.rollback;

@@ -19,4 +19,7 @@ uint32_t sim_expect(const struct scenario *scenario, const char *engine,
                     const struct sim_outcome *outcome,
                     void (*tell)(void *ctx, const char *sentence), void *ctx);
 
+/* The records of a coordinator, after those of all its predecessors; malloc'd. */
+char *sim_all_records(const struct sim_outcome *outcome, uint32_t coordinator);
+
 #endif

@@ -75,7 +75,8 @@ static void rehearse(const struct scenario *scenario, uint32_t coordinator, uint
     plain.faults = xcalloc(scenario->fault_count, sizeof *plain.faults);
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
-        if (fault->when.repeats && !(scenario_fault_traits[fault->kind] & HITS_COORDINATOR)) {
+        if (fault->when.repeats && !fault->recorded &&
+            !(scenario_fault_traits[fault->kind] & HITS_COORDINATOR)) {
             plain.faults[plain.fault_count++] = *fault;
         }
     }

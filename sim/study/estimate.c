@@ -331,7 +331,7 @@ const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
         *ret_left_out = shared;
         return "heap";
     }
-    bool differs =
-        heap_differs(scenario, seed, with_links) || differs_without_deadlines(scenario, seed);
+    bool differs = scenario->platform.given || heap_differs(scenario, seed, with_links) ||
+                   differs_without_deadlines(scenario, seed);
     return differs ? "simgrid" : "heap";
 }

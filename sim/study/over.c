@@ -64,8 +64,9 @@ const char *sim_over_name(const struct sim_over *over)
 
 struct scenario_over sim_over_of(const struct sim_over *over, const char *command)
 {
-    return (struct scenario_over){over->profile, (const char *const *)over->settings, over->count,
-                                  command, over->assume};
+    return (struct scenario_over){over->profile, (const char *const *)over->settings,
+                                  over->count,   command,
+                                  over->assume,  NULL};
 }
 
 void sim_over_done(struct sim_over *over)

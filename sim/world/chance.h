@@ -39,6 +39,7 @@ enum sim_purpose {
     SIM_FOR_SETTLE,
     SIM_FOR_BAD_UPDATE,
     SIM_FOR_CRASH_DELAY, /* index = boot */
+    SIM_FOR_TRACE_OFFSET,
     SIM_PURPOSES
 };
 

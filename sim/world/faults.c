@@ -1,11 +1,12 @@
 /* What goes wrong, and when: by time, by rate, when a run reaches a state, or by chance at each
- * restart, installation or drain.
+ * restart, installation or drain. The failure trace is one more fault, whose times are recorded.
  *
  * A fault counts as happened when it bites: a crash of a node that is off does not count, a slow
  * boot does when the node boots. Repeating faults draw the time to the next one for each node on
  * its own, counted by their own index, so that chance does not depend on what a policy does.
  * A probability is drawn for the n-th such operation of a node, for the same reason.
  */
+#include "sim/world/recorded/outages.h"
 #include "sim/world/truth.h"
 
 static bool is(const struct scenario_fault *f, uint32_t traits)
@@ -46,6 +47,31 @@ static uint32_t *occurrences(const struct sim_world *w, uint32_t fault, uint32_t
     return &fault_nodes(w)[(size_t)fault * (w->scenario->node_count + 1) + column];
 }
 
+/* Schedules the node's next recorded outage that starts after now. */
+static void schedule_outage(struct sim_world *w, uint32_t fault, uint32_t node)
+{
+    sim_nsec start = sim_outage_next(&w->scenario->trace, node, w->trace_offset + w->now);
+
+    if (start != SIM_NEVER) {
+        sim_timer_put(w, start - w->trace_offset, TIMER_FAULT, fault, node, 0);
+    }
+}
+
+/* An outage that is in progress where the run starts in the trace strikes at once. */
+static void schedule_trace(struct sim_world *w, uint32_t fault)
+{
+    const struct scenario_fault *f = &w->scenario->faults[fault];
+
+    w->trace_offset = sim_trace_offset(&w->scenario->trace, &w->chance);
+    for (uint32_t i = 0; i < f->node_count; i++) {
+        if (sim_outage_end(&w->scenario->trace, f->nodes[i], w->trace_offset) >= 0) {
+            sim_timer_put(w, 0, TIMER_FAULT, fault, f->nodes[i], 0);
+        } else {
+            schedule_outage(w, fault, f->nodes[i]);
+        }
+    }
+}
+
 static void again(struct sim_world *w, uint32_t fault, uint32_t node)
 {
     const struct scenario_fault *f = &w->scenario->faults[fault];
@@ -64,6 +90,10 @@ void sim_world_schedule_fault(struct sim_world *w, uint32_t fault)
 {
     const struct scenario_fault *f = &w->scenario->faults[fault];
 
+    if (f->recorded) {
+        schedule_trace(w, fault);
+        return;
+    }
     faults(w)[fault].armed = by_state(&f->when);
     w->has_triggers |= faults(w)[fault].armed;
     for (uint32_t i = 0; i < targets(f); i++) {
@@ -253,6 +283,27 @@ static void lose_power(struct sim_world *w, uint32_t fault, uint32_t node, bool 
         sim_power_off(w, node);
     } else {
         n->broken = true; /* before its coordinators are told */
+        sim_power_crash(w, node, SIM_CRASHED);
+    }
+}
+
+/* A node that is already off stays off at least until the outage ends. */
+static void replay_outage(struct sim_world *w, uint32_t fault, uint32_t node)
+{
+    struct node *n = &nodes(w)[node];
+    sim_nsec end = sim_outage_end(&w->scenario->trace, node, w->trace_offset + w->now);
+
+    end = end == SIM_NEVER ? SIM_NEVER : end - w->trace_offset;
+    schedule_outage(w, fault, node);
+    if (n->power == SIM_OFF &&
+        (n->timer_repair == NONE || sim_timer_due(w, n->timer_repair) >= end)) {
+        return;
+    }
+    sim_timer_drop(w, &n->timer_repair);
+    n->timer_repair = sim_timer_put(w, end, TIMER_REPAIR, fault, node, (uint64_t)w->now);
+    if (n->power != SIM_OFF) {
+        faults(w)[fault].count++;
+        n->broken = true;
         sim_power_crash(w, node, SIM_CRASHED);
     }
 }
@@ -481,6 +532,10 @@ void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node)
     const struct scenario_fault *f = &w->scenario->faults[fault];
     bool hits_named = by_chance(f) && f->node_count > 0 && !scenario_fault_spoils_boot(f->kind);
 
+    if (f->recorded) {
+        replay_outage(w, fault, node);
+        return;
+    }
     faults(w)[fault].cause = node;
     if (counts_at_once(f)) {
         again(w, fault, node);

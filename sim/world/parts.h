@@ -16,6 +16,8 @@ static inline void sim_timer_drop(struct sim_world *w, uint32_t *handle)
         *handle = NONE;
     }
 }
+/* Returns the time at which a pending timer is due. */
+sim_nsec sim_timer_due(const struct sim_world *w, uint32_t handle);
 /* Puts it elsewhere in time, as if it were dropped and put in anew. */
 void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at);
 /* The same of a coordinator; SIM_NEVER takes it out. */

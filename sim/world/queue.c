@@ -172,6 +172,19 @@ uint32_t sim_timer_put(struct sim_world *w, sim_nsec at, enum timer_kind kind, u
     return handle;
 }
 
+sim_nsec sim_timer_due(const struct sim_world *w, uint32_t handle)
+{
+    const struct queued *entry = first_of(w);
+
+    if (notes(w)[handle].place != IN_FRONT) {
+        return heap(w)[notes(w)[handle].place].at;
+    }
+    while (entry->note != handle) {
+        entry--;
+    }
+    return entry->at;
+}
+
 void sim_timer_move(struct sim_world *w, uint32_t handle, sim_nsec at)
 {
     const struct note *n = &notes(w)[handle];

@@ -393,7 +393,8 @@ struct sim_world {
     uint32_t roles_queued;
     uint32_t marked_nodes;
     bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
-    bool has_triggers; /* a fault, request or coordinator waits for a state */
+    bool has_triggers;     /* a fault, request or coordinator waits for a state */
+    sim_nsec trace_offset; /* the time in the failure trace at which the run started */
 };
 
 /* The table that is used most follows the head, and needs no offset. */

@@ -1,6 +1,8 @@
 /* The see-through world: see script.h. */
 #include "tests/engine/script.h"
 
+#include "core/util/alloc.h"
+
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -143,6 +145,7 @@ struct scenario *network_new(uint32_t sites, uint32_t nodes_per_site, uint64_t w
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         scenario->nodes[i].site = i / nodes_per_site;
         scenario->nodes[i].speed = 1.0;
+        scenario->nodes[i].name = xasprintf("n%u", i);
     }
     scenario->repository_bandwidth = width;
     scenario->sharing = true;
@@ -159,6 +162,9 @@ void network_link(struct scenario *scenario, uint32_t a, uint32_t b, sim_nsec la
 
 void network_free(struct scenario *scenario)
 {
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        free(scenario->nodes[i].name);
+    }
     free(scenario->sites);
     free(scenario->nodes);
     free(scenario->links);

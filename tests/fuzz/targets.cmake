@@ -28,6 +28,7 @@ endfunction()
 
 caucus_fuzz_target(scenario scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/released/*/profile.json tests/released/*/captured.json
                    tests/released/*/run*/scenario.json)
+caucus_fuzz_target(scenario_inputs scenarios/inputs/*)
 caucus_fuzz_target(calendar)
 caucus_fuzz_target(cluster tests/cli/capture/corosync.conf tests/released/*/corosync.conf)
 caucus_fuzz_target(journal tests/released/*/*/journal.ndjson tests/released/*/left/run/journal.ndjson)

@@ -1,7 +1,7 @@
 #!/bin/sh
 # One story, whoever tells it. Where a scenario's transfers share no link, the SimGrid engine and the heap
 # engine write the same bytes; under each way SimGrid can switch contexts it writes the same bytes in
-# any scenario. Only the manifest names the engine, and cmd.sh repeats the command line.
+# any scenario. Only the manifest names the engine, cmd.sh repeats the command line, and SimGrid adds platform.xml.
 . tests/golden/rig.sh
 [ "$CAUCUS_WITH_SIMGRID" = 1 ] || {
     echo "needs the SimGrid engine"
@@ -47,7 +47,7 @@ compare() {
     done
     if "$CAUCUS" scenario check "$1" | grep -q ': valid$'; then
         run "$tmp/runs/heap" "$1" --seed "$2" --engine heap || fail "$what on the heap"
-        same "$what, SimGrid against heap" "$tmp/runs/simgrid" "$tmp/runs/heap" -x manifest.json
+        same "$what, SimGrid against heap" "$tmp/runs/simgrid" "$tmp/runs/heap" -x manifest.json -x platform.xml
         sed 's/"engine": "heap"/"engine": "simgrid"/' "$tmp/runs/heap/manifest.json" >"$tmp/manifest"
         want "$what: the manifests must differ by the engine alone" \
             cmp "$tmp/runs/simgrid/manifest.json" "$tmp/manifest"

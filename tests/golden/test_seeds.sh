@@ -51,7 +51,7 @@ if [ -x "$(dirname "$CAUCUS")/caucus-report" ] && command -v gnuplot >/dev/null;
     for name in contoso-fc1 two-coordinators-alive eight-nodes-one-uplink; do
         twice "$(scenario_path "$name")"
         for file in cmd.sh scenario.json manifest.json journal.ndjson trace.txt records.ndjson \
-            report.json report.html timeline.svg quorum.svg world.ndjson votes.csv; do
+            report.json report.html timeline.svg quorum.svg world.ndjson votes.csv trace.paje; do
             want "$name: $file must be there" [ -s "$tmp/here/$file" ]
         done
     done

@@ -29,7 +29,7 @@ from pages import TOP, broken_links, manual_pages, split_lines, text_of
 from program import Program
 
 SKIP = "[...]"
-LOCAL_TOOLS = {"cat", "cmp", "cp", "echo", "grep", "head", "jq", "ls", "mkdir", "tail", "wc"}
+LOCAL_TOOLS = {"cat", "cmp", "cp", "echo", "grep", "head", "jq", "ls", "mkdir", "pj_dump", "tail", "wc"}
 LOCAL_COMMANDS = {"simulate", "scenario", "campaign", "policy", "compare", "replay", "calibrate", "man", "help",
                   "--help", "--version"}
 SCENARIO_OR_HOST = {"plan", "forecast", "verify", "tune"}

@@ -10,8 +10,9 @@ cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-sim"* "$tmp/"
 want "scenarios/schema/scenario.json must be what \`caucus scenario schema\` says; write it anew and look at the difference" \
     cmp -s "$tmp/schema.json" scenarios/schema/scenario.json
 mkdir "$tmp/good"
+cp -r scenarios/inputs "$tmp/" # the files that examples name
 for file in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json; do
-    cp "$file" "$tmp/good/$(basename "$file" .json)-as-written.json"
+    sed 's|"inputs/|"../inputs/|' "$file" >"$tmp/good/$(basename "$file" .json)-as-written.json"
     "$CAUCUS" scenario expand "$file" >"$tmp/good/$(basename "$file" .json)-expanded.json"
 done
 # Durations as people, clocks, reports and other programs write them.

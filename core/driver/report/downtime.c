@@ -14,6 +14,11 @@ static const char *const anomaly_names[CAU_ANOMALIES] = {"None", "TooFewInstance
                                                          "UnplannedPromotion"};
 static const struct cau_words anomalies = {"anomaly", anomaly_names, CAU_ANOMALIES};
 
+const char *cau_service_state_name(enum cau_service_state state)
+{
+    return state_names[state];
+}
+
 int cau_service_change_write(struct cau_sink *sink, const struct cau_service_change *change)
 {
     char time[32];

@@ -70,6 +70,8 @@ enum cau_service_state {
     CAU_SERVICE_STATES
 };
 
+const char *cau_service_state_name(enum cau_service_state state);
+
 struct cau_service_change {
     cau_msec at; /* UTC */
     const char *service;

@@ -288,6 +288,10 @@ char *tb_check(const struct scenario *s)
     if (s->storage_resync.law != LAW_FIXED || s->storage_resync.a > 0) {
         return xasprintf("storage.resync: must be 0 on a testbed, which has no storage to sync");
     }
+    if (s->platform.given || s->trace.given) {
+        return xasprintf("%s: must be left out on a testbed",
+                         s->platform.given ? "platform" : "failure_trace");
+    }
     if (s->watchdog > 0 || s->priority_delay > 0) {
         return xasprintf("cluster.fencing.%s: must be left out on a testbed",
                          s->watchdog > 0 ? "watchdog" : "priority_delay");

@@ -3,6 +3,7 @@
 #include "core/cli/calendar.h"
 #include "sim/cmd/plan/plan.h"
 #include "sim/cmd/verify/answer.h"
+#include "sim/run/inputs.h"
 
 #include <sys/param.h>
 
@@ -301,7 +302,8 @@ static void output_unknowns(struct output *out, const struct plan *plan)
         "All times are predictions from %u simulated runs. A simulation cannot tell whether the "
         "new versions work, and does not model lost writes. Two faults at once were not tried.%s",
         plan->answer.forecast.estimate.runs,
-        streq(plan->answer.options.engine, "heap")
+        scenario->platform.given ? " The fault search " SIM_WITHOUT_PLATFORM "."
+        : streq(plan->answer.options.engine, "heap")
             ? ""
             : " The worst cases ignore delays on shared network links.");
     if (scenario->captured && scenario->note != NULL) {

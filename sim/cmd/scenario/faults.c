@@ -290,7 +290,7 @@ static int add_fault(struct scenario **scenario, const char *text, uint32_t *ret
     if (changed == NULL) {
         return cau_usage_error(COMMAND, "--fault %s: %s", text, without_element(why));
     }
-    *ret_index = kind->fate != NULL ? UINT32_MAX : (*scenario)->fault_count;
+    *ret_index = kind->fate != NULL ? UINT32_MAX : scenario_listed_faults(*scenario);
     scenario_free(*scenario);
     *scenario = changed;
     return 0;

@@ -3,6 +3,7 @@
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "sim/cmd/verify/answer.h"
+#include "sim/run/inputs.h"
 #include "sim/run/room.h"
 #include "sim/study/forecast.h"
 #include "sim/study/verify/describe.h"
@@ -169,6 +170,9 @@ char *verify_basis_text(const struct verify_answer *answer)
     append_timings(&text, &answer->worst->timings);
     append_assumptions(&text, &base->scenario);
     sim_append_ignored_options(&text, ". The model ignores the cluster's ", &base->scenario);
+    if (base->scenario.platform.loaded != NULL) {
+        cau_text_say(&text, ". The fault search " SIM_WITHOUT_PLATFORM);
+    }
     cau_text_say(&text, ". Lost writes are not simulated.");
     return cau_text_take(&text);
 }

@@ -71,6 +71,7 @@ void verify_base_init(struct verify_base *ret, const struct scenario *scenario,
     s->coordinator_count = 1;
     s->expect = s->expect_heap = s->expect_simgrid = no_expectation;
     s->fault_count = s->request_count = 0;
+    s->trace.given = s->platform.given = false; /* so that a saved case replays as it was found */
     s->assumed = NULL;
     s->options.policy.step = coordinator->options.policy.step = false;
     ret->removed_faults = scenario->fault_count > 0 || scenario->request_count > 0;

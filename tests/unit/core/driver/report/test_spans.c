@@ -1,6 +1,5 @@
 /* The fold of records into spans, against the simulated world of every shipped scenario. */
 #include "core/driver/report/spans.h"
-#include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/strv.h"
 #include "sim/run/run.h"
@@ -107,9 +106,8 @@ static size_t check_lane(const char *path, const struct watcher *watcher, uint32
 static size_t check_scenario(const char *path)
 {
     CAU_OWNED char *why = NULL;
-    size_t size, out = 0;
-    CAU_OWNED char *text = cau_read_file(path, &size, &why);
-    struct scenario *scenario = text != NULL ? scenario_read(text, size, NULL, &why) : NULL;
+    size_t out = 0;
+    struct scenario *scenario = scenario_read_file(path, NULL, &why);
     if (scenario == NULL) {
         CU_FAIL("a scenario cannot be read");
         return 0;

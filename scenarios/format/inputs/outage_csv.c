@@ -1,0 +1,299 @@
+/* Parses a table of outages, with a node, a start and an end in each row.
+ *
+ * It accepts what spreadsheets and people write: commas, semicolons or tabs, quotes, a title above
+ * the header, further columns in any order, and empty rows. Without a header, the first three
+ * columns count. Anything that has two readings is an error. */
+#include "scenarios/format/inputs/inputs.h"
+
+#include "core/util/csv.h"
+#include "core/util/strv.h"
+#include "core/util/units.h"
+
+#include <ctype.h>
+#include <fnmatch.h>
+#include <math.h>
+#include <sys/param.h>
+
+#define DAY_MS          INT64_C(86400000)
+#define UNIX_TIME_MIN   1e9   /* seconds: a number from here on is a date (2001), not a duration */
+#define DAY_NUMBER_2000 36526 /* 2000-01-01 in a spreadsheet */
+
+enum column { NODE, START, END, COLUMNS };
+
+struct cursor {
+    const char *at;
+    uint32_t line;     /* of `at`, from 1 */
+    uint32_t row_line; /* where the last row began */
+    char separator;
+    bool open_quote; /* the last row has a quote that is never closed */
+};
+
+struct table {
+    struct cursor cursor;
+    uint32_t columns[COLUMNS];
+    bool has_dates, has_durations;
+    bool has_day_numbers, has_other_times; /* a day number is a spreadsheet's unformatted date */
+};
+
+/* ---- rows ---- */
+
+/* The length of the blank at `text`: a space, a tab or a no-break space. */
+static size_t blank_size(const char *text)
+{
+    return *text == ' ' || *text == '\t' ? 1 : starts_with(text, "\xc2\xa0") ? 2 : 0;
+}
+
+static void add_trimmed(struct strv *cells, const char *text)
+{
+    size_t size = 0;
+    while (blank_size(text) > 0) {
+        text += blank_size(text);
+    }
+    for (size_t i = 0; text[i] != '\0'; i += MAX(blank_size(text + i), 1)) {
+        size = blank_size(text + i) > 0 ? size : i + 1;
+    }
+    strv_add_n(cells, text, size);
+}
+
+static void read_cell(struct cursor *cursor, struct strv *cells)
+{
+    CAU_TEXT(cell);
+    const char *at = cursor->at + strspn(cursor->at, " ");
+    bool quoted = *at == '"';
+    for (at += quoted; *at != '\0' && (quoted || (*at != cursor->separator && *at != '\n')); at++) {
+        cursor->line += *at == '\n';
+        if (quoted && *at == '"' && at[1] != '"') {
+            quoted = false;
+        } else {
+            cau_text_add(&cell, at, 1);
+            at += quoted && *at == '"';
+        }
+    }
+    cursor->at = at;
+    cursor->open_quote = quoted;
+    add_trimmed(cells, cell.data);
+}
+
+/* Reads the next row that is neither empty nor a comment. Returns false at the end. */
+static bool next_row(struct cursor *cursor, struct strv *cells)
+{
+    while (*cursor->at != '\0') {
+        bool empty = true;
+        strv_clear(cells);
+        cursor->row_line = cursor->line;
+        if (*cursor->at == '#') {
+            cursor->at += strcspn(cursor->at, "\n");
+        }
+        do {
+            cursor->at += cells->count > 0;
+            read_cell(cursor, cells);
+            empty &= *cells->list[cells->count - 1] == '\0';
+        } while (*cursor->at == cursor->separator);
+        cursor->line++;
+        cursor->at += *cursor->at == '\n';
+        if (!empty) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- the header ---- */
+
+/* Returns the column that a heading names, or COLUMNS. Only its letters count. */
+static enum column column_of(const char *heading)
+{
+    static const char *const names[COLUMNS] = {
+        [NODE] = " node nodename host hostname ",
+        [START] = " start starts starttime startdate startutc begin from ",
+        [END] = " end ends endtime enddate endutc until to "};
+    CAU_TEXT(name);
+    cau_text_say(&name, " ");
+    for (; *heading != '\0'; heading++) {
+        if (isalpha((unsigned char)*heading)) {
+            cau_text_printf(&name, "%c", tolower((unsigned char)*heading));
+        }
+    }
+    cau_text_say(&name, " ");
+    enum column column = NODE;
+    while (column < COLUMNS && strstr(names[column], name.data) == NULL) {
+        column++;
+    }
+    return column;
+}
+
+/* Is the row a header that names each column exactly once? */
+static bool parse_header(const struct strv *cells, uint32_t columns[COLUMNS])
+{
+    uint32_t counts[COLUMNS] = {0};
+    for (uint32_t i = 0; i < cells->count; i++) {
+        enum column column = column_of(cells->list[i]);
+        if (column < COLUMNS) {
+            columns[column] = i;
+            counts[column]++;
+        }
+    }
+    return counts[NODE] == 1 && counts[START] == 1 && counts[END] == 1;
+}
+
+static bool is_data(const struct strv *cells)
+{
+    return cells->count >= COLUMNS && isdigit((unsigned char)*cells->list[START]);
+}
+
+/* Finds the separator and the columns, and moves to the first row of data. */
+static bool find_layout(const char *text, struct table *table)
+{
+    STRV cells = {0};
+    for (const char *separator = "\t;,"; *separator != '\0'; separator++) {
+        table->cursor = (struct cursor){.at = text, .line = 1, .separator = *separator};
+        while (next_row(&table->cursor, &cells)) {
+            if (parse_header(&cells, table->columns)) {
+                return true;
+            }
+        }
+    }
+    for (const char *separator = "\t;,"; *separator != '\0'; separator++) {
+        *table = (struct table){.cursor = {.at = text, .line = 1, .separator = *separator},
+                                .columns = {NODE, START, END}};
+        struct cursor first = table->cursor;
+        if (next_row(&first, &cells) && is_data(&cells)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- times ---- */
+
+/* Where commas do not separate cells, they may be decimal commas, and "1.500" has two meanings. */
+static bool parse_seconds(const char *text, char separator, double *ret)
+{
+    CAU_OWNED char *copy = xstrdup(text);
+    char *comma = strchr(copy, ','), *end;
+    if (text[strspn(text, "0123456789.,eE+-")] != '\0' ||
+        (cau_is_grouped(text) && (comma != NULL || separator != ','))) {
+        return false;
+    }
+    if (comma != NULL) {
+        *comma = '.';
+    }
+    *ret = strtod(copy, &end);
+    return end != copy && *end == '\0' && *ret >= 0 && *ret < 9e9;
+}
+
+/* Also accepts 2029/03/01 and 01.03.2029, which have only one meaning. */
+static bool parse_date(const char *text, cau_msec *ret)
+{
+    CAU_OWNED char *iso = NULL;
+    if (fnmatch("[0-9][0-9][0-9][0-9]/[0-9][0-9]/[0-9][0-9]*", text, 0) == 0) {
+        iso = xasprintf("%.4s-%.2s-%s", text, text + 5, text + 8);
+    } else if (fnmatch("[0-9][0-9].[0-9][0-9].[0-9][0-9][0-9][0-9]*", text, 0) == 0) {
+        iso = xasprintf("%.4s-%.2s-%.2s%s", text + 6, text + 3, text, text + 10);
+    }
+    return scn_parse_date(iso != NULL ? iso : text, ret);
+}
+
+/* Parses a duration, or a date as the nanoseconds since 1970. */
+static bool parse_time(struct table *table, const char *text, sim_nsec *ret)
+{
+    double seconds;
+    cau_msec date;
+    if (parse_seconds(text, table->cursor.separator, &seconds)) {
+        *(seconds >= UNIX_TIME_MIN ? &table->has_dates : &table->has_durations) = true;
+        bool day_number = seconds >= DAY_NUMBER_2000 && seconds < 2 * DAY_NUMBER_2000;
+        table->has_day_numbers |= day_number && seconds != floor(seconds);
+        table->has_other_times |= !day_number;
+        *ret = llround(seconds * 1e6) * 1000;
+        return true;
+    }
+    table->has_other_times = true;
+    if (parse_date(text, &date) && date < INT64_MAX / 1000000) {
+        table->has_dates = true;
+        *ret = date * 1000000;
+        return true;
+    }
+    table->has_durations = true;
+    return cau_duration_read(text, false, ret) == 0;
+}
+
+static char *parse_row(struct table *table, const struct strv *cells, const struct scn_index *nodes,
+                       struct scenario_outage *ret)
+{
+    const char *texts[COLUMNS];
+    if (table->cursor.open_quote) {
+        return xstrdup("a quote is never closed");
+    }
+    for (enum column column = NODE; column < COLUMNS; column++) {
+        if (table->columns[column] >= cells->count) {
+            return xstrdup("expected a node, a start and an end");
+        }
+        texts[column] = cau_csv_read(cells->list[table->columns[column]]);
+    }
+    *ret = (struct scenario_outage){.node = scn_node_of_host(nodes, texts[NODE]), .end = SIM_NEVER};
+    if (ret->node == CAU_NO_NODE) {
+        return xasprintf("the scenario has no node \"%.80s\"", texts[NODE]);
+    }
+    bool ends = *texts[END] != '\0' && !streq(texts[END], "never");
+    for (enum column column = START; column <= (ends ? END : START); column++) {
+        if (!parse_time(table, texts[column], column == START ? &ret->start : &ret->end)) {
+            return xasprintf("the %s must be a date like 2029-03-01 22:00, a number of seconds "
+                             "like 1500, or a duration like 2d4h, is \"%.80s\"",
+                             column == START ? "start" : "end", texts[column]);
+        }
+    }
+    if (table->has_dates && table->has_durations) {
+        return xstrdup("dates cannot be mixed with durations in one file");
+    }
+    return ret->end < ret->start ? xstrdup("the end is before the start") : NULL;
+}
+
+/* Turns the dates of the outages from `first` on into times since the origin, and removes the
+ * outages that ended before it. */
+static char *subtract_origin(struct scenario_outages *to, uint32_t first, cau_msec origin_ms)
+{
+    sim_nsec earliest = SIM_NEVER;
+    uint32_t kept = first;
+    for (uint32_t i = first; i < to->count; i++) {
+        earliest = MIN(earliest, to->list[i].start);
+    }
+    origin_ms = origin_ms != 0 ? origin_ms : earliest / 1000000 / DAY_MS * DAY_MS;
+    sim_nsec origin = MIN(origin_ms, INT64_MAX / 1000000) * 1000000;
+    for (uint32_t i = first; i < to->count; i++) {
+        struct scenario_outage outage = to->list[i];
+        outage.start = MAX(outage.start - origin, 0);
+        outage.end = outage.end == SIM_NEVER ? SIM_NEVER : outage.end - origin;
+        if ((outage.end == SIM_NEVER ? outage.start : outage.end) > NS_MAX) {
+            return xstrdup("the dates span more than 100 years");
+        }
+        to->list[kept] = outage;
+        kept += outage.end >= 0;
+    }
+    to->count = kept;
+    return kept == first ? xstrdup("all outages end before the origin") : NULL;
+}
+
+char *scn_parse_outage_csv(const char *text, const struct scn_index *nodes, cau_msec origin,
+                           struct scenario_outages *to)
+{
+    struct table table = {0};
+    uint32_t first = to->count;
+    STRV cells = {0};
+    if (!find_layout(text, &table)) {
+        return xstrdup("expected a header that names the columns node, start and end, each once");
+    }
+    while (next_row(&table.cursor, &cells)) {
+        CAU_OWNED char *error = parse_row(&table, &cells, nodes, ARRAY_APPEND(to->list, to->count));
+        if (error != NULL) {
+            return xasprintf("line %u: %s", table.cursor.row_line, error);
+        }
+    }
+    if (table.has_day_numbers && !table.has_other_times) {
+        return xstrdup("the times look like a spreadsheet's day numbers; format them as dates like "
+                       "2029-03-01 22:00, or add the unit s if they are seconds");
+    }
+    if (origin != 0 && table.has_durations) {
+        return xstrdup("has no dates, so origin has no meaning");
+    }
+    return table.has_dates ? subtract_origin(to, first, origin) : NULL;
+}

@@ -1,0 +1,58 @@
+/* See inputs.h. */
+#include "sim/run/inputs.h"
+
+#include "core/util/units.h"
+#include "sim/engine/platform.h"
+#include "sim/world/recorded/outages.h"
+
+/* By this, output.def recognizes a file that a later run may replace. */
+#define SIGNATURE "<!-- Caucus simulated a run on this platform. -->"
+
+void sim_note_inputs(struct strv *notes, const struct scenario *scenario)
+{
+    if (scenario->platform.ignored != NULL) {
+        strv_addf(notes, "these parts of the platform are not simulated: %s",
+                  scenario->platform.ignored);
+    }
+    if (scenario->trace.given && scenario->trace.all.count == 0) {
+        strv_add(notes, "the failure trace has no outages");
+    }
+    if (scenario->platform.given && !sim_simgrid_available()) {
+        strv_add(notes, "SimGrid is not available, so the platform's hosts and routes were not "
+                        "checked");
+    }
+}
+
+void sim_note_engine(struct strv *notes, const struct scenario *scenario, const char *engine)
+{
+    if (scenario->platform.given && streq(engine, "heap")) {
+        strv_add(notes, "the heap engine " SIM_WITHOUT_PLATFORM);
+    }
+}
+
+void sim_note_trace_offset(struct strv *notes, const struct scenario *scenario, uint64_t run)
+{
+    char text[CAU_UNIT_MAX];
+    if (scenario->trace.all.count > 0 && scenario->trace.offset == SIM_NEVER) {
+        const struct sim_chance chance = {scenario->seed, run};
+        strv_addf(notes, "this run starts %s into the failure trace",
+                  cau_duration_write(sim_trace_offset(&scenario->trace, &chance), text));
+    }
+}
+
+void sim_trace_from_start(struct scenario *scenario)
+{
+    if (scenario->trace.all.count > 0 && scenario->trace.offset == SIM_NEVER) {
+        scenario->trace.given = true;
+        scenario->trace.offset = 0;
+    }
+}
+
+char *sim_platform_file(const struct scenario *scenario)
+{
+    CAU_OWNED char *xml = sim_platform_xml(scenario);
+    const char *end = starts_with(xml, "<?xml") ? strstr(xml, "?>") : NULL;
+    int head = end != NULL ? (int)(end + strlen("?>") - xml) : 0;
+    bool is_signed = starts_with(xml + head, SIGNATURE);
+    return xasprintf("%.*s%s%s", head, xml, is_signed ? "" : SIGNATURE, xml + head);
+}
