@@ -321,7 +321,7 @@ static void say_errors(const struct answer *answer)
 
 /* The rest is implied: who fails has nodes that failed. */
 static const char *const risks[CAMPAIGN_EVENTS] = {
-    [CAMPAIGN_FAILED] = "the run is aborted, and ends as Failed",
+    [CAMPAIGN_FAILED] = "the run ends as Failed",
     [CAMPAIGN_PARTIALLY_FAILED] = "the run finishes, but some nodes fail",
     [CAMPAIGN_CANCELED] = "the run is canceled",
     [CAMPAIGN_REFUSED] = "the run is refused",

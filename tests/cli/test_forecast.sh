@@ -87,7 +87,7 @@ want "no risk" [ "$(grep -c '^Risk' out)" = 0 ]
 
 # Where a scenario says how often nodes fail, there are probabilities instead.
 ends 0 forecast "$scenarios/a-bad-night.json"
-want "risks in numbers" grep -q '^Risk       [0-9.]* % chance that the run is aborted' out
+want "risks in numbers" grep -q '^Risk       [0-9.]* % chance that the run ends as Failed' out
 want "each outcome has its risk" grep -q '^ *[0-9.]* % chance that the run finishes, but some nodes fail$' out
 want "a dozen lines at most" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 

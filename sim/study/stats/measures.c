@@ -18,11 +18,9 @@ static double at_most_one(double value)
     return value > 1 ? 1 : value;
 }
 
-/* If the last node's failure is one too many, the run has another status but has left no work. */
 static bool is_aborted(const struct result *result)
 {
-    bool all_tried = result->of[RESULT_OUTCOME] == RESULT_FAILED && result->of[RESULT_UNTRIED] == 0;
-    return isinf(result_through(result)) && !all_tried;
+    return isinf(result_through(result));
 }
 
 double measure_of(enum measure measure, const struct result *result)

@@ -38,7 +38,9 @@ double result_length(const struct result *r)
 double result_through(const struct result *r)
 {
     int64_t outcome = r->of[RESULT_OUTCOME];
-    bool through = outcome == RESULT_SUCCEEDED || outcome == RESULT_PARTIALLY_FAILED;
+    /* If the last node's failure is one too many, the run has another status but leaves no work. */
+    bool through = outcome == RESULT_SUCCEEDED || outcome == RESULT_PARTIALLY_FAILED ||
+                   (outcome == RESULT_FAILED && r->of[RESULT_UNTRIED] == 0);
     return through ? (double)r->of[RESULT_LENGTH] : INFINITY;
 }
 
