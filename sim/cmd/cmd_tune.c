@@ -1,6 +1,5 @@
 /* caucus tune: the fastest policy that is no riskier than the present one. */
 #include "analysis/tune/cmd.h"
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
@@ -84,7 +83,8 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_CALL, .take = add_knob_flag},
     {"--hold", "NAME...", "do not vary this option", CAU_FLAG_CALL, .take = add_knob_flag},
     {"--max-harmed-nodes", "N",
-     "let a bad update harm up to N nodes, even if it harms fewer now [no more than now]",
+     "let a bad update harm up to N nodes, even if it harms fewer now; for one that crashes its "
+     "node later, on average and with 99 % confidence [no more than now]",
      CAU_FLAG_NUMBER(arguments, max_harmed, 1, CAU_NODES_MAX)},
     {"--candidates", "N", "number of policies that the search starts with [48]",
      CAU_FLAG_NUMBER(arguments, candidates, 1, 10000)},
@@ -99,7 +99,7 @@ static const struct cau_flag flag_list[] = {
     QUESTION_FORMAT_FLAG,
     {"--out", "DIR",
      "write to DIR: profile.json for `caucus run --profile`, index.html, tune.json, report.txt, "
-     "and "
+     "the charts tradeoff.png and front.png, and "
      "candidates.csv, which lists every policy that was tried",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     {"--decider", "NAME", "not supported: only the options of Caucus can be tuned", CAU_FLAG_CALL,
@@ -159,6 +159,7 @@ static int answer(const struct tune *tune, struct question *question, const char
             answer_print(question, out, &json, NULL);
             return CAU_EXIT_INPUT;
         }
+        tune_output_tradeoff(out, tune, question->out);
         tune_output_chart(out, question->out);
     }
     int code = answer_print(question, out, &json, "tune.json");
@@ -202,12 +203,12 @@ static int search(struct tune *tune, struct question *question)
     }
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
-    cau_run_count_begin();
+    struct sim_countdown countdown;
+    sim_countdown_init(&countdown, "tune", "runs (estimated)");
+    tune->countdown = &countdown;
     int rc = tune_run(tune);
-    if (rc == 0 && out != NULL) {
-        rc = tune_complete_samples(tune);
-    }
-    cau_run_count_end();
+    sim_countdown_clear(&countdown);
+    tune->countdown = NULL;
     if (rc == 0) {
         return answer(tune, question, notes.data);
     }
@@ -258,6 +259,7 @@ static int execute(void *request)
                         .runs = arguments->runs,
                         .test_runs = arguments->held_out,
                         .max_harmed = arguments->max_harmed,
+                        .for_charts = question->out != NULL,
                         .jobs = question->jobs,
                         .again = question_again(question),
                         .stop = &stopped};
@@ -281,6 +283,9 @@ static const struct cau_command command = {
         "significantly more often.\n"
         "events\tNo other event is significantly more frequent, or more frequent by over one "
         "percentage point.\n"
+        "measures\tNo other measure of `caucus forecast --vary`, such as the nodes left unpatched "
+        "or "
+        "the time on the last copy of a service, is noticeably worse.\n"
         "bad updates\tAn update that fails, breaks a service, does not boot or crashes its node "
         "later harms no more nodes. A faster policy that fails this is tried again with a canary.\n"
         "faults\tNo single fault of `caucus verify`, with the same seed, causes a loss of quorum "

@@ -1,7 +1,9 @@
 /* See tune_report.h. */
 #include "sim/cmd/tune_report.h"
 
+#include "analysis/tradeoff/tradeoff.h"
 #include "core/util/csv.h"
+#include "core/util/owned.h"
 #include "scenarios/format/profile.h"
 #include "sim/cmd/forecast_answer.h"
 #include "sim/run/room.h"
@@ -224,26 +226,10 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
                  tune->tried, tune->placements);
 }
 
-/* What more speed would cost: the fastest rejected policy, if possible one that a fault rules out.
- */
 static void add_rejected(struct output *out, const struct tune *tune)
 {
-    struct tune_sample best = tune->trials[tune->best].samples[TUNE_SEARCH];
-    double least = 1;
-    uint32_t fastest = 0;
-    for (uint32_t i = 1; i < tune->count; i++) {
-        const struct tune_trial *trial = &tune->trials[i];
-        double ratio = tune_ratio(trial->samples[TUNE_SEARCH], best, tune->quantile);
-        /* of a few runs, a high percentile may be lower by luck */
-        ratio = isfinite(tune_duration(best, tune->quantile).value)
-                    ? fmax(ratio, tune_ratio(trial->samples[TUNE_SEARCH], best, 0.5))
-                    : ratio;
-        if (trial->rejected != NULL && ratio < 1 - TUNE_NOTICEABLE &&
-            (trial->by_fault == tune->trials[fastest].by_fault ? ratio < least : trial->by_fault)) {
-            least = ratio;
-            fastest = i;
-        }
-    }
+    double least = tune->rejected_ratio;
+    uint32_t fastest = tune->fastest_rejected;
     if (fastest != 0) {
         CAU_OWNED char *gain =
             least > 0
@@ -303,7 +289,8 @@ static const char *passed(const struct tune_limit *limit)
                                         [TUNE_WITHIN_MARGIN] =
                                             "PASS: at most one percentage point more",
                                         [TUNE_NOT_MORE] = "PASS: no more often",
-                                        [TUNE_NOT_SIGNIFICANTLY] = "PASS: no significant increase"};
+                                        [TUNE_NOT_SIGNIFICANTLY] = "PASS: no significant increase",
+                                        [TUNE_NOT_BEATEN] = "PASS: not noticeably worse"};
     return limit->with_failed                        ? "PASS: the same, together with failed"
            : limit->measure == MEASURE_NO_SPARE_VOTE ? "PASS: not significantly over 20 % more"
            : limit->measure < MEASURES && limit->rule == TUNE_NOT_MORE ? "PASS: at most 10 % more"
@@ -398,6 +385,69 @@ void tune_output(struct output *out, const struct tune *tune, const char *flags)
     add_harm(out, tune);
     if (tune->best != 0) {
         add_front(out, tune);
+    }
+}
+
+/* ---- the chart ---- */
+
+#define CHART_ROWS 3u
+
+/* Without rates of bad updates, each kind has the same weight. */
+static double mean_harm(const struct sim_harm *harm)
+{
+    double sum = 0, kinds = 0;
+    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
+        sum += isnan(harm->mean[kind]) ? 0 : harm->mean[kind];
+        kinds += isnan(harm->mean[kind]) ? 0 : 1;
+    }
+    return kinds > 0 ? sum / kinds : NAN;
+}
+
+/* From the runs of the search. `values` has space for each measure of each run. */
+static void init_chart_row(struct choice_row *row, float *values, const struct tune *tune,
+                           uint32_t index)
+{
+    const struct tune_trial *trial = &tune->trials[index];
+    struct tune_sample sample = trial->samples[TUNE_SEARCH];
+    *row = (struct choice_row){.runs = sample.runs, .preferred = index == 0};
+    for (enum measure i = 0; i < MEASURES; i++) {
+        row->values[i] = values + (size_t)i * sample.runs;
+        for (uint32_t run = 0; run < sample.runs; run++) {
+            row->values[i][run] = (float)measure_of(i, &sample.rows[run]);
+        }
+    }
+    choice_average(row);
+    row->figures[MEASURE_DURATION] =
+        tune_duration(sample, MEASURE_DURATION_QUANTILE).value * RESULT_MINUTE;
+    if (isnan(row->figures[MEASURE_HARMED])) {
+        row->figures[MEASURE_HARMED] = mean_harm(&trial->harm);
+    }
+    if (!applies(tune, MEASURE_OVERRUN)) {
+        row->figures[MEASURE_OVERRUN] = NAN;
+    }
+}
+
+void tune_output_tradeoff(struct output *out, const struct tune *tune, const char *dir)
+{
+    const uint32_t trials[CHART_ROWS] = {0, tune->best, tune->fastest_rejected};
+    CAU_TEXT(settings);
+    append_settings(&settings, tune, tune->best, VALUE_SHOWN);
+    const char *const names[CHART_ROWS] = {"no change", settings.data, "fastest rejected policy"};
+    size_t size = (size_t)MEASURES * tune->runs;
+    CAU_OWNED float *values = xcalloc(CHART_ROWS * size, sizeof *values);
+    struct choice_row rows[CHART_ROWS], *shown[CHART_ROWS];
+    struct choice choice = {.rows = shown};
+    for (uint32_t i = 0; i < CHART_ROWS; i++) {
+        if (i == 0 || trials[i] != 0) {
+            init_chart_row(&rows[i], values + i * size, tune, trials[i]);
+            rows[i].name = names[i];
+            rows[i].best = &rows[tune->best != 0];
+            choice_show_columns(&choice, &rows[i]);
+            shown[choice.count++] = &rows[i];
+        }
+    }
+    if (choice.count > 1) {
+        tradeoff_output(out, &choice, NULL, dir, "tune");
     }
 }
 

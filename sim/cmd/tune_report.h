@@ -7,6 +7,10 @@
 
 /* `flags` are those of the recommended policy. */
 void tune_output(struct output *out, const struct tune *tune, const char *flags);
+/* Draws DIR/tradeoff.png and .svg, if the search was `for_charts`: the present policy, the
+ * recommended one and the fastest rejected one. */
+void tune_output_tradeoff(struct output *out, const struct tune *tune, const char *dir);
+
 void tune_json(struct json_writer *json, const struct tune *tune, const char *flags);
 
 /* candidates.csv */

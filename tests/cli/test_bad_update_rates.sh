@@ -79,6 +79,14 @@ scenario pair '.nodes = 2 | .cluster.quorum.witness.algorithm = "ffsplit" | .fau
 compare pair --runs 500 --vary max_failed_nodes=0..1
 is '[.Choice, .Rows[0].Finishes == .Rows[1].Finishes]' '[0,true]'
 
+echo "a run that fails at its last node has finished, in every command"
+aborted=$(jq '(1 - .Rows[0].Finishes) * 500 | round' out)
+compare pair --runs 500 --require 'P(longer:4h)<50%'
+is "[.AbortedRuns, .Events.failed.Runs > $aborted, (.Requirements[0].Detail | test(\"^$aborted of\"))]" "[$aborted,true,true]"
+echo '{"campaign": 1, "scenario": "pair.json", "runs": 500}' >plan.json
+ends 0 campaign plan.json --out pairs
+want "a campaign must count $aborted too: $(cat out)" grep -q "Aborted: $aborted;" out
+
 echo "both sides of the trade, the strength of the answer, and its chart"
 scenario trade '.nodes = 8 | .updates[0].failure = 0.02 | .bad_updates = {fails: "2%"} | .policy.max_failed_nodes = 7 |
     .assumed = "examples"'
@@ -107,7 +115,10 @@ want "a campaign must have the chart too" [ -s campaign/figures/tradeoff.svg ]
 echo "tune adds a canary to a faster policy, unless the user allows more harm"
 scenario slow '.nodes = 9 | .updates[0].install = "10m"'
 tune() { ends 0 tune slow.json --engine heap --candidates 4 --runs 64 --held-out 400 --format json "$@"; }
-tune
+tune --out tuned
+for text in 'Recommended: max_parallel_nodes=' 'no change (current)' 'fastest rejected' 'Nodes harmed' 'Duration'; do
+    want "tune's chart must show: $text" grep -q -F "$text" tuned/tradeoff.svg
+done
 is '[(.Flags | test("--canary 1")), .Recommended.NodesHarmed.Kills, .Current.NodesHarmed.Kills]' '[true,1,2]'
 is '.Text | test("without canary, an update that")' true
 tune --max-harmed-nodes 9

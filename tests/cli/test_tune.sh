@@ -33,7 +33,7 @@ END
 soak="three.json --hold node_order --hold max_retries_per_node --hold max_failed_nodes --vary soak=0m..20m"
 # shellcheck disable=SC2086 # several words
 small 0 $soak --jobs 1 --require 'P(down:db>5m)<1%' --subject-to 'P(failed)<5%' --out a
-want "the report is kept" [ "$(sed '/^Page /d' out)" = "$(cat a/report.txt)" ]
+want "the report is kept" [ "$(sed '/^Page /d; /^Chart /d' out)" = "$(cat a/report.txt)" ]
 want "the first line is the answer, without needless settings: $(head -n 1 out)" \
     grep -q '^Use --soak 30s: runs take [0-9]*m instead of 1h[0-9]*m (90th percentile), within all limits.$' out
 want "the reason" grep -q '^Reasons    without soak, runs take [0-9]* % longer$' out

@@ -6,17 +6,15 @@
 #include "sim/study/sample.h"
 #include "sim/study/verify/variant.h"
 
+#include <inttypes.h>
 #include <math.h>
-
-/* The runs differ in their durations and in the update that is bad. A random delay needs more. */
-#define RUNS 16u
 
 #define MARGIN 2.33 /* standard errors, for a one-sided confidence of 99 % */
 
 static void measure_kind(struct sim_harm *ret, const struct scenario *scenario, uint64_t seed,
                          enum scenario_bad_kind kind)
 {
-    uint32_t runs = kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : RUNS, sum = 0;
+    uint32_t runs = kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS, sum = 0;
     for (uint32_t run = 0; run < runs; run++) {
         const struct sim_measure_options options = {
             .scenario = scenario, .engine = "heap", .seed = seed, .run = run};
@@ -52,30 +50,65 @@ struct sim_harm sim_harm_measure(const struct scenario *scenario, uint64_t seed)
     return ret;
 }
 
-/* Returns by how much the mean of BAD_CRASHES may be too low, from the differences of equal runs.
- */
-static double delayed_margin(const struct sim_harm *harm, const struct sim_harm *than)
+/* Returns the upper confidence bound of the mean of BAD_CRASHES, minus that of `than` in the same
+ * runs unless it is NULL. */
+static double bound_delayed(const struct sim_harm *harm, const struct sim_harm *than)
 {
     const double runs = SIM_HARM_DELAYED_RUNS;
-    double mean = harm->mean[BAD_CRASHES] - than->mean[BAD_CRASHES], squares = 0;
+    double mean = harm->mean[BAD_CRASHES] - (than != NULL ? than->mean[BAD_CRASHES] : 0);
+    double squares = 0;
     for (uint32_t run = 0; run < SIM_HARM_DELAYED_RUNS; run++) {
-        double deviation = (double)harm->delayed[run] - than->delayed[run] - mean;
+        double other = than != NULL ? than->delayed[run] : 0;
+        double deviation = harm->delayed[run] - other - mean;
         squares += deviation * deviation;
     }
-    return MARGIN * sqrt(squares / (runs - 1) / runs);
+    return mean + MARGIN * sqrt(squares / (runs - 1) / runs);
 }
 
 /* After a long enough delay any policy has updated all nodes, so only the mean counts there. */
+static bool is_worse(const struct sim_harm *harm, const struct sim_harm *than, uint32_t allowed,
+                     enum scenario_bad_kind kind)
+{
+    if (kind == BAD_CRASHES) {
+        return bound_delayed(harm, than) > 0 && bound_delayed(harm, NULL) > allowed &&
+               harm->most[kind] > allowed;
+    }
+    return harm->mean[kind] > fmax(than->mean[kind], allowed) ||
+           (harm->most[kind] > than->most[kind] && harm->most[kind] > allowed);
+}
+
 enum scenario_bad_kind sim_harm_find_worse(const struct sim_harm *harm, const struct sim_harm *than,
                                            uint32_t allowed)
 {
-    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
-        bool more_at_worst = kind != BAD_CRASHES && harm->most[kind] > than->most[kind] &&
-                             harm->most[kind] > allowed;
-        double margin = kind == BAD_CRASHES ? delayed_margin(harm, than) : 0;
-        if (more_at_worst || harm->mean[kind] + margin > fmax(than->mean[kind], allowed)) {
-            return kind;
-        }
+    enum scenario_bad_kind kind = 0;
+    while (kind < BAD_KINDS && !is_worse(harm, than, allowed, kind)) {
+        kind++;
     }
-    return BAD_KINDS;
+    return kind;
+}
+
+char *sim_harm_describe_worse(const struct sim_harm *harm, const struct sim_harm *than,
+                              uint32_t allowed)
+{
+    enum scenario_bad_kind kind = sim_harm_find_worse(harm, than, allowed);
+    if (kind == BAD_KINDS) {
+        return NULL;
+    }
+    const char *phrase = scenario_bad_phrases[kind];
+    double mean = harm->mean[kind], present = than->mean[kind];
+    if (mean > fmax(present, allowed)) {
+        return xasprintf("an update that %s harms %.3g nodes instead of %.3g", phrase, mean,
+                         present);
+    }
+    if (kind != BAD_CRASHES) {
+        return xasprintf("an update that %s harms up to %" PRIu32 " nodes instead of %" PRIu32,
+                         phrase, harm->most[kind], than->most[kind]);
+    }
+    CAU_OWNED char *limit = mean > present ? xasprintf("--max-harmed-nodes %" PRIu32, allowed)
+                                           : xasprintf("the present %.3g", present);
+    return xasprintf("an update that %s harms about %.3g nodes, which is too close to %s to be "
+                     "sure; with 99 %% confidence it harms at most %.3g",
+                     phrase, mean, limit,
+                     mean > present ? bound_delayed(harm, NULL)
+                                    : present + bound_delayed(harm, than));
 }

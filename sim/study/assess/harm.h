@@ -5,7 +5,10 @@
 
 #include "scenarios/format/scenario.h"
 
+/* The runs differ in their durations and in the update that is bad. A random delay needs more. */
+#define SIM_HARM_KIND_RUNS    16u
 #define SIM_HARM_DELAYED_RUNS 256u
+#define SIM_HARM_RUNS         (SIM_HARM_DELAYED_RUNS + (BAD_KINDS - 1) * SIM_HARM_KIND_RUNS)
 
 struct sim_harm {
     double mean[BAD_KINDS]; /* NAN: the scenario cannot have that kind */
@@ -19,5 +22,10 @@ struct sim_harm sim_harm_measure(const struct scenario *scenario, uint64_t seed)
  * `allowed`; or BAD_KINDS. BAD_CRASHES also counts if the runs cannot rule that out. */
 enum scenario_bad_kind sim_harm_find_worse(const struct sim_harm *harm, const struct sim_harm *than,
                                            uint32_t allowed);
+
+/* Describes that kind, as in "an update that does not boot harms 5 nodes instead of 2" (malloc'd).
+ * Returns NULL if there is none. */
+char *sim_harm_describe_worse(const struct sim_harm *harm, const struct sim_harm *than,
+                              uint32_t allowed);
 
 #endif

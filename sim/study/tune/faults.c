@@ -21,6 +21,8 @@
      1u << VERIFY_WITNESS | 1u << VERIFY_UPDATE_FAILS | 1u << VERIFY_UPDATE_KILLS |                \
      1u << VERIFY_UPDATE_BREAKS)
 
+#define QUICK_FRACTION 20u /* those kinds, if permanent, are about one in so many placements */
+
 static const struct verify_search singles = {.faults = 1};
 
 enum loss { NO_LOSS, FOR_A_WHILE, FOR_GOOD };
@@ -202,12 +204,24 @@ static char *check_timing(struct tune_faults *faults, struct verify_space *space
         struct verify_placement placement;
         if (find(space, number, stride_for(space, alike, budget), &placement)) {
             why = check_placement(faults, space, &placement);
+            if (faults->on_run != NULL) {
+                faults->on_run(faults->ctx);
+            }
             tried++;
         }
     }
     faults->tried = tried;
     faults->total = space->plain.size;
     return why;
+}
+
+uint64_t tune_faults_estimate(const struct tune_faults *faults, enum tune_check check)
+{
+    const struct verify_space *space = faults->present.search.space;
+    uint64_t budget = (check == TUNE_QUICK ? QUICK : THOROUGH) / space->base.scenario.node_count;
+    uint64_t size = space->plain.size / (check == TUNE_THOROUGH ? 1 : QUICK_FRACTION);
+    return (size < budget ? size : budget) *
+           (check == TUNE_RETIMED ? faults->present.count - 1 : 1);
 }
 
 char *tune_faults_check(struct tune_faults *faults, const struct scenario *candidate,

@@ -14,9 +14,11 @@ struct tune_faults {
     struct verify_costs index;     /* numbers the faults, whatever their moment and duration */
     uint64_t *next;  /* by timing and fault: the number at which its search continues */
     uint8_t *losses; /* by timing and fault: the worst so far for each service, then for quorum */
-    uint64_t tried, total; /* placements of the last check */
-    bool about_quorum;     /* the latest finding is a loss of quorum */
-    bool defect;           /* some placement has broken an invariant */
+    uint64_t tried, total;     /* placements of the last check */
+    bool about_quorum;         /* the latest finding is a loss of quorum */
+    void (*on_run)(void *ctx); /* is called after each placement; may be NULL */
+    void *ctx;
+    bool defect; /* some placement has broken an invariant */
 };
 
 /* Returns false with a message (malloc'd). */
@@ -30,6 +32,9 @@ enum tune_check {
     TUNE_RETIMED   /* quick, in the other timings of `verify`, which decide whether two restarts
                       overlap */
 };
+
+/* Estimates how many placements such a check tries if it finds nothing. */
+uint64_t tune_faults_estimate(const struct tune_faults *faults, enum tune_check check);
 
 /* Returns NULL, or the first new loss (malloc'd): "quorum is lost if n1 hangs while n2 restarts" */
 char *tune_faults_check(struct tune_faults *faults, const struct scenario *candidate,

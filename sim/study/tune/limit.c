@@ -22,6 +22,25 @@ static void add_measure(struct tune_limits *limits, const char *text, enum measu
     limits->list[limits->count++] = (struct tune_limit){{.text = text}, measure, rule, false};
 }
 
+/* The remaining measures by which --vary would keep the present policy. */
+static void add_choice_measures(struct tune_limits *limits, bool may_fail_more)
+{
+    add_measure(limits, "time on the last copy", MEASURE_NO_SPARE_COPY, TUNE_NOT_BEATEN);
+    if (!may_fail_more) {
+        add_measure(limits, "nodes lost", MEASURE_NODES_LOST, TUNE_NOT_BEATEN);
+        add_measure(limits, "nodes unpatched", MEASURE_UNPATCHED, TUNE_NOT_BEATEN);
+        add_measure(limits, "runs that fit one window", MEASURE_OVERRUN, TUNE_NOT_BEATEN);
+        add_measure(limits, "days unpatched", MEASURE_DAYS, TUNE_NOT_BEATEN);
+    }
+}
+
+void tune_limits_relax(struct tune_limits *limits)
+{
+    while (limits->list[limits->count - 1].rule == TUNE_NOT_BEATEN) {
+        limits->count--;
+    }
+}
+
 void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *given, uint32_t count)
 {
     static const char *const defaults[CAMPAIGN_EVENTS] = {
@@ -29,12 +48,14 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
         "P(refused)<=own",        "P(node_failed)<=own",      "P(quorum_lost)<=own",
         "P(left_suspended)<=own", "P(not_ended)<=own"};
     uint32_t covered = 0; /* a bit for each event */
-    bool may_risk_quorum = false;
+    bool may_risk_quorum = false, may_fail_more = false;
     *ret = (struct tune_limits){.given = given, .given_count = count};
     for (uint32_t i = 0; i < count; i++) {
         add_event(ret, given[i]);
         covered |= 1u << given[i].event;
         may_risk_quorum |= given[i].event == CAMPAIGN_QUORUM_LOST && !given[i].own;
+        may_fail_more |= given[i].event < CAMPAIGN_EVENTS &&
+                         given[i].event != CAMPAIGN_QUORUM_LOST && !given[i].own;
     }
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         struct sim_requirement requirement = {.text = defaults[i]};
@@ -55,6 +76,7 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
     if (!may_risk_quorum) {
         add_measure(ret, "time with no spare vote", MEASURE_NO_SPARE_VOTE, TUNE_NOT_SIGNIFICANTLY);
     }
+    add_choice_measures(ret, may_fail_more);
 }
 
 struct tune_sample tune_first(struct tune_sample sample, uint32_t runs)
@@ -116,6 +138,12 @@ enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample
             stats_clopper_pearson((uint64_t)sum, sample.runs, 2 * SIM_CONFIDENCE - 1);
         const struct sim_count count = {.low = p.low, .high = p.high};
         return sim_verdict_of(&count, limit->requirement.below);
+    }
+    if (limit->rule == TUNE_NOT_BEATEN) {
+        struct stats_interval more = tune_excess(limit, sample, present, 1);
+        double than = tune_mean(limit, tune_first(present, sample.runs));
+        return more.low > 0 && measure_matters(limit->measure, more.value, than) ? SIM_FAIL
+                                                                                 : SIM_PASS;
     }
     double factor = 1 + (limit->measure < MEASURES ? measures[limit->measure].share : 0);
     struct stats_interval excess = tune_excess(limit, sample, present, factor);

@@ -23,6 +23,7 @@ enum tune_rule {
     /* These two are relative: they allow the measure's `share` more, and nothing absolute. */
     TUNE_NOT_MORE,          /* the mean of the sample is within that */
     TUNE_NOT_SIGNIFICANTLY, /* it is not significantly beyond that */
+    TUNE_NOT_BEATEN, /* it is not significantly more, or too little to matter; see choice.h */
 };
 
 struct tune_limit {
@@ -41,6 +42,9 @@ struct tune_limits {
 
 /* The given requirements, and for all that they leave open: no worse than the present policy. */
 void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *given, uint32_t count);
+
+/* Removes the limits of TUNE_NOT_BEATEN. As with --vary, requirements come before those. */
+void tune_limits_relax(struct tune_limits *limits);
 
 /* At most the first `runs` of it. */
 struct tune_sample tune_first(struct tune_sample sample, uint32_t runs);

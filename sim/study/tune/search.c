@@ -6,7 +6,6 @@
  * runs; if it fails, the contest is repeated without it, on the runs that are already there. */
 #include "sim/study/tune/search.h"
 
-#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 #include "sim/study/sample.h"
 
@@ -21,6 +20,47 @@
 #define TESTS_MAX    8u                  /* with many more, some candidate would pass by luck */
 #define BACK_OFF     0.04                /* of the duration, for each test that has failed */
 #define TEST_FIRST   (UINT64_C(1) << 40) /* the number of the first held-out run */
+
+/* For the estimate of the work: how many policies usually get all runs in a contest, and while the
+ * winner is simplified. */
+#define CONTENDERS 18u
+#define SIMPLER    6u
+
+/* ---- progress ---- */
+
+static void count_runs(struct tune *tune, uint64_t runs)
+{
+    tune->done += runs;
+    if (tune->done >= tune->stage_end) { /* the stage takes longer than expected */
+        tune->stage_end = tune->done + tune->done / 4;
+    }
+    if (tune->countdown != NULL) {
+        sim_countdown_update(tune->countdown, tune->done, tune->stage_end + tune->later);
+    }
+}
+
+static void count_placement(void *ctx)
+{
+    count_runs(ctx, 1);
+}
+
+static void begin_stage(struct tune *tune, uint64_t runs, uint64_t later)
+{
+    tune->stage_end = tune->done + runs;
+    tune->later = later;
+}
+
+/* The runs that a contender needs before its final test, and those of that test. */
+static uint64_t estimate_challenge(const struct tune *tune)
+{
+    return tune->runs + SIM_HARM_RUNS + tune_faults_estimate(&tune->faults, TUNE_QUICK);
+}
+
+static uint64_t estimate_test(const struct tune *tune)
+{
+    return tune->test_runs + tune_faults_estimate(&tune->faults, TUNE_THOROUGH) +
+           tune_faults_estimate(&tune->faults, TUNE_RETIMED);
+}
 
 /* ---- runs ---- */
 
@@ -76,7 +116,7 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
         return false;
     }
     sampler->trial->samples[sampler->phase].rows[run] = *result;
-    cau_run_count_add();
+    count_runs(sampler->tune, 1);
     return true;
 }
 
@@ -182,35 +222,31 @@ static bool check_faults(struct tune *tune, uint32_t index, enum tune_check chec
     return trial->rejected == NULL;
 }
 
-/* Rejects it if a bad update harms more nodes than with the present policy. */
-static bool check_harm(struct tune *tune, uint32_t index)
+static bool measure_harm(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
-    const struct sim_harm *present = &tune->trials[0].harm;
-    struct scenario *scenario =
-        tune_candidate_scenario(tune->space, &trial->candidate, &trial->rejected);
+    struct scenario *scenario = tune_candidate_scenario(tune->space, &trial->candidate, &tune->why);
     if (scenario == NULL) {
+        tune->rc = -EINVAL;
         return false;
     }
     trial->harm = sim_harm_measure(scenario, tune->again.seed);
     scenario_free(scenario);
-    enum scenario_bad_kind kind = sim_harm_find_worse(&trial->harm, present, tune->max_harmed);
-    if (kind == BAD_KINDS) {
-        return true;
-    }
-    bool on_average = trial->harm.mean[kind] > present->mean[kind];
-    trial->by_harm = trial->by_fault = true;
-    if (kind == BAD_CRASHES && !on_average) {
-        trial->rejected =
-            xasprintf("an update that %s may harm more nodes (about %.3g instead of %.3g)",
-                      scenario_bad_phrases[kind], trial->harm.mean[kind], present->mean[kind]);
+    count_runs(tune, SIM_HARM_RUNS);
+    return true;
+}
+
+/* Rejects it if a bad update harms more nodes than with the present policy. */
+static bool check_harm(struct tune *tune, uint32_t index)
+{
+    struct tune_trial *trial = &tune->trials[index];
+    if (!measure_harm(tune, index)) {
         return false;
     }
-    trial->rejected = xasprintf("an update that %s harms %s%.3g nodes instead of %.3g",
-                                scenario_bad_phrases[kind], on_average ? "" : "up to ",
-                                on_average ? trial->harm.mean[kind] : trial->harm.most[kind],
-                                on_average ? present->mean[kind] : present->most[kind]);
-    return false;
+    trial->rejected =
+        sim_harm_describe_worse(&trial->harm, &tune->trials[0].harm, tune->max_harmed);
+    trial->by_harm = trial->by_fault = trial->rejected != NULL;
+    return trial->rejected == NULL;
 }
 
 /* Judges the requirements, by the held-out runs and all single faults, or only by a `quick` search.
@@ -441,7 +477,8 @@ static char *reason_to_keep(struct tune *tune, uint32_t simpler)
         const struct tune_limit *limit = &tune->limits.list[i];
         const char *text = limit->requirement.text;
         double factor = 1 + (limit->measure < MEASURES ? measures[limit->measure].share : 0);
-        if (tune_excess(limit, sample_of(tune, simpler), best, factor).low > 0) {
+        if (limit->rule != TUNE_NOT_BEATEN &&
+            tune_excess(limit, sample_of(tune, simpler), best, factor).low > 0) {
             return xasprintf("%.*s increases", (int)strcspn(text, "<"), text);
         }
     }
@@ -522,27 +559,79 @@ static void find_weaknesses(struct tune *tune)
     tune->has_strength = true;
 }
 
+/* Finds what more speed would cost: the fastest rejected policy, if possible one that a fault rules
+ * out. */
+static void find_fastest_rejected(struct tune *tune)
+{
+    struct tune_sample best = sample_of(tune, tune->best);
+    tune->rejected_ratio = 1;
+    for (uint32_t i = 1; i < tune->count; i++) {
+        const struct tune_trial *trial = &tune->trials[i];
+        double ratio = tune_ratio(sample_of(tune, i), best, tune->quantile);
+        /* of a few runs, a high percentile may be lower by luck */
+        ratio = isfinite(tune_duration(best, tune->quantile).value)
+                    ? fmax(ratio, tune_ratio(sample_of(tune, i), best, 0.5))
+                    : ratio;
+        bool same_reason = trial->by_fault == tune->trials[tune->fastest_rejected].by_fault;
+        if (trial->rejected != NULL && ratio < 1 - TUNE_NOTICEABLE &&
+            (same_reason ? ratio < tune->rejected_ratio : trial->by_fault)) {
+            tune->rejected_ratio = ratio;
+            tune->fastest_rejected = i;
+        }
+    }
+}
+
+/* Gives some more candidates all runs of the search, so that a chart can compare them. */
+static void complete_samples(struct tune *tune)
+{
+    for (uint32_t i = 1; i < tune->count; i += (tune->count + CHART_POINTS - 1) / CHART_POINTS) {
+        /* Its first runs may have been slow by chance, so that nothing else was checked. */
+        if (simulate(tune, i, TUNE_SEARCH, tune->runs)) {
+            challenge(tune, i, 0, 1 - TUNE_NOTICEABLE);
+        }
+    }
+    if (tune->fastest_rejected != 0 &&
+        simulate(tune, tune->fastest_rejected, TUNE_SEARCH, tune->runs)) {
+        measure_harm(tune, tune->fastest_rejected);
+    }
+}
+
 int tune_run(struct tune *tune)
 {
     const struct tune_candidate present = tune_candidate_present();
+    if (!tune_faults_init(&tune->faults, tune->space->base, tune->again.seed, &tune->why)) {
+        return tune->rc = -EINVAL;
+    }
+    tune->faults.on_run = count_placement;
+    tune->faults.ctx = tune;
+    uint64_t searching = CONTENDERS * estimate_challenge(tune), testing = estimate_test(tune);
+    uint64_t simplifying = SIMPLER * estimate_challenge(tune) + testing;
+    CAU_OWNED char *assumed = scenario_assumptions(tune->space->base);
+    uint64_t finishing = (uint64_t)tune->runs * ((assumed != NULL ? 2 * SIM_RATE_SCALES : 0) +
+                                                 (tune->for_charts ? CHART_POINTS : 0));
+    begin_stage(tune, tune->runs + tune->test_runs + (uint64_t)tune->candidates * FIRST_RUNS,
+                searching + testing + simplifying + finishing);
     add(tune, &present, UINT32_MAX);
     if (!simulate(tune, 0, TUNE_SEARCH, tune->runs) ||
         !simulate(tune, 0, TUNE_TEST, tune->test_runs)) {
         return tune->rc;
     }
-    if (!tune_faults_init(&tune->faults, tune->space->base, tune->again.seed, &tune->why)) {
-        return tune->rc = -EINVAL;
-    }
     tune->trials[0].harm = sim_harm_measure(tune->space->base, tune->again.seed);
     assess(tune, 0, false);
+    if (tune_present_fails(tune)) {
+        tune_limits_relax(&tune->limits);
+    }
     spread(tune);
     while (tune->failed_tests < TESTS_MAX) {
+        begin_stage(tune, searching, testing + simplifying + finishing);
         uint32_t winner = climb(tune, contest(tune, 0));
         if (winner == 0) {
             break;
         }
+        begin_stage(tune, testing, simplifying + finishing);
         tune->failed_limit = test(tune, winner);
         if (tune->best != 0) {
+            begin_stage(tune, simplifying, finishing);
             if (!simplify(tune, false)) {
                 simplify(tune, true);
             }
@@ -555,17 +644,15 @@ int tune_run(struct tune *tune)
             break; /* no other candidate could pass either */
         }
     }
-    CAU_OWNED char *assumed = scenario_assumptions(tune->space->base);
+    begin_stage(tune, finishing, 0);
     if (tune->best != 0 && assumed != NULL) {
         find_weaknesses(tune);
     }
-    return tune->rc;
-}
-
-int tune_complete_samples(struct tune *tune)
-{
-    for (uint32_t i = 1; i < tune->count; i += (tune->count + CHART_POINTS - 1) / CHART_POINTS) {
-        simulate(tune, i, TUNE_SEARCH, tune->runs);
+    if (tune->rc == 0) {
+        find_fastest_rejected(tune);
+    }
+    if (tune->for_charts) {
+        complete_samples(tune);
     }
     return tune->rc;
 }

@@ -5,6 +5,7 @@
 
 #include "sim/study/assess/compare.h"
 #include "sim/study/assess/harm.h"
+#include "sim/study/countdown.h"
 #include "sim/study/tune/faults.h"
 #include "sim/study/tune/limit.h"
 #include "sim/study/tune/space.h"
@@ -44,6 +45,8 @@ struct tune {
     uint32_t max_harmed;    /* a bad update may harm so many nodes, even if it harms fewer now */
     struct sim_again again; /* the seed, the engine, and how a message names a run */
     const volatile sig_atomic_t *stop;
+    struct sim_countdown *countdown; /* may be NULL */
+    bool for_charts; /* more candidates get all runs of the search, so that they can be compared */
 
     struct tune_trial *trials; /* the first is the present policy */
     uint32_t count;
@@ -54,9 +57,14 @@ struct tune {
     struct tune_faults faults;
     uint64_t tried, placements; /* of single faults, with the recommended policy */
     char *caveat; /* a new loss that it has only under another timing; malloc'd, or NULL */
+    uint32_t fastest_rejected; /* 0: no rejected policy is faster than the best */
+    double rejected_ratio;     /* its duration, divided by that of the best */
     bool has_strength;
     char *weaknesses[SIM_RATE_SCALES]; /* why it would not be recommended at those rates; malloc'd,
                                           or NULL */
+
+    uint64_t done;             /* simulated runs, with and without a placed fault */
+    uint64_t stage_end, later; /* estimates: `done` after this stage, and the runs after it */
 
     int rc;    /* 1: stopped; < 0: failed, SIM_ESTIMATE_DEFECT by a defect of Caucus */
     char *why; /* of rc < 0; malloc'd */
@@ -70,9 +78,6 @@ static inline bool tune_present_fails(const struct tune *tune)
 
 /* Returns tune->rc. tune_done is due in any case. */
 int tune_run(struct tune *tune);
-/* Gives some more candidates all runs of the search, so that a chart can compare them. Returns
- * tune->rc. */
-int tune_complete_samples(struct tune *tune);
 void tune_done(struct tune *tune);
 
 #endif

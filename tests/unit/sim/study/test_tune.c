@@ -196,6 +196,50 @@ static void test_ordinary_events_have_a_margin(void)
     CU_ASSERT_EQUAL(verdict_of("P(failed)<1%", RESULT_OUTCOME, RESULT_FAILED, 80, 80), SIM_FAIL);
 }
 
+static void test_other_measures_count_as_with_vary(void)
+{
+    const int64_t minutes = 5 * (int64_t)RESULT_MINUTE;
+    CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_NO_SPARE_COPY, minutes, RUNS, 0), SIM_FAIL);
+    CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_NO_SPARE_COPY, minutes, RUNS / 10, 0), SIM_PASS);
+    CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_UNPATCHED, 5, 400, 200), SIM_FAIL);
+    CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_UNPATCHED, 5, 240, 200), SIM_PASS);
+    CU_ASSERT_EQUAL(verdict_of("P(failed)<20%", RESULT_UNPATCHED, 5, 400, 200), SIM_PASS);
+    CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_WINDOWS, 2, 400, 200), SIM_FAIL);
+}
+
+/* A delayed crash harms `high` nodes in `count` runs from `first` on, and 2 in the others. */
+static struct sim_harm delayed_harm(uint32_t first, uint32_t count, uint32_t high)
+{
+    struct sim_harm harm = {.most[BAD_CRASHES] = high};
+    for (uint32_t run = 0; run < SIM_HARM_DELAYED_RUNS; run++) {
+        harm.delayed[run] = run >= first && run < first + count ? high : 2;
+        harm.mean[BAD_CRASHES] += (double)harm.delayed[run] / SIM_HARM_DELAYED_RUNS;
+    }
+    return harm;
+}
+
+static bool is_rejected(struct sim_harm harm, struct sim_harm than, uint32_t allowed,
+                        const char *reason)
+{
+    CAU_OWNED char *text = sim_harm_describe_worse(&harm, &than, allowed);
+    return text != NULL && strstr(text, reason) != NULL;
+}
+
+static void test_delayed_harm_needs_confidence(void)
+{
+    const struct sim_harm present = delayed_harm(0, 32, 6); /* 2.5 on average */
+    CU_ASSERT_FALSE(is_rejected(present, present, 0, ""));
+    CU_ASSERT_FALSE(is_rejected(delayed_harm(0, 24, 6), present, 0, ""));
+    CU_ASSERT_TRUE(is_rejected(delayed_harm(100, 31, 6), present, 0,
+                               "about 2.48 nodes, which is too close to the present 2.5"));
+    CU_ASSERT_TRUE(is_rejected(delayed_harm(0, 96, 6), present, 3, "3.5 nodes instead of 2.5"));
+    CU_ASSERT_TRUE(is_rejected(delayed_harm(0, 60, 6), present, 3,
+                               "about 2.94 nodes, which is too close to --max-harmed-nodes 3"));
+    /* The user's limit is exact, however much the present policy's harm varies. */
+    CU_ASSERT_FALSE(is_rejected(delayed_harm(0, 255, 3), present, 3, ""));
+    CU_ASSERT_FALSE(is_rejected(delayed_harm(100, 48, 6), present, 3, ""));
+}
+
 static void test_fewer_aborts_are_no_worse(void)
 {
     static struct result a[RUNS], b[RUNS];
@@ -305,6 +349,8 @@ static void test_search(void)
     CU_ASSERT_EQUAL_FATAL(over.count, 1);
     CU_ASSERT_STRING_EQUAL(over.settings[0], "policy.max_parallel_nodes=2");
     CU_ASSERT_EQUAL(tune.tried, tune.placements);
+    CU_ASSERT_TRUE(tune.done >
+                   tune.tried + UINT64_C(2) * tune.test_runs); /* for the progress line */
     const struct tune_sample *present = tune.trials[0].samples;
     CU_ASSERT_NOT_EQUAL(present[TUNE_SEARCH].rows[0].of[RESULT_DIGEST],
                         present[TUNE_TEST].rows[0].of[RESULT_DIGEST]);
@@ -349,6 +395,8 @@ int main(void)
         {"values", test_values},
         {"timeouts cover", test_timeouts_cover},
         {"ordinary events have a margin", test_ordinary_events_have_a_margin},
+        {"other measures count as with --vary", test_other_measures_count_as_with_vary},
+        {"delayed harm needs confidence", test_delayed_harm_needs_confidence},
         {"fewer aborts are no worse", test_fewer_aborts_are_no_worse},
         {"quorum and downtime have none", test_quorum_and_downtime_have_none},
         {"aborted runs never finish", test_aborted_runs_never_finish},
