@@ -14,6 +14,7 @@
 static void append_choice(struct cau_text *text, const struct report *report)
 {
     const struct choice *choice = &report->choice;
+    const struct choice_row *chosen = report->candidates->best;
     size_t count = choice->count, unsafe = 0;
     for (size_t i = 0; i < count; i++) {
         unsafe += choice->rows[i]->beaten_in == CHOICE_VIOLATIONS;
@@ -22,8 +23,9 @@ static void append_choice(struct cau_text *text, const struct report *report)
     if (choice_remaining(choice) == count) {
         cau_text_say(text, "The choice makes no difference here: the rows differ by too little to "
                            "matter, or by chance.");
+        cau_text_printf(text, chosen->preferred ? " Keep %s." : "", chosen->name);
     } else {
-        cau_text_say(text, "Choose ");
+        cau_text_say(text, chosen->preferred ? "Keep " : "Choose ");
         choice_append_explanation(text, choice, NULL);
     }
     choice_append_worst_case(text, choice);
@@ -195,8 +197,41 @@ static void append_violations(struct cau_text *text, const struct choice_row *ca
     }
 }
 
+/* Which options bring the gain, and whether the choice depends on the rates. */
+static void append_grounds(struct cau_text *text, const struct report *report)
+{
+    CAU_TEXT(gains);
+    CAU_TEXT(strength);
+    bool has_current = false;
+    for (size_t i = 0; i < report->candidate_count; i++) {
+        has_current |= report->candidates[i].preferred;
+    }
+    choice_append_gains(&gains, &report->choice);
+    for (char *rest = gains.data; *rest != '\0';) {
+        cau_text_printf(text, "Gain of %s\n", strsep(&rest, "\n"));
+    }
+    if (!has_current && report->is_checked) {
+        cau_text_say(text,
+                     "No row has the current policy, which may be as good; add it to the plan "
+                     "to find out.\n");
+    }
+    if (report->has_strength) {
+        choice_append_strength(&strength, report->better);
+        cau_text_printf(text, "%s\n", strength.data);
+    } else if (report->assumed != NULL) {
+        cau_text_say(text,
+                     "The choice was not tried at other rates. To do so, make them a factor.\n");
+    }
+}
+
 void report_append_findings(struct cau_text *text, const struct report *report)
 {
+    if (report->candidate_count > 1) {
+        append_grounds(text, report);
+    }
+    if (report->assumed != NULL) {
+        cau_text_printf(text, "Assumed: %s.\n", report->assumed);
+    }
     cau_text_say(text, report->notes);
     if (isnan(report->cells->row.means[MEASURE_UNPATCHED])) {
         cau_text_printf(text,

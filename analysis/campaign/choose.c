@@ -96,6 +96,21 @@ static bool same_candidate(const struct report *report, const struct report_cell
     return same;
 }
 
+/* The options are the policy, and then the factors. A condition has no setting that could differ.
+ */
+static const char **list_settings(const struct report *report, const char *policy,
+                                  const char *const *values)
+{
+    const char **settings = report_alloc(report, report->factor_count + 1, sizeof *settings);
+    settings[0] = policy;
+    for (size_t f = 0; f < report->factor_count; f++) {
+        CAU_TEXT(value);
+        report_append_value(&value, report->is_option[f] ? values[f] : "");
+        settings[f + 1] = run_memory_text(report->memory, value.data);
+    }
+    return settings;
+}
+
 static void add_to_candidate(struct report *report, struct report_cell *cell)
 {
     struct choice_row *row = report->candidates;
@@ -104,8 +119,11 @@ static void add_to_candidate(struct report *report, struct report_cell *cell)
     }
     if (row->case_count == 0) {
         row->name = report_label(report, cell, REPORT_POLICY | REPORT_OPTIONS);
+        row->settings = list_settings(report, cell->policy, cell->values);
         report->candidate_count++;
     }
+    cell->row.settings = row->settings;
+    row->preferred |= (int64_t)cell->summary.cell == report->current_cell;
     *RUN_APPEND(report->memory, row->cases, row->case_count) = &cell->row;
     add_worst_runs(&row->worst, &cell->row);
     cell->candidate = (size_t)(row - report->candidates);
@@ -118,6 +136,12 @@ void report_choose(struct report *report)
     choice->rows = report_alloc(report, count, sizeof(struct choice_row *));
     report->candidates = report_alloc(report, count, sizeof *report->candidates);
     describe_risk(report);
+    const char **options = report_alloc(report, report->factor_count + 1, sizeof *options);
+    for (size_t k = 0; k <= report->factor_count; k++) {
+        options[k] = k == 0 ? "policy" : report->factors[k - 1];
+    }
+    choice->options = options;
+    choice->option_count = report->factor_count + 1;
     for (struct report_cell *cell = report->cells; cell < report->cells + count; cell++) {
         cell->row.name =
             report_label(report, cell, REPORT_POLICY | REPORT_OPTIONS | REPORT_CONDITIONS);
@@ -128,7 +152,8 @@ void report_choose(struct report *report)
         choice->count = 0;
         for (size_t i = 0; i < report->candidate_count; i++) {
             if (condition < report->candidates[i].case_count) {
-                choice->rows[choice->count++] = report->candidates[i].cases[condition];
+                choice->rows[choice->count] = report->candidates[i].cases[condition];
+                choice->rows[choice->count++]->preferred = report->candidates[i].preferred;
             }
         }
         choice_make(choice);
@@ -138,4 +163,12 @@ void report_choose(struct report *report)
         choice->rows[choice->count++] = &report->candidates[i];
     }
     choice_make(choice);
+}
+
+const char *report_choose_again(struct report *scaled, const struct report *report)
+{
+    scaled->is_option = report->is_option;
+    scaled->current_cell = (int64_t)report_cell_of(report->candidates->best, 0)->summary.cell;
+    report_choose(scaled); /* among equals, that cell's candidate wins */
+    return scaled->candidates->best->preferred ? NULL : scaled->candidates->best->name;
 }

@@ -27,7 +27,6 @@ static int write_report(struct report *report, bool json, char **reterr_why)
     }
     report->missing = missing = *reterr_why;
     *reterr_why = NULL;
-    report_check_plan(report);
     OUTPUT *out = report_output(report);
     CAU_OWNED char *path = xasprintf("%s/campaign.html", report->dir);
     CAU_OWNED char *page = output_page(out);

@@ -120,6 +120,10 @@ char *report_json(const struct report *report)
     json_put_string(&json, "Campaign", report->name);
     json_put_string(&json, "Answer", answer.data);
     json_put_string(&json, "Findings", findings.data);
+    json_put_bool(&json, "KeepCurrent", report->candidates->best->preferred);
+    for (size_t i = 0; report->has_strength && i < SIM_RATE_SCALES; i++) {
+        json_put_bool(&json, sim_rate_scales[i].key, report->better[i] == NULL);
+    }
     json_begin_array(&json, "Rows");
     for (size_t i = 0; i < table.rows; i++) {
         json_begin_object(&json, NULL);

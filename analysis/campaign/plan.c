@@ -5,6 +5,7 @@
 #include "analysis/tables.h"
 #include "analysis/timeline.h"
 #include "core/util/file.h"
+#include "core/util/json.h"
 #include "core/util/owned.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
@@ -24,17 +25,19 @@ static char *run_caucus(const char *const *argv)
 void report_check_plan(struct report *report)
 {
     CAU_OWNED char *plan = xasprintf("%s/plan.json", report->dir);
-    CAU_OWNED char *prefix = xasprintf("%s: note: ", plan);
-    CAU_OWNED char *output =
-        run_caucus((const char *const[]){"caucus", "campaign", "check", plan, NULL});
+    CAU_OWNED char *output = run_caucus(
+        (const char *const[]){"caucus", "campaign", "check", plan, "--format", "json", NULL});
+    JSON_OWNED *check = cJSON_Parse(output);
+    const cJSON *current = json_get(check, "CurrentCell");
+    const char *assumed = json_get_string(check, "Assumed", NULL);
     CAU_TEXT(text);
-    for (char *rest = output; rest != NULL;) {
-        const char *line = strsep(&rest, "\n");
-        if (starts_with(line, prefix)) {
-            cau_text_printf(&text, "Note: %s.\n", line + strlen(prefix));
-        }
+    JSON_FOR_EACH (note, json_get(check, "Notes")) {
+        cau_text_printf(&text, "Note: %s.\n", cJSON_GetStringValue(note));
     }
-    report->notes = memcpy(report_alloc(report, text.size + 1, 1), text.data, text.size);
+    report->is_checked = json_get_bool(check, "Valid");
+    report->notes = run_memory_text(report->memory, text.data);
+    report->assumed = assumed != NULL ? run_memory_text(report->memory, assumed) : NULL;
+    report->current_cell = cJSON_IsNumber(current) ? current->valueint : -1;
 }
 
 /* ---- timelines ---- */

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <math.h>
+#include <unistd.h>
 
 #define FIRST_LOOK 64u /* runs */
 
@@ -92,27 +93,63 @@ static void read_plan(struct report *report)
     for (size_t f = 0; grid && f < report->factor_count; f++) {
         const cJSON *factor = cJSON_GetArrayItem(json_get(plan, "factors"), (int)f);
         const char *path = json_get_string(factor, "path", "");
-        report->is_option[f] = starts_with(path, "policy") || starts_with(path, CAMPAIGN_SETTINGS);
+        report->is_option[f] = campaign_is_option(path);
     }
 }
 
-int report_read(struct report *report, const char *dir, enum summary_event risk, char **reterr_why)
+/* Reads the results.csv in `report->dir`. */
+static int read_results(struct report *report, char **reterr_why)
 {
     struct results results;
-    *report = (struct report){.memory = run_memory_new(), .dir = dir, .risk = risk, .notes = ""};
-    int rc = results_open(&results, dir, report->memory, reterr_why);
+    int rc = results_open(&results, report->dir, report->memory, reterr_why);
     if (rc == 0) {
         report->factors = results.factors;
         report->factor_count = results.factor_count;
         rc = read_cells(report, &results, reterr_why);
     }
     results_close(&results);
-    if (rc == 0) {
-        read_plan(report);
-        report_choose(report);
-        report_find_effects(report);
-    }
     return rc;
+}
+
+/* Repeats the choice with the results that `caucus campaign` has made at other rates. */
+static int read_strength(struct report *report, char **reterr_why)
+{
+    for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
+        CAU_OWNED char *dir = xasprintf("%s/%s", report->dir, sim_rate_scales[i].folder);
+        CAU_OWNED char *path = xasprintf("%s/results.csv", dir);
+        if (access(path, F_OK) != 0) {
+            return 0;
+        }
+        CAU_AT_END(report_done)
+        struct report scaled = {.memory = run_memory_new(), .dir = dir, .risk = report->risk};
+        int rc = read_results(&scaled, reterr_why);
+        if (rc != 0) {
+            return rc;
+        }
+        if (scaled.cell_count != report->cell_count ||
+            scaled.factor_count != report->factor_count) {
+            *reterr_why = xasprintf("%s: is not of this campaign; remove it", path);
+            return -EINVAL;
+        }
+        const char *better = report_choose_again(&scaled, report);
+        report->better[i] = better != NULL ? run_memory_text(report->memory, better) : NULL;
+    }
+    report->has_strength = true;
+    return 0;
+}
+
+int report_read(struct report *report, const char *dir, enum summary_event risk, char **reterr_why)
+{
+    *report = (struct report){.memory = run_memory_new(), .dir = dir, .risk = risk};
+    int rc = read_results(report, reterr_why);
+    if (rc != 0) {
+        return rc;
+    }
+    read_plan(report);
+    report_check_plan(report);
+    report_choose(report);
+    report_find_effects(report);
+    return report->candidate_count > 1 ? read_strength(report, reterr_why) : 0;
 }
 
 void report_done(struct report *report)

@@ -51,11 +51,16 @@ struct report {
     struct choice_row *candidates;
     struct choice choice; /* among the candidates */
     enum summary_event risk;
-    bool roles_only;     /* an early version measured the downtime of roles, not of services */
-    const char *notes;   /* lines about the plan */
-    const char *missing; /* why there are no pictures, or NULL; lent */
-    char *convergence;   /* a CSV: how the first point's quantiles came about */
-    bool converges;      /* it has something to draw */
+    bool roles_only;      /* an early version measured the downtime of roles, not of services */
+    const char *notes;    /* lines about the plan */
+    const char *assumed;  /* which of its failure rates are examples, or NULL */
+    int64_t current_cell; /* the number of a cell with the current policy; < 0: none has it */
+    bool is_checked;      /* `caucus campaign check` has accepted the plan */
+    bool has_strength;
+    const char *better[SIM_RATE_SCALES]; /* as for choice_append_strength */
+    const char *missing;                 /* why there are no pictures, or NULL; lent */
+    char *convergence;                   /* a CSV: how the first point's quantiles came about */
+    bool converges;                      /* it has something to draw */
 };
 
 /* read.c. Returns 0, or < 0 with a message (malloc'd); report_done is due in any case. */
@@ -67,6 +72,9 @@ void *report_alloc(const struct report *report, size_t count, size_t size); /* z
 void report_measure(struct report *report, struct report_cell *cell,
                     const struct result_cell *results);
 void report_choose(struct report *report);
+/* Chooses among the same candidates at other rates. Returns the name of one that is better than the
+ * choice of `report`, or NULL. */
+const char *report_choose_again(struct report *scaled, const struct report *report);
 
 /* effects.c */
 void report_find_effects(struct report *report);
@@ -106,6 +114,6 @@ void report_add_timelines(struct output *out, const struct report *report);
 
 /* plan.c: these need the plan, and do nothing without it. */
 void report_draw_timelines(const struct report *report, const char *gnuplot);
-void report_check_plan(struct report *report); /* sets `notes` */
+void report_check_plan(struct report *report); /* sets `notes`, `assumed` and `current_cell` */
 
 #endif

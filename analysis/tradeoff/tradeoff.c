@@ -11,7 +11,7 @@
 #define TITLE      "What each policy costs (simulated)"
 #define CONFIDENCE 0.95
 #define PANELS_MAX 3u
-#define ROWS_MAX   65u
+#define ROWS_MAX   130u
 #define LABEL_MAX  72u
 
 struct chart {

@@ -18,6 +18,7 @@
 
 static WORDS(engine, "engine", "heap", "simgrid");
 static WORDS(weather, "weather", "common", "independent");
+static WORDS(assume, "assume", "none", "typical", "bad-night");
 static WORDS(design, "kind", "grid", "latin_hypercube", "sobol");
 static WORDS(scale, "scale", "linear", "log");
 WORDS(campaign_event, "event", CAMPAIGN_EVENT_WORDS);
@@ -82,6 +83,7 @@ static const struct scn_row root_rows[] = {
     KEY(campaign, note, TEXT, OR_EMPTY),
     KEY_OF(campaign, scenario_path, scenario, TEXT, NULL, .required = ALWAYS),
     KEY_OF(campaign, simgrid, engine, WORD, "\"heap\"", .words = &engine_words),
+    KEY(campaign, assume, WORD, "\"none\"", .words = &assume_words),
     KEY(campaign, seed, SEED, "1"),
     KEY(campaign, weather, WORD, "\"common\"", .words = &weather_words),
     KEY(campaign, runs, INT, "1000", .min = 1, .max = CAMPAIGN_RUNS_MAX),
@@ -433,6 +435,18 @@ static void pin_max_lost(const struct campaign *campaign, const struct campaign_
     scenario_free(scenario);
 }
 
+struct scenario *campaign_current(const struct campaign *campaign)
+{
+    const struct campaign_policy *only = campaign->policy_count == 1 ? campaign->policies : NULL;
+    CAU_OWNED char *profile = only != NULL ? campaign_profile_path(campaign, 0) : NULL;
+    CAU_OWNED char *why = NULL;
+    const struct scenario_over over = {
+        .profile = profile,
+        .settings = only != NULL ? (const char *const *)only->settings : NULL,
+        .setting_count = only != NULL ? only->setting_count : 0};
+    return scenario_read(campaign->scenario_text, strlen(campaign->scenario_text), &over, &why);
+}
+
 struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
                                char *const *values, char **reterr_why)
 {
@@ -449,9 +463,11 @@ struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
     CAU_OWNED char *profile = campaign_profile_path(campaign, policy);
     CAU_OWNED char *text = json_print(root);
     pin_max_lost(campaign, p, text, profile, &settings);
-    const struct scenario_over over = {.profile = profile,
-                                       .settings = (const char *const *)settings.list,
-                                       .setting_count = settings.count};
+    const struct scenario_over over = {
+        .profile = profile,
+        .assume = campaign->assume > 0 ? assume_words.list[campaign->assume] : NULL,
+        .settings = (const char *const *)settings.list,
+        .setting_count = settings.count};
     struct scenario *scenario = scenario_read(text, strlen(text), &over, reterr_why);
     if (scenario != NULL) {
         scenario->seed = campaign->seed;

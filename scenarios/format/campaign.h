@@ -7,6 +7,7 @@
 #define SCENARIO_CAMPAIGN_H
 
 #include "core/driver/words.h"
+#include "core/util/strv.h"
 #include "scenarios/format/scenario.h"
 
 #define CAMPAIGN_RUNS_MAX  10000000u /* of a cell */
@@ -14,6 +15,12 @@
 
 /* Before the name of a rival's setting, in a factor's path. */
 #define CAMPAIGN_SETTINGS "settings."
+
+/* Does a factor with this path vary what the user chooses, rather than a condition? */
+static inline bool campaign_is_option(const char *path)
+{
+    return starts_with(path, "policy") || starts_with(path, CAMPAIGN_SETTINGS);
+}
 
 enum campaign_weather {
     CAMPAIGN_COMMON,      /* run i of each cell meets the same weather */
@@ -96,6 +103,7 @@ struct campaign {
     char *scenario_path; /* from the plan's folder */
     uint64_t seed;
     uint8_t simgrid; /* the engine: 0 heap, 1 simgrid */
+    uint8_t assume;  /* 0: no example rates; else the number of one of SCENARIO_ASSUMPTIONS */
     uint32_t runs;   /* of each cell; the most of them with `until` */
     uint8_t weather;
     struct {
@@ -122,6 +130,10 @@ void campaign_free(struct campaign *campaign);
  * into it. NULL with a sentence (malloc'd) that begins with the JSON path, or the profile's. */
 struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
                                char *const *values, char **reterr_why);
+
+/* The scenario with the current policy: its own, or the plan's only one, without any factor. NULL
+ * if it is valid only with the factors. */
+struct scenario *campaign_current(const struct campaign *campaign);
 
 /* The plan's text with other places of the scenario and the profiles; `profiles` has an entry for
  * each policy, NULL where it has none. malloc'd. */

@@ -10,6 +10,7 @@
 #include "sim/run/inputs.h"
 #include "sim/run/room.h"
 #include "sim/study/campaign/parts.h"
+#include "sim/study/campaign/strength.h"
 #include "sim/study/campaign/work.h"
 
 #include <errno.h>
@@ -180,6 +181,27 @@ static void write_report(const char *dir)
     }
 }
 
+/* What follows when all runs are done. */
+static int conclude(const char *dir, uint32_t jobs)
+{
+    CAU_AT_END(campaign_close) struct open_campaign c = {0};
+    char *why = NULL;
+    int code = campaign_open_plan(&c, dir);
+    if (code != 0) {
+        return code;
+    }
+    sim_catch_signals();
+    int rc = strength_run(dir, &c.design, jobs, &sim_stop_signal, &why);
+    if (rc > 0) {
+        cau_say("campaign", "interrupted at other failure rates; repeat the command to resume");
+        return sim_end_by_signal();
+    }
+    code = rc < 0 ? cau_say_why("campaign", why, rc == -EFAULT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT)
+                  : 0;
+    write_report(dir);
+    return code;
+}
+
 static int run(const struct request *request)
 {
     char *why = NULL;
@@ -207,10 +229,7 @@ static int run(const struct request *request)
     }
     campaign_close(&c);
     code = code == 0 && request->parts.scheduled ? schedule(request) : code;
-    if (code == 0 && !request->parts.sharded) {
-        write_report(request->out);
-    }
-    return code;
+    return code == 0 && !request->parts.sharded ? conclude(request->out, request->jobs) : code;
 }
 
 /* ---- the others ---- */
@@ -254,6 +273,37 @@ static void find_notes(struct strv *notes, const struct design *design)
     }
 }
 
+static bool has_same_options(const struct scenario *a, const struct scenario *b)
+{
+    for (size_t i = 0; i < cau_option_count; i++) {
+        if (!cau_option_equal(&a->options, &b->options, &cau_option_table[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* What the report needs to know: the first cell with the current policy, and the assumed rates. */
+static void put_basis(struct json_writer *json, const struct design *design)
+{
+    struct scenario *current = campaign_current(design->campaign);
+    CAU_OWNED char *assumed = NULL;
+    uint32_t found = UINT32_MAX;
+    for (uint32_t cell = 0; cell < design->cells && found == UINT32_MAX; cell++) {
+        CAU_OWNED char *why = NULL;
+        struct scenario *scenario = design_scenario(design, cell, &why);
+        if (scenario != NULL && current != NULL && design_rival(design, cell) == NULL &&
+            has_same_options(scenario, current)) {
+            found = cell;
+        }
+        assumed = cell == 0 && scenario != NULL ? scenario_assumptions(scenario) : assumed;
+        scenario_free(scenario);
+    }
+    scenario_free(current);
+    json_put_raw(json, "CurrentCell", found != UINT32_MAX ? "%" PRIu32 : "null", found);
+    json_put_string(json, "Assumed", assumed);
+}
+
 /* `error` is NULL if the plan is valid. */
 static void print_check_json(const char *plan, const char *error, const struct open_campaign *c,
                              const struct strv *notes)
@@ -265,6 +315,7 @@ static void print_check_json(const char *plan, const char *error, const struct o
         json_put_uint(&json, "Cells", c->design.cells);
         json_put_uint(&json, "RunsPerCell", c->campaign->runs);
         json_put_bool(&json, "MayStopEarly", c->campaign->until.given);
+        put_basis(&json, &c->design);
     }
     answer_print_list(&json, "Notes", notes);
 }
@@ -425,10 +476,7 @@ static const struct cau_command command = {
 static int do_merge(char **words)
 {
     int code = merge(words[0], words + 1);
-    if (code == 0) {
-        write_report(words[0]);
-    }
-    return code;
+    return code == 0 ? conclude(words[0], question_processors()) : code;
 }
 
 static int do_schema(char **words)

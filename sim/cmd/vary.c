@@ -54,6 +54,11 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
                                VARY_VALUES_MAX);
     }
     vary->combinations = vary->row_count;
+    uint32_t inner = vary->axis_count > 1 ? vary->axes[1].values.count : 1;
+    for (uint32_t row = 0; row < vary->row_count; row++) {
+        vary->rows[row][0] = (uint8_t)(row / inner);
+        vary->rows[row][1] = (uint8_t)(row % inner);
+    }
     return 0;
 }
 
@@ -76,48 +81,65 @@ static char *print_value(const struct cau_options *options, const struct cau_opt
     return xstrdup(text != NULL && *text != '\0' ? text : value.count > 0 ? "given" : "default");
 }
 
-void vary_add_current(struct vary *vary, const struct scenario *base)
+/* Does the row have one of the given values of this option, rather than the added current one? */
+static bool is_given(const struct vary *vary, uint32_t row, uint32_t axis)
+{
+    return vary->rows[row][axis] < vary->axes[axis].values.count;
+}
+
+static bool row_sets(const struct vary *vary, uint32_t row, const char *name)
 {
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        CAU_OWNED char *value = print_value(&base->options, vary->axes[i].option);
-        strv_add(&vary->shown[i], value);
+        if (streq(vary->axes[i].option->name, name)) {
+            return is_given(vary, row, i);
+        }
     }
-    vary->row_count++;
-}
-
-static bool is_added(const struct vary *vary, uint32_t row)
-{
-    return vary->axis_count > 0 && row == vary->combinations;
-}
-
-static uint32_t value_index(const struct vary *vary, uint32_t row, uint32_t axis)
-{
-    uint32_t inner = vary->axis_count > 1 ? vary->axes[1].values.count : 1;
-    if (is_added(vary, row)) {
-        return vary->axes[axis].values.count;
-    }
-    return axis == 0 ? row / inner : row % inner;
+    return false;
 }
 
 const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
 {
-    return vary->shown[axis].list[value_index(vary, row, axis)];
+    return vary->shown[axis].list[vary->rows[row][axis]];
+}
+
+static struct scenario *read_row(const struct vary *vary, uint32_t row, const struct scenario *base,
+                                 char **reterr_why)
+{
+    CAU_OWNED char *text = scenario_write(base); /* with every default filled in */
+    STRV settings = {0};
+    for (uint32_t i = 0; i < vary->axis_count; i++) {
+        if (is_given(vary, row, i)) {
+            strv_addf(&settings, "policy.%s=%s", vary->axes[i].option->name,
+                      vary->axes[i].values.list[vary->rows[row][i]]);
+        }
+    }
+    const struct scenario_over over = {.settings = (const char *const *)settings.list,
+                                       .setting_count = settings.count};
+    return scenario_read(text, strlen(text), &over, reterr_why);
 }
 
 int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
                   struct scenario **ret)
 {
-    CAU_OWNED char *text = scenario_write(base); /* with every default filled in */
     CAU_OWNED char *why = NULL;
-    STRV settings = {0};
-    for (uint32_t i = 0; i < vary->axis_count && !is_added(vary, row); i++) {
-        strv_addf(&settings, "policy.%s=%s", vary->axes[i].option->name,
-                  vary->axes[i].values.list[value_index(vary, row, i)]);
-    }
-    const struct scenario_over over = {.settings = (const char *const *)settings.list,
-                                       .setting_count = settings.count};
-    *ret = scenario_read(text, strlen(text), &over, &why);
+    *ret = read_row(vary, row, base, &why);
     return *ret != NULL ? 0 : cau_usage_error(vary->command, "--vary: %s", why);
+}
+
+void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base)
+{
+    CAU_OWNED char *value = print_value(&base->options, vary->axes[axis].option);
+    uint32_t other = 1 - axis;
+    size_t count = vary->axis_count > 1 ? vary->shown[other].count : 1;
+    for (size_t i = 0; i < count; i++) {
+        CAU_OWNED char *why = NULL;
+        vary->rows[vary->row_count][axis] = (uint8_t)vary->shown[axis].count;
+        vary->rows[vary->row_count][other] = (uint8_t)i;
+        struct scenario *scenario = read_row(vary, vary->row_count, base, &why);
+        vary->row_count += scenario != NULL;
+        scenario_free(scenario);
+    }
+    strv_add(&vary->shown[axis], value);
 }
 
 bool vary_pins_max_lost(const struct vary *vary)
@@ -134,33 +156,28 @@ static void append_flag(struct cau_text *text, const struct cau_option *option, 
     cau_text_word(text, shown);
 }
 
-/* A setting of the command line, unless the row replaces it. */
-static void append_setting(struct cau_text *text, const struct vary *vary, const char *setting)
-{
-    const struct cau_option *option = sim_over_option_of(setting);
-    if (option != NULL && !varies(vary, option->name) &&
-        !(vary_pins_max_lost(vary) && streq(option->name, "max_lost_nodes"))) {
-        append_flag(text, option, strchr(setting, '=') + 1);
-    }
-}
-
 void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t row,
                        const struct question *question)
 {
     const struct sim_over *over = &question->over;
-    static const struct vary nothing;
-    vary = is_added(vary, row) ? &nothing : vary;
+    bool pins = row_sets(vary, row, "max_failed_nodes") && !row_sets(vary, row, "max_lost_nodes");
     if (over->profile != NULL) {
         cau_text_say(text, "--profile ");
         cau_text_word(text, over->profile);
     }
-    for (size_t i = 0; i < over->count; i++) {
-        append_setting(text, vary, over->settings[i]);
+    for (size_t i = 0; i < over->count; i++) { /* unless the row replaces them */
+        const struct cau_option *option = sim_over_option_of(over->settings[i]);
+        if (option != NULL && !row_sets(vary, row, option->name) &&
+            !(pins && streq(option->name, "max_lost_nodes"))) {
+            append_flag(text, option, strchr(over->settings[i], '=') + 1);
+        }
     }
     for (uint32_t i = 0; i < vary->axis_count; i++) {
-        append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
+        if (is_given(vary, row, i)) {
+            append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
+        }
     }
-    if (vary_pins_max_lost(vary)) {
+    if (pins) {
         cau_text_printf(text, " --max-lost-nodes %" PRIu32,
                         question->scenario->options.policy.max_lost_nodes);
     }

@@ -6,15 +6,16 @@
 #include "sim/study/axis.h"
 
 #define VARY_OPTIONS_MAX 2u
-#define VARY_VALUES_MAX  64u /* combinations */
-#define VARY_ROWS_MAX    (VARY_VALUES_MAX + 1)
+#define VARY_VALUES_MAX  64u                         /* combinations */
+#define VARY_ROWS_MAX    ((VARY_VALUES_MAX + 1) * 2) /* with the current value of both options */
 
 struct vary {
     const char *command; /* for messages */
     struct sim_axis axes[VARY_OPTIONS_MAX];
     struct strv shown[VARY_OPTIONS_MAX]; /* their values without secrets */
     uint32_t axis_count, row_count;
-    uint32_t combinations; /* a further row has the current policy */
+    uint32_t combinations; /* of the given values; further rows have a current value */
+    uint8_t rows[VARY_ROWS_MAX][VARY_OPTIONS_MAX]; /* indexes into `shown` */
 };
 
 #define VARY_VALUES_HELP                                                                           \
@@ -37,8 +38,8 @@ int vary_expand(struct vary *vary, const struct scenario *scenario);
 int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *base,
                   struct scenario **ret);
 
-/* Adds a row for the policy of `base`. */
-void vary_add_current(struct vary *vary, const struct scenario *base);
+/* Adds the value that an option has in `base`, and a row for each valid combination with it. */
+void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base);
 
 /* As it may be shown. */
 const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis);

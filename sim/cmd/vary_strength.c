@@ -38,6 +38,37 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
     return code;
 }
 
+/* The same for the worst cases of `verify`, in which only the harm of bad updates has a rate. */
+static uint32_t choose_worst_at(const struct vary_table *table, double factor)
+{
+    struct choice choice = table->rule;
+    CAU_OWNED struct choice_row *copies = xcalloc(choice.count, sizeof *copies);
+    struct choice_row *rows[VARY_ROWS_MAX];
+    double rate = scenario_bad_rate(table->question->scenario);
+    for (uint32_t i = 0; i < choice.count; i++) {
+        copies[i] = table->rows[i].row;
+        copies[i].means[MEASURE_HARMED] *= rate * factor > 1 ? 1 / rate : factor;
+        copies[i].preferred = i == table->choice;
+        rows[i] = &copies[i];
+    }
+    choice.rows = rows;
+    return (uint32_t)choice_make(&choice);
+}
+
+static void append_strength(struct cau_text *text, struct vary_table *table)
+{
+    const char *better[SIM_RATE_SCALES];
+    for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
+        uint32_t best = table->scaled_choices[i];
+        better[i] = best != table->choice ? table->rows[best].row.name : NULL;
+    }
+    table->has_strength = true;
+    choice_append_strength(text, better);
+    if (table->required->sampled_count > 0) {
+        cau_text_say(text, " The requirements were judged only at the assumed rates.");
+    }
+}
+
 int vary_add_strength(struct output *out, struct vary_table *table,
                       struct sim_estimate_options options)
 {
@@ -45,26 +76,34 @@ int vary_add_strength(struct output *out, struct vary_table *table,
     options.requirement_count = options.rare = 0;
     options.again.scenario = NULL;
     for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
-        uint32_t *best = &table->scaled_choices[i];
         cau_run_count_begin();
-        int code = choose_at(table, options, sim_rate_scales[i].factor, best);
+        int code = choose_at(table, options, sim_rate_scales[i].factor, &table->scaled_choices[i]);
         cau_run_count_end();
         if (code != 0) {
             return code;
         }
-        if (*best == table->choice) {
-            cau_text_item(&text, " ", "The choice holds at %s the assumed rates.",
-                          sim_rate_scales[i].name);
-        } else {
-            cau_text_item(&text, " ", "At %s the assumed rates, %s is better.",
-                          sim_rate_scales[i].name, table->rows[*best].row.name);
-        }
     }
-    table->has_strength = true;
-    bool holds =
-        table->scaled_choices[0] == table->choice && table->scaled_choices[1] == table->choice;
-    output_field(out, "Strength", "%s",
-                 holds ? "The choice holds from a tenth to ten times the assumed rates."
-                       : text.data);
+    append_strength(&text, table);
+    output_field(out, "Strength", "%s", text.data);
     return 0;
+}
+
+void vary_add_worst_strength(struct output *out, struct vary_table *table)
+{
+    const struct scenario *scenario = table->question->scenario;
+    CAU_OWNED char *assumed = scenario_assumptions(scenario);
+    CAU_TEXT(text);
+    cau_text_printf(
+        &text,
+        "The choice rests on the worst effect of each single fault, however rare it is. "
+        "%s; `caucus forecast --vary` weighs all faults by their rates.",
+        scenario_bad_rate(scenario) > 0 ? "Only the harm of bad updates is weighed by a rate"
+                                        : "The table uses no failure rates");
+    if (assumed != NULL) {
+        for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
+            table->scaled_choices[i] = choose_worst_at(table, sim_rate_scales[i].factor);
+        }
+        append_strength(&text, table);
+    }
+    output_field(out, "Strength", "%s", text.data);
 }

@@ -1,4 +1,4 @@
-/* Does the choice of `forecast --vary` depend on the assumed failure rates? */
+/* Does the choice of --vary depend on the assumed failure rates? */
 #ifndef SIM_CMD_VARY_STRENGTH_H
 #define SIM_CMD_VARY_STRENGTH_H
 
@@ -8,5 +8,8 @@
  * and to the table. Returns 0, or an exit code after a message. */
 int vary_add_strength(struct output *out, struct vary_table *table,
                       struct sim_estimate_options options);
+
+/* For `verify`: states what the choice rests on, and does the same if the rates are assumed. */
+void vary_add_worst_strength(struct output *out, struct vary_table *table);
 
 #endif

@@ -37,6 +37,12 @@ static void share_engine(struct vary_table *table, const char *engine)
     }
 }
 
+static bool has_current_value(const struct vary_table *table, uint32_t row, uint32_t axis)
+{
+    return cau_option_equal(&table->rows[row].scenario->options,
+                            &table->question->scenario->options, table->vary->axes[axis].option);
+}
+
 static int init_row(struct vary_table *table, uint32_t index, const char **engine,
                     struct cau_text *notes)
 {
@@ -51,25 +57,39 @@ static int init_row(struct vary_table *table, uint32_t index, const char **engin
     question_choose_engine(table->question, row->scenario, &table->engines[index], notes);
     *engine = streq(*engine, "heap") ? table->engines[index] : *engine;
     row->row.preferred = true; /* among equals, the policy stays as it is */
-    for (uint32_t k = 0; row->row.preferred && k < vary->axis_count; k++) {
-        row->row.preferred =
-            cau_option_equal(&row->scenario->options, &base->options, vary->axes[k].option);
+    row->row.settings = table->settings[index];
+    for (uint32_t k = 0; k < vary->axis_count; k++) {
+        table->settings[index][k] = vary_value(vary, index, k);
+        row->row.preferred &= has_current_value(table, index, k);
     }
     return 0;
+}
+
+/* Each option can also stay as it is, so that the answer changes only what brings a gain. */
+static void add_current_values(struct vary_table *table)
+{
+    struct vary *vary = table->vary;
+    for (uint32_t k = 0; k < vary->axis_count; k++) {
+        bool is_given = false;
+        for (uint32_t i = 0; i < vary->combinations; i++) {
+            is_given |= has_current_value(table, i, k);
+        }
+        if (!is_given) {
+            vary_add_current(vary, k, table->question->scenario);
+        }
+        table->options[k] = vary->axes[k].option->name;
+    }
 }
 
 int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes)
 {
     struct vary *vary = table->vary;
-    bool has_current = false;
     int code = vary_expand(vary, table->question->scenario);
     for (uint32_t i = 0; code == 0 && i < vary->row_count; i++) {
         code = init_row(table, i, engine, notes);
-        has_current |= table->rows[i].row.preferred;
-    }
-    if (code == 0 && !has_current) {
-        vary_add_current(vary, table->question->scenario);
-        code = init_row(table, vary->combinations, engine, notes);
+        if (code == 0 && i + 1 == vary->combinations) {
+            add_current_values(table);
+        }
     }
     if (code == 0 && !streq(*engine, "heap") && table->question->engine == NULL) {
         share_engine(table, *engine);
@@ -112,7 +132,10 @@ static void name_row(struct vary_table *table, uint32_t row)
 static void choose(struct vary_table *table, uint32_t count)
 {
     enum sim_verdict best = SIM_FAIL;
-    table->rule = (struct choice){.rows = table->choice_rows, .count = count};
+    table->rule = (struct choice){.rows = table->choice_rows,
+                                  .count = count,
+                                  .options = table->options,
+                                  .option_count = table->vary->axis_count};
     for (uint32_t i = 0; i < count; i++) {
         best = table->rows[i].assessment.verdict < best ? table->rows[i].assessment.verdict : best;
     }
@@ -227,7 +250,9 @@ static void add_table(struct output *out, const struct vary_table *table)
     for (uint32_t row = 0; row < vary->row_count; row++) {
         for (uint32_t i = 0; i < vary->axis_count; i++) {
             output_cell(out, "%s%s", vary_value(vary, row, i),
-                        row == vary->combinations && i == 0 ? " (current)" : "")
+                        row >= vary->combinations && table->rows[row].row.preferred && i == 0
+                            ? " (current)"
+                            : "")
                 ->chosen = row == table->choice && i == 0;
         }
         for (uint32_t i = 0; i < count; i++) {
@@ -279,8 +304,8 @@ static void add_chart(struct output *out, const struct vary_table *table)
     tradeoff_output(out, &table->rule, labels.list, table->question->out, table->question->command);
 }
 
-/* Makes the choice, and appends it. If a current policy that was not asked about wins, the best of
- * the given values is named too. */
+/* Makes the choice, and appends it. If a row with a current value that was not given wins, the best
+ * of the given values is named too. */
 static void decide(struct cau_text *text, struct vary_table *table)
 {
     const struct vary *vary = table->vary;
@@ -314,6 +339,11 @@ struct output *vary_table_output(struct vary_table *table)
     vary_append_flags(&flags, table->vary, table->choice, table->question);
     if (flags.size > 0) {
         output_command(out, "Flags", flags.data);
+    }
+    CAU_TEXT(gains);
+    choice_append_gains(&gains, &table->rule);
+    for (char *rest = gains.data; *rest != '\0';) {
+        output_field(out, "Gain", "%s", strsep(&rest, "\n"));
     }
     add_free_sides(out, table);
     if (vary_pins_max_lost(table->vary)) {
@@ -385,6 +415,7 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
         put_row(json, NULL, table, i);
     }
     json_end(json);
+    put_row(json, "Recommended", table, table->choice);
     for (uint32_t i = 0; i < vary->row_count; i++) {
         if (table->rows[i].row.preferred) {
             put_row(json, "Current", table, i);

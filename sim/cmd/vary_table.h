@@ -13,10 +13,11 @@ struct vary_table {
     const struct sim_requirements *required;
     struct choice_row *choice_rows[VARY_ROWS_MAX];
     const char *engines[VARY_ROWS_MAX]; /* by row */
+    const char *options[VARY_OPTIONS_MAX], *settings[VARY_ROWS_MAX][VARY_OPTIONS_MAX];
     struct choice rule;
     struct strv names; /* of the rows */
     uint32_t choice;
-    uint32_t given_choice; /* the same, or the best other row if that is the added one */
+    uint32_t given_choice; /* the same, or the best other row if that is an added one */
     bool has_strength;
     uint32_t scaled_choices[SIM_RATE_SCALES];
 };

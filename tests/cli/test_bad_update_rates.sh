@@ -100,6 +100,36 @@ jq '.updates[0].failure = 0.002 | .bad_updates.fails = "0.2%"' trade.json >rare.
 compare rare --runs 1000 --vary max_failed_nodes=1,7
 is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
 is '.Text | test("At ten times the assumed rates, max_failed_nodes=1 is better")' true
+is '.Text | test("Gain")' false
+
+echo "a campaign gives the same answers, with the same gain and strength"
+campaign() { # NAME VALUES [FILTER]
+    jq -n "{campaign: 1, scenario: \"$1.json\", runs: 1000,
+        factors: [{name: \"max_failed_nodes\", path: \"policy.max_failed_nodes\", values: [$2]}]} | ${3-.}" >plan.json
+    ends 0 campaign plan.json --out "$1.campaign"
+    ends 0 campaign report "$1.campaign" --format json
+}
+campaign rare 1,7
+is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
+is '[(.Answer | test("Keep max_failed_nodes=7")), (.Findings | test("At ten times the assumed rates, max_failed_nodes=1 is"))]' '[true,true]'
+want "its chart must mark the current policy" grep -q -F '=7 (current)' rare.campaign/figures/tradeoff.svg
+campaign rate 0,2 '.runs = 200'
+is '.Findings | test("Gain of max_failed_nodes=0 instead of 2: a bad update harms fewer nodes .1.00 against 3.00")' true
+is '[.KeepCurrent, .HoldsAtTenTimesRates]' '[false,null]'
+campaign calm 0,1 '.runs = 20 | .assume = "typical"'
+is '.Findings | [test("No row has the current policy"), test("Assumed: typical rates"), test("the assumed rates")]' '[true,true,true]'
+
+echo "of two options, only the one that brings a gain is changed"
+jq '.bad_updates.fails = 0.5' sites.json >both.json
+compare both --runs 50 --vary max_failed_nodes=0,1 --vary site_aware_updating_order=all
+is '[.Recommended.Flags, (.Rows | length)]' '["--max-failed-nodes 0 --max-lost-nodes 1",4]'
+is '[.Text | scan("Gain .*")] | map(gsub(" +"; " "))' '["Gain max_failed_nodes=0 instead of 2: a bad update harms fewer nodes (1.00 against 3.00)."]'
+
+echo "verify says what its choice rests on"
+ends 0 verify calm.json --fault-kinds stop --vary max_failed_nodes=0,2 --format json
+is '[(.Text | test("The table uses no failure rates")), .HoldsAtTenTimesRates]' '[true,null]'
+ends 0 verify rare.json --fault-kinds stop --vary max_failed_nodes=1,7 --format json
+is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
 
 echo "a campaign varies the same thing"
 scenario lost '.faults = [{kind: "no_return", probability: "30%"}]'

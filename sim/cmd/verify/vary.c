@@ -1,6 +1,7 @@
 /* `caucus verify --vary`: the search for each value, and one row for the worst that it finds. */
 #include "sim/cmd/answer.h"
 #include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/vary_strength.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/assess/harm.h"
 #include "sim/study/sample.h"
@@ -123,6 +124,7 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
         return code;
     }
     OUTPUT *out = vary_table_output(table);
+    vary_add_worst_strength(out, table);
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, table->question, NULL);

@@ -7,9 +7,6 @@
 #include <math.h>
 #include <stdlib.h>
 
-const struct sim_rate_scale sim_rate_scales[SIM_RATE_SCALES] = {
-    {0.1, "a tenth of", "HoldsAtTenthOfRates"}, {10, "ten times", "HoldsAtTenTimesRates"}};
-
 struct collector {
     struct sim_variant *variant;
     int64_t *down; /* by service: in the runs in which it was the worst */

@@ -6,13 +6,6 @@
 #include "sim/study/stats/choice.h"
 #include "sim/study/verify/costs.h"
 
-/* The multiples of the assumed rates at which a recommendation is tried again. */
-#define SIM_RATE_SCALES 2u
-extern const struct sim_rate_scale {
-    double factor;
-    const char *name, *key; /* in a sentence, and in JSON */
-} sim_rate_scales[SIM_RATE_SCALES];
-
 struct sim_variant {
     struct scenario *scenario; /* owned */
     struct sim_estimate estimate;

@@ -212,7 +212,7 @@ static int count_points(struct design *design, char **reterr_why)
 
 int design_init(struct design *design, const struct campaign *campaign, char **reterr_why)
 {
-    *design = (struct design){.campaign = campaign};
+    *design = (struct design){.campaign = campaign, .rate_factor = 1};
     *reterr_why = NULL;
     int rc = count_points(design, reterr_why);
     rc = rc == 0 ? check_factors(campaign, reterr_why) : rc;
@@ -304,6 +304,9 @@ bool design_open(const struct design *design, uint32_t cell, struct rival_decide
     ret->scenario = design_scenario(design, cell, reterr_why);
     const struct rival_decider *decider =
         ret->scenario == NULL ? NULL : design_decider(design, cell, room, reterr_why);
+    if (decider != NULL && islessgreater(design->rate_factor, 1)) {
+        scenario_scale_rates(ret->scenario, design->rate_factor);
+    }
     if (decider != NULL) {
         ret->decider = rival_decider_ops(decider);
         ret->first = design_weather(design, cell, 0);

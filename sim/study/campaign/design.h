@@ -15,6 +15,7 @@ struct design {
     uint32_t points, cells;
     double *places;                 /* points x factors, each in (0, 1); NULL: a grid */
     struct rival_decider *deciders; /* of each policy, before factors */
+    double rate_factor;             /* multiplies the failure rates in design_open; usually 1 */
 };
 
 /* Returns 0, or < 0 with a sentence (malloc'd): too many cells, levels that are the same, a decider

@@ -3,7 +3,8 @@
  *     plan.json      the plan, its scenario and profiles found in inputs/
  *     inputs/        the scenario and the profiles as they were
  *     results.db     each run that is finished; what a campaign goes on from
- *     results.csv    the same by cell and run, once all of them are */
+ *     results.csv    the same by cell and run, once all of them are
+ *     FOLDER/results.csv  the same at other failure rates; see strength.h */
 #ifndef CAMPAIGN_FOLDER_H
 #define CAMPAIGN_FOLDER_H
 

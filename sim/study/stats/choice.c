@@ -170,6 +170,34 @@ static void rule_out(const struct choice *choice, size_t criterion)
     }
 }
 
+static const struct choice_row *find_current(const struct choice *choice)
+{
+    for (size_t i = 0; i < choice->count; i++) {
+        if (choice->rows[i]->preferred) {
+            return choice->rows[i];
+        }
+    }
+    return NULL;
+}
+
+static size_t count_changes(const struct choice *choice, const struct choice_row *a,
+                            const struct choice_row *b)
+{
+    size_t changes = 0;
+    for (size_t k = 0; k < choice->option_count; k++) {
+        changes += !streq(a->settings[k], b->settings[k]);
+    }
+    return changes;
+}
+
+static bool is_closer(const struct choice *choice, const struct choice_row *row,
+                      const struct choice_row *than)
+{
+    const struct choice_row *current = find_current(choice);
+    return row == current || (current != NULL && count_changes(choice, row, current) <
+                                                     count_changes(choice, than, current));
+}
+
 size_t choice_make(const struct choice *choice)
 {
     struct choice_row **rows = choice->rows;
@@ -181,7 +209,9 @@ size_t choice_make(const struct choice *choice)
         rule_out(choice, criterion_at(rank));
     }
     for (size_t i = 0; i < choice->count; i++) {
-        best = remains(rows[i]) && (!remains(rows[best]) || rows[i]->preferred) ? i : best;
+        if (remains(rows[i]) && (!remains(rows[best]) || is_closer(choice, rows[i], rows[best]))) {
+            best = i;
+        }
     }
     for (size_t i = 0; i < choice->count; i++) {
         rows[i]->best = rows[best];
@@ -300,6 +330,72 @@ void choice_append_explanation(struct cau_text *text, const struct choice *choic
     }
     cau_text_say(text, ".");
     append_price(text, choice);
+}
+
+/* Finds the row that differs from the choice only in having this value of option `k`. */
+static const struct choice_row *find_neighbour(const struct choice *choice, size_t k,
+                                               const char *value)
+{
+    for (size_t i = 0; i < choice->count; i++) {
+        const struct choice_row *row = choice->rows[i];
+        if (streq(row->settings[k], value) && count_changes(choice, row, row->best) == 1) {
+            return row;
+        }
+    }
+    return NULL;
+}
+
+static void append_gain(struct cau_text *text, const struct choice *choice,
+                        const struct choice_row *without)
+{
+    if (without == NULL || without->excluded) {
+        cau_text_say(text,
+                     without == NULL ? "the other change needs it" : "the requirements need it");
+        return;
+    }
+    for (size_t rank = 0; rank < CHOICE_CRITERIA; rank++) {
+        size_t c = criterion_at(rank);
+        if (beats(choice, without->best, without, c)) {
+            cau_text_say(text, choice_info(choice, c)->better);
+            append_figures(text, without->best, without, c);
+            return;
+        }
+    }
+    cau_text_say(text, "no clear gain by itself");
+}
+
+void choice_append_gains(struct cau_text *text, const struct choice *choice)
+{
+    const struct choice_row *current = find_current(choice), *chosen = choice->rows[0]->best;
+    const struct choice_row *from = current != NULL ? current : choice->rows[0];
+    for (size_t k = 0; k < choice->option_count; k++) {
+        if (!streq(chosen->settings[k], from->settings[k])) {
+            cau_text_printf(text, "%s=%s instead of %s: ", choice->options[k], chosen->settings[k],
+                            from->settings[k]);
+            append_gain(text, choice, find_neighbour(choice, k, from->settings[k]));
+            cau_text_say(text, ".\n");
+        }
+    }
+}
+
+const struct sim_rate_scale sim_rate_scales[SIM_RATE_SCALES] = {
+    {0.1, "a tenth of", "HoldsAtTenthOfRates", "tenth-of-rates"},
+    {10, "ten times", "HoldsAtTenTimesRates", "ten-times-rates"}};
+
+void choice_append_strength(struct cau_text *text, const char *const better[SIM_RATE_SCALES])
+{
+    if (better[0] == NULL && better[1] == NULL) {
+        cau_text_item(text, " ", "The choice holds from a tenth to ten times the assumed rates.");
+        return;
+    }
+    for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
+        const char *scale = sim_rate_scales[i].name;
+        if (better[i] == NULL) {
+            cau_text_item(text, " ", "The choice holds at %s the assumed rates.", scale);
+        } else {
+            cau_text_item(text, " ", "At %s the assumed rates, %s is better.", scale, better[i]);
+        }
+    }
 }
 
 /* Describes how worst case `a` is worse than `b` in one measure (malloc'd), or returns NULL. */

@@ -21,6 +21,7 @@ struct choice_worst {
 
 struct choice_row {
     const char *name;
+    const char *const *settings;     /* its value of each of the choice's `options` */
     double means[CHOICE_CRITERIA];   /* of the duration: over the runs that finish */
     double figures[CHOICE_CRITERIA]; /* as they are shown; NAN: not measured */
     float *values[CHOICE_CRITERIA];  /* by run; runs with the same number are compared as a pair */
@@ -29,7 +30,8 @@ struct choice_row {
     size_t case_count;
     struct choice_worst worst;
     bool excluded;  /* another row has a better verdict on the requirements */
-    bool preferred; /* it wins among equals; otherwise the first one does */
+    bool preferred; /* the current policy: among equals, the row closest to it wins, else the first
+                     */
 
     /* Set by choice_make. */
     const struct choice_row *best;
@@ -39,6 +41,8 @@ struct choice_row {
 struct choice {
     struct choice_row **rows;
     size_t count;
+    const char *const *options;  /* the names of what the rows vary */
+    size_t option_count;         /* may be 0 */
     bool shown[CHOICE_CRITERIA]; /* the criteria that have a column; no other one decides */
     struct measure_info risk;    /* describes CHOICE_RISK */
 };
@@ -73,5 +77,20 @@ void choice_append_explanation(struct cau_text *text, const struct choice *choic
 /* Appends a sentence and returns true if another row has a better worst case than the chosen one.
  */
 bool choice_append_worst_case(struct cau_text *text, const struct choice *choice);
+
+/* Appends a line for each option in which the choice differs from the current policy, or from the
+ * first row if none is current: what is gained by that change alone. */
+void choice_append_gains(struct cau_text *text, const struct choice *choice);
+
+/* The multiples of the assumed rates at which a recommendation is tried again. */
+#define SIM_RATE_SCALES 2u
+extern const struct sim_rate_scale {
+    double factor;
+    const char *name, *key, *folder; /* in a sentence, in JSON, and in a campaign's directory */
+} sim_rate_scales[SIM_RATE_SCALES];
+
+/* Appends whether the choice holds. `better` names the row that wins at each scale, or has NULL if
+ * that is still the chosen one. */
+void choice_append_strength(struct cau_text *text, const char *const better[SIM_RATE_SCALES]);
 
 #endif
