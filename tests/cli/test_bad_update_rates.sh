@@ -65,6 +65,9 @@ scenario sudden '.bad_updates = {crash_delay: "10m"}'
 ends 1 verify sudden.json --fault-kinds update_crashes --require quorum
 want "verify must name it" grep -q 'the update "kernel" crashes its nodes some time later' out
 ends 0 verify sudden.json --fault-kinds update_crashes --require quorum --canary 1
+scenario three '.nodes = 3'
+ends 0 verify three.json --faults 1 --format json
+is '.Covered.Text | test("crashes its node about 10m later reaches 2[.][0-9] of the 3 nodes.*--fault-kinds update_crashes")' true
 
 echo "a node that crashes after its success has not succeeded, and a fixed moment gets a warning"
 scenario calm .

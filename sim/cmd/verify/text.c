@@ -5,6 +5,7 @@
 #include "sim/cmd/verify/answer.h"
 #include "sim/run/inputs.h"
 #include "sim/run/room.h"
+#include "sim/study/assess/harm.h"
 #include "sim/study/forecast.h"
 #include "sim/study/verify/describe.h"
 
@@ -174,5 +175,11 @@ char *verify_basis_text(const struct verify_answer *answer)
         cau_text_say(&text, ". The fault search " SIM_WITHOUT_PLATFORM);
     }
     cau_text_say(&text, ". Lost writes are not simulated.");
+    const struct verify_timings *timings = &answer->worst->timings;
+    if (timings->options.kinds == VERIFY_ALL_KINDS && !timings->scenario->bad_updates.given) {
+        CAU_OWNED char *delayed =
+            sim_harm_describe_delayed(timings->scenario, timings->options.seed);
+        cau_text_printf(&text, delayed != NULL ? " %s" : "", delayed);
+    }
     return cau_text_take(&text);
 }

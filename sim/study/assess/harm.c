@@ -2,6 +2,7 @@
 #include "sim/study/assess/harm.h"
 
 #include "core/util/owned.h"
+#include "core/util/units.h"
 #include "sim/study/measure.h"
 #include "sim/study/sample.h"
 #include "sim/study/verify/variant.h"
@@ -9,12 +10,13 @@
 #include <inttypes.h>
 #include <math.h>
 
-#define MARGIN 2.33 /* standard errors, for a one-sided confidence of 99 % */
+#define BRIEF_RUNS 64u  /* for a figure that decides nothing */
+#define MARGIN     2.33 /* standard errors, for a one-sided confidence of 99 % */
 
 static void measure_kind(struct sim_harm *ret, const struct scenario *scenario, uint64_t seed,
-                         enum scenario_bad_kind kind)
+                         enum scenario_bad_kind kind, uint32_t runs)
 {
-    uint32_t runs = kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS, sum = 0;
+    uint32_t sum = 0;
     for (uint32_t run = 0; run < runs; run++) {
         const struct sim_measure_options options = {
             .scenario = scenario, .engine = "heap", .seed = seed, .run = run};
@@ -33,21 +35,43 @@ static void measure_kind(struct sim_harm *ret, const struct scenario *scenario, 
     ret->mean[kind] = (double)sum / runs;
 }
 
-struct sim_harm sim_harm_measure(const struct scenario *scenario, uint64_t seed)
+/* Measures the kinds from `first` on. */
+static struct sim_harm measure_kinds(const struct scenario *scenario, uint64_t seed,
+                                     enum scenario_bad_kind first, uint32_t delayed_runs)
 {
     struct sim_harm ret = {0};
     CAU_AT_END(verify_base_done) struct verify_base base;
     verify_base_init(&base, scenario, (struct sim_timing){.kind = SIM_TIMING_TYPICAL});
-    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
+    for (enum scenario_bad_kind kind = first; kind < BAD_KINDS; kind++) {
         base.scenario.bad_updates = (struct scenario_bad_updates){
             .given = true, .crash_delay = scenario_crash_delay(scenario)};
         base.scenario.bad_updates.rates[kind] = 1;
         ret.mean[kind] = NAN;
         if (scenario_has_bad_kind(scenario, kind)) {
-            measure_kind(&ret, &base.scenario, seed, kind);
+            measure_kind(&ret, &base.scenario, seed, kind,
+                         kind == BAD_CRASHES ? delayed_runs : SIM_HARM_KIND_RUNS);
         }
     }
     return ret;
+}
+
+struct sim_harm sim_harm_measure(const struct scenario *scenario, uint64_t seed)
+{
+    return measure_kinds(scenario, seed, BAD_FAILS, SIM_HARM_DELAYED_RUNS);
+}
+
+char *sim_harm_describe_delayed(const struct scenario *scenario, uint64_t seed)
+{
+    char delay[CAU_UNIT_MAX];
+    if (!scenario_has_bad_kind(scenario, BAD_CRASHES)) {
+        return NULL;
+    }
+    const struct sim_harm harm = measure_kinds(scenario, seed, BAD_CRASHES, BRIEF_RUNS);
+    return xasprintf("An update that crashes its node about %s later reaches %.1f of the %" PRIu32
+                     " nodes on average. No policy survives every delay, so the cases and verdicts "
+                     "include it only with --fault-kinds update_crashes or --assume.",
+                     cau_duration_write(scenario_crash_delay(scenario).a, delay),
+                     harm.mean[BAD_CRASHES], scenario->node_count);
 }
 
 /* Returns the upper confidence bound of the mean of BAD_CRASHES, minus that of `than` in the same

@@ -18,6 +18,10 @@ struct sim_harm {
 
 struct sim_harm sim_harm_measure(const struct scenario *scenario, uint64_t seed);
 
+/* Describes how far an update gets that crashes its node later, for a search that leaves this kind
+ * out (malloc'd). Returns NULL if the scenario cannot have such an update. */
+char *sim_harm_describe_delayed(const struct scenario *scenario, uint64_t seed);
+
 /* Returns the first kind that harms more nodes under `harm` than under `than`, and more than
  * `allowed`; or BAD_KINDS. BAD_CRASHES also counts if the runs cannot rule that out. */
 enum scenario_bad_kind sim_harm_find_worse(const struct sim_harm *harm, const struct sim_harm *than,
