@@ -3,11 +3,11 @@
 
 #include "core/util/owned.h"
 #include "real-backend/capture/describe.h"
+#include "scenarios/format/coverage.h"
 
 #include <string.h>
 
 #define GROUPS_MAX 32
-#define SETS_MAX   5000 /* of one size; each answer keeps a CIB in memory */
 
 /* What came of it when the member left alone; NULL: nobody knows. */
 static const struct move *alone(const struct table *table, uint32_t member)
@@ -150,7 +150,7 @@ static bool ask_larger_sets(struct table *table, uint32_t size)
             question.out[size - 1] = next;
             *ARRAY_APPEND(questions, count) = question;
         }
-        if (count > SETS_MAX) {
+        if (count > SCENARIO_SETS_MAX) {
             return false;
         }
     }
@@ -166,7 +166,7 @@ void table_ask_sets(struct table *table, uint32_t nodes_out, struct cau_text *no
             cau_text_printf(notes,
                             "placement: estimates with %u or more nodes out, since there are more "
                             "such sets than the limit of %d\n",
-                            size, SETS_MAX);
+                            size, SCENARIO_SETS_MAX);
             return;
         }
     }

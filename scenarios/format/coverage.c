@@ -1,5 +1,5 @@
 /* What a capture did not ask the cluster about. */
-#include "scenarios/format/scenario.h"
+#include "scenarios/format/coverage.h"
 
 #include "core/util/owned.h"
 #include "core/util/sort.h"
@@ -156,6 +156,20 @@ bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nod
 {
     return depends_on_history(scenario, nodes_out) ||
            scenario_placement_lacks_sets(scenario, nodes_out);
+}
+
+bool scenario_placement_can_be_asked(const struct scenario *scenario, uint32_t nodes_out)
+{
+    uint32_t all = count_in_service(scenario);
+    uint64_t sets = 1;
+
+    for (uint32_t size = 1; size <= nodes_out && size < all; size++) {
+        sets = sets * (all - size + 1) / size;
+        if (size > 2 && sets > SCENARIO_SETS_MAX) { /* pairs have no limit */
+            return false;
+        }
+    }
+    return !depends_on_history(scenario, nodes_out);
 }
 
 bool scenario_fencing_is_unread(const struct scenario *scenario)

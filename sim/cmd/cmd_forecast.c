@@ -99,6 +99,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     options->runs = request->runs > 0 ? request->runs
                                       : sim_runs_needed(required->sampled, required->sampled_count,
                                                         required_least_runs(options));
+    options->runs_max = RUNS_VARY_MAX;
     if (code == 0 && options->runs > RUNS_VARY_MAX) {
         return cau_usage_error(
             COMMAND, "--vary: %u runs per row are %s, but the limit is %u", options->runs,

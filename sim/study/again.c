@@ -25,19 +25,26 @@ static void append_setting(struct cau_text *text, const char *setting)
     say_flag(text, "--set", shown);
 }
 
+void sim_again_append_flags(struct cau_text *text, const struct sim_over *over)
+{
+    if (over == NULL) {
+        return;
+    }
+    CAU_OWNED char *durations = sim_durations_format(&over->durations);
+    say_flag(text, "--profile", over->profile);
+    say_flag(text, "--assume", over->assume);
+    say_flag(text, "--durations", durations);
+    for (size_t i = 0; i < over->count; i++) {
+        append_setting(text, over->settings[i]);
+    }
+}
+
 void sim_again_say(struct cau_text *text, const struct sim_again *again)
 {
     cau_text_say(text, "caucus simulate ");
     cau_text_word(text, again->scenario);
-    say_flag(text, "--profile", again->over != NULL ? again->over->profile : NULL);
-    say_flag(text, "--assume", again->over != NULL ? again->over->assume : NULL);
-    CAU_OWNED char *durations =
-        again->over != NULL ? sim_durations_format(&again->over->durations) : NULL;
-    say_flag(text, "--durations", durations);
+    sim_again_append_flags(text, again->over);
     say_flag(text, "--decider", again->decider);
-    for (size_t i = 0; again->over != NULL && i < again->over->count; i++) {
-        append_setting(text, again->over->settings[i]);
-    }
     for (size_t i = 0; i < again->setting_count; i++) {
         append_setting(text, again->settings[i]);
     }

@@ -20,4 +20,7 @@ struct sim_again {
 /* "caucus simulate SCENARIO ...", as a shell takes it. */
 void sim_again_say(struct cau_text *text, const struct sim_again *again);
 
+/* Only the flags of `over`, each after a space. */
+void sim_again_append_flags(struct cau_text *text, const struct sim_over *over);
+
 #endif

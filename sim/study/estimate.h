@@ -40,6 +40,7 @@ struct sim_estimate_options {
     uint32_t rare;              /* a bit for each requirement that needs importance splitting */
     struct sim_subject subject; /* for the advice after an INCONCLUSIVE, */
     const char *runs_flag;      /* as is the name of the flag that sets `runs` */
+    uint32_t runs_max;          /* and the most that it accepts; 0: SIM_RUNS_MAX */
     uint64_t seed, first_run;
     uint32_t runs, jobs;
     const volatile sig_atomic_t *stop; /* as in struct sim_pool, or NULL */

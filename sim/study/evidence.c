@@ -2,8 +2,11 @@
 #include "sim/study/evidence.h"
 
 #include "core/util/owned.h"
+#include "scenarios/format/coverage.h"
 
 #include <inttypes.h>
+
+#define RECAPTURE ". Capture again, and then repeat your command with the new file"
 
 bool sim_can_lose_votes(const struct scenario *scenario)
 {
@@ -156,6 +159,24 @@ static struct sim_judgement judge_assumptions(bool violated, bool shown, const c
     return sim_judge(violated, shown, detail, what.data, command);
 }
 
+/* No budget of questions is sure to cover every placement, so that case gets no command. */
+static char *describe_placements(const struct scenario *scenario, uint32_t nodes_out)
+{
+    const char *plural = nodes_out == 1 ? "" : "s";
+    if (scenario_placement_can_be_asked(scenario, nodes_out)) {
+        return xasprintf("where the scheduler puts services with %" PRIu32 " node%s out" RECAPTURE,
+                         nodes_out, plural);
+    }
+    return xasprintf(
+        "the scheduler's answers from every placement that the run can reach with %" PRIu32
+        " node%s out. No capture is sure to have them all, so "
+        "this requirement may stay open%s. Requirements on quorum do not depend on placements",
+        nodes_out, plural,
+        scenario_placement_lacks_sets(scenario, nodes_out)
+            ? ", though one with --nodes-out may show that it fails"
+            : "");
+}
+
 struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *detail,
                                         struct sim_gap gap, const struct scenario *scenario,
                                         struct sim_subject subject)
@@ -165,7 +186,9 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
     CAU_TEXT(name);
     uint32_t nodes_out = gap.nodes_out;
     cau_text_word(&name, subject.name != NULL ? subject.name : "SCENARIO");
-    const char *cluster = subject.live ? name.data : "CLUSTER";
+    const char *cluster = scenario->detection_guessed ? "--cib FILE --corosync-conf FILE"
+                          : subject.live              ? name.data
+                                                      : "CLUSTER";
     switch (gap.missing) {
     case SIM_MISSING_RUN:
         what = xasprintf("a run that takes a node out of service; this one takes none, and `caucus "
@@ -185,28 +208,19 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
     case SIM_MISSING_DURATIONS:
         return judge_assumptions(violated, shown, detail, gap, scenario, subject);
     case SIM_MISSING_PLACEMENTS:
-        if (!scenario_placement_lacks_sets(scenario, nodes_out)) {
-            what = xstrdup("the scheduler's answers from every placement that the run can reach, "
-                           "since services contend for room. More questions cover more of them, "
-                           "but may not cover all");
-            command = xasprintf("caucus capture %s --nodes-out %" PRIu32
-                                " --questions 2000 --out new.json",
-                                cluster, nodes_out);
-            break;
+        what = describe_placements(scenario, nodes_out);
+        if (scenario_placement_can_be_asked(scenario, nodes_out)) {
+            command = xasprintf("caucus capture %s --nodes-out %" PRIu32 " --out new.json", cluster,
+                                nodes_out);
         }
-        what = xasprintf("where the scheduler puts services with %" PRIu32 " node%s out", nodes_out,
-                         nodes_out == 1 ? "" : "s");
-        command = xasprintf("caucus capture %s --nodes-out %" PRIu32 " --out new.json", cluster,
-                            nodes_out);
         break;
     case SIM_MISSING_VOTES:
     case SIM_MISSING_FENCING:
-        if (scenario->detection_guessed) {
-            what = xstrdup("Corosync's votes and token timeout, which a CIB does not contain");
-            command = xstrdup("caucus capture --cib FILE --corosync-conf FILE --out new.json");
-            break;
-        }
-        what = xstrdup("the cluster's fencing settings, which earlier versions did not capture");
+        what = xstrdup(
+            scenario->detection_guessed
+                ? "Corosync's votes and token timeout, which a CIB does not contain" RECAPTURE
+                : "the cluster's fencing settings, which earlier versions did not "
+                  "capture" RECAPTURE);
         command = xasprintf("caucus capture %s --out new.json", cluster);
         break;
     case SIM_MISSING_NOTHING:

@@ -34,6 +34,7 @@ asked "contention 21 0"
 ends 1 verify ./c.json --nodes n1,n2 --failback-mode NoFailback --faults 1 --jobs 1 --fault-kinds crash \
     --require 'down:vm3<=2m' --format json
 want "an answer from another placement is no evidence" grep -q 'from every placement' out
+want "no command is sure to supply one: $(cat out)" [ "$(jq '.Requirements[0].Command' out)" = null ]
 
 cluster 4 "$fence$(machines 2)" "$(apart 2)"
 asked "contention 0 0" --questions 0

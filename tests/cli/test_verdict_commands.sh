@@ -3,6 +3,7 @@
 . tests/golden/rig.sh
 . tests/cli/verdict_commands.sh
 archetype=$PWD/tests/cli/archetypes/04-ascs-ers
+cibs=$PWD/tests/cli/capture/cib.sh
 cd "$tmp"
 
 reaches() { # VERDICT FLAG ARGUMENT...: after one further command, which ends with FLAG
@@ -48,6 +49,16 @@ reaches PASS '--assume typical' forecast given.json --runs 100 --require 'P(long
 jq 'del(.measured)' given.json >written.json
 reaches PASS '--runs [0-9]*' forecast written.json --runs 10 --require 'P(failed)<10%'
 
+if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
+    echo "shared links: the command keeps the policy"
+    echo '{"caucus": 1, "cluster": {"name": "c"}, "sites": [{"name": "head"}, {"name": "branch", "uplink": "20Mbps"}],
+           "network": {"repository": {"site": "head"}}, "nodes": [{"count": 3, "name": "n%", "site": "branch"}],
+           "updates": [{"id": "kernel", "size": "900MB", "install": "1s"}]}' >thin.json
+    ends 1 verify thin.json --faults 1 --fault-kinds stop --soak 1h --require 'duration<=9h' --format json
+    is '.Requirements[0].Command | test("^caucus forecast thin.json --set .*soak=1h")' true
+    eval "ends 0 $(jq -r '.Requirements[0].Command | ltrimstr("caucus ")' out)"
+fi
+
 echo "a coordinator on a node"
 jq '.coordinators = [{name: "first", node: "node3"}] | .policy.exclude = ["node3"]' written.json >hosted.json
 ends 1 verify hosted.json --faults 1 --fault-kinds crash --require 'out<=1' --format json
@@ -74,5 +85,23 @@ if command -v crm_simulate >/dev/null; then
     ends 0 verify new.json --faults 1 --fault-kinds update_fails --require quorum
     echo "with both of two nodes out, the scheduler has nothing to decide"
     ends 0 verify new.json --faults 1 --fault-kinds isolate --require 'out<=2'
+
+    echo "sets of nodes that the scheduler was not asked about"
+    # shellcheck source=tests/cli/capture/cib.sh
+    . "$cibs"
+    cluster 5 "$(device fence fence_ipmilan)$(machines 2)" "$(apart 2)"
+    {
+        printf 'totem {\nversion: 2\ncluster_name: c\n}\nquorum {\nprovider: corosync_votequorum\n}\nnodelist {\n'
+        for n in 1 2 3 4 5; do printf 'node {\nname: n%s\nnodeid: %s\nring0_addr: 192.0.2.%s\n}\n' $n $n $n; done
+        echo '}'
+    } >cib.conf
+    archetype=cib
+    set -- --faults 1 --fault-kinds no_return --require 'out<=2' --format json
+    ends 0 capture --cib cib.xml --questions 0 --out few.json
+    ends 1 verify few.json "$@"
+    is '.Requirements[0].Command | test("--corosync-conf FILE --nodes-out 2")' true
+    rm new.json
+    recapture
+    ends 0 verify new.json "$@"
 fi
 finish "$checks checks"

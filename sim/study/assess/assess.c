@@ -212,6 +212,7 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
             count->roots > 0 ? "a larger sample; more --roots of `caucus policy rare` may decide it"
                              : "a larger sample";
         uint32_t more = sim_runs_needed(&options->requirements[index], 1, 4 * estimate->runs);
+        more = options->runs_max > 0 ? MIN(more, options->runs_max) : more;
         CAU_OWNED char *command =
             xasprintf("%s %s %" PRIu32, options->subject.command_line, options->runs_flag, more);
         return sim_judge(false, false, detail.data, runs,
@@ -264,12 +265,14 @@ int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estima
 /* The search needs snapshots, which only the heap engine has. Where shared links make runs longer,
  * it can refute a limit on the duration, but not confirm it. */
 static struct sim_judgement judge_without_links(const struct sim_requirement *requirement,
-                                                const char *subject)
+                                                const struct sim_estimate_options *options)
 {
     char limit[CAU_UNIT_MAX];
     CAU_TEXT(command);
     cau_text_say(&command, "caucus forecast ");
-    cau_text_word(&command, subject);
+    cau_text_word(&command, options->subject.name);
+    sim_again_append_flags(&command, options->again.over);
+    cau_text_say(&command, sim_lacks_rates(options->scenario) ? " --assume typical" : "");
     cau_text_printf(
         &command, " --require 'P(longer:%s)<1%%'",
         cau_duration_write((requirement->limit + 1) / VERIFY_SECOND * VERIFY_SECOND, limit));
@@ -288,7 +291,7 @@ void sim_assess_findings(struct sim_assessment *assessment,
         const struct sim_judgement *found = &worst->judgements[i];
         bool passed = found->verdict == SIM_PASS;
         if (passed && one->quantity == SIM_DURATION && strcmp(options->engine, "heap") != 0) {
-            add_judgement(assessment, one, judge_without_links(one, options->subject.name));
+            add_judgement(assessment, one, judge_without_links(one, options));
         } else {
             add_judgement(assessment, one,
                           sim_judge(found->verdict == SIM_FAIL, passed, found->detail,
