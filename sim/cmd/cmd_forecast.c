@@ -30,8 +30,9 @@ static const struct cau_flag flag_list[] = {
      "as the "
      "requirements need]",
      CAU_FLAG_NUMBER(request, runs, 10, SIM_RUNS_MAX)},
-    {"--out", "DIR", "also write the results to DIR, as index.html and as JSON", CAU_FLAG_TEXT,
-     CAU_FLAG_AT(question, out)},
+    {"--out", "DIR",
+     "also write the results to DIR, as index.html and as JSON; with --vary, also a chart",
+     CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,

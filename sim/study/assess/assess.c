@@ -111,8 +111,8 @@ static void describe_count(struct cau_text *text, const struct sim_requirement *
     }
     if (count->roots == 0 && requirement->event == SIM_EVENT_LONGER) {
         cau_text_say(text, " do not finish in time");
-        cau_text_printf(text, estimate->aborted > 0 ? " (%" PRIu32 " are aborted)" : "",
-                        estimate->aborted);
+        cau_text_printf(text, estimate->aborted > 0 ? " (%" PRIu32 " %s aborted)" : "",
+                        estimate->aborted, estimate->aborted == 1 ? "is" : "are");
     }
     if (verdict == SIM_FAIL) {
         cau_text_printf(text, ", so more than %g%s", low, unit);
