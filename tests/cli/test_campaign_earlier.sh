@@ -54,7 +54,8 @@ downgrade old
 campaign verify old
 campaign report old
 want "what was not measured is empty" [ "$(column old/summary.csv nodes_lost.result)" = '[][]' ]
-want "the rest is the same" [ "$(column old/summary.csv length_p50_min)" = "$(column new/summary.csv length_p50_min)" ]
+# Not the duration: without nodes_untried, a run that fails at its last node counts as aborted.
+want "the rest is the same" [ "$(column old/summary.csv restarts)" = "$(column new/summary.csv restarts)" ]
 
 cp -r new resumed
 downgrade resumed 'run >= 30'

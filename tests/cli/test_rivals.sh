@@ -183,5 +183,5 @@ want "no service is lost" [ "$(total caucus services_lost)" = 0 ]
 want "the bad update costs a playbook its web server" [ "$(total ansible services_lost)" = 5 ]
 want "and it does not wait for the replica" [ "$(total ansible service_down_ms)" -gt 3000000 ]
 call 0 report whole
-want "the report has it: $(cat out)" grep -q '^Choose caucus: fewer runs end with a service still down than with ' out
+want "the report has it: $(cat out)" grep -q '^Keep caucus: fewer runs end with a service still down than with ' out
 finish "rivals: $checks checks"
