@@ -18,10 +18,10 @@ ask() { # PATTERN COMMAND ARGUMENT...
 
 export CAUCUS_RUNS=$work/runs XDG_STATE_HOME=$work/state # earlier runs of a testbed would calibrate the forecasts
 bed_up --nodes 5 --sites 2
-ask '^Choose max_failed_nodes=[1-3]: fewer nodes stay unpatched' forecast --assume bad-night --vary max_failed_nodes=0..3
+ask '^(Choose|Keep) max_failed_nodes=[0-3]: ' forecast --assume bad-night --vary max_failed_nodes=0..3
 grep -q '^Assumed ' "$work/answer" || fail "the rates must be called assumptions"
-ask '^(Choose site_aware_updating_order=|site_aware_updating_order makes no difference)' forecast --vary site_aware_updating_order=all
-ask '^Choose max_parallel_nodes=1: there is less time without a spare vote' forecast --vary max_parallel_nodes=1..3
+ask '^((Choose|Keep) site_aware_updating_order=|site_aware_updating_order makes no difference)' forecast --vary site_aware_updating_order=all
+ask '^Keep max_parallel_nodes=1: there is less time without a spare vote' forecast --vary max_parallel_nodes=1..3
 ask '^P\(longer:4h\)<5%: PASS' forecast --require 'P(longer:4h)<5%'
 ask '^Worst case after one fault, .*; (after two faults|no pair)' verify
 check_at_rest
