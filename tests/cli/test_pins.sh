@@ -84,7 +84,7 @@ approves() {
     ends "$1" scan root@n1 --cau-plugin-name repo --approved "$tmp/edited"
     want "'$2' is expected: $(cat "$tmp/out" "$tmp/err")" grep -q "$2" "$tmp/out" "$tmp/err"
 }
-approves 0 'repo  *app=2' .
+approves 0 '^  .*  app=2$' .
 approves 0 'not approved: .*app=2' '.UpdateResultCode = "Failed"'
 approves 65 'is unfinished' 'select(.Type != "ClusterResult")'
 approves 65 'is empty' empty
