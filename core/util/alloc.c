@@ -69,8 +69,11 @@ void *xreallocarray(void *block, size_t count, size_t size)
 
 void *xmemdup(const void *data, size_t count, size_t size)
 {
-    void *copy = xcalloc(count, size);
-    return count > 0 ? memcpy(copy, data, count * size) : copy;
+    size_t bytes = 0;
+    if (__builtin_mul_overflow(count, size, &bytes) || bytes == 0) {
+        return xcalloc(count, size);
+    }
+    return memcpy(xmalloc(bytes), data, bytes);
 }
 
 char *xstrdup(const char *text)

@@ -136,6 +136,9 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
         return; /* of single updates */
     }
     c->now = checker_time(c, coordinator, record->at);
+    c->look_backs += record->type == CAU_REC_ACTIVITY_ID_MAP ||
+                     (record->node < c->scenario->node_count && record->conditions == 0 &&
+                      c->turns[record->node].finished);
     checker_cluster_record(c, coordinator, record);
     if (c->is_rival) {
         return;
@@ -199,7 +202,7 @@ static size_t lay_out(struct sim_checker *c, char *block)
     return used;
 }
 
-static size_t block_size(const struct scenario *scenario)
+size_t checker_block_size(const struct scenario *scenario)
 {
     struct sim_checker dummy = {.scenario = scenario};
     return lay_out(&dummy, NULL);
@@ -220,7 +223,7 @@ static bool refuses_somebody(const struct scenario *scenario, uint32_t node)
 
 struct sim_checker *sim_checker_new(const struct scenario *scenario)
 {
-    struct sim_checker *c = xcalloc(1, block_size(scenario));
+    struct sim_checker *c = xcalloc(1, checker_block_size(scenario));
     c->scenario = scenario;
     lay_out(c, (char *)c);
     c->lost_until = c->last_loss = c->last_fault = c->last_heal = c->last_cut_change = LONG_AGO;
@@ -263,10 +266,16 @@ struct sim_checker *sim_checker_new(const struct scenario *scenario)
     return c;
 }
 
+struct sim_checker *checker_copy_block(const struct sim_checker *from)
+{
+    struct sim_checker *c = xmemdup(from, 1, checker_block_size(from->scenario));
+    lay_out(c, (char *)c);
+    return c;
+}
+
 struct sim_checker *sim_checker_copy(const struct sim_checker *from)
 {
-    struct sim_checker *c = xmemdup(from, 1, block_size(from->scenario));
-    lay_out(c, (char *)c);
+    struct sim_checker *c = checker_copy_block(from);
     c->services = service_checker_copy(from->services, c);
     return c;
 }

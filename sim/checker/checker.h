@@ -29,6 +29,7 @@ struct sim_checker_counts {
 };
 
 struct sim_checker;
+struct sim_digest;
 
 /* For one run of a scenario. */
 struct sim_checker *sim_checker_new(const struct scenario *scenario);
@@ -55,6 +56,19 @@ uint32_t sim_checker_violations(const struct sim_checker *checker);
 const char *sim_checker_first(const struct sim_checker *checker);
 
 const struct sim_checker_counts *sim_checker_counts(const struct sim_checker *checker);
+
+/* Has the run been free of faults for so long that its state can have a digest? */
+bool sim_checker_is_calm(const struct sim_checker *checker, const struct sim_world *world);
+
+/* Adds what a calm checker remembers to a digest of its run (sim/world/digest.h). */
+void sim_checker_digest(const struct sim_checker *checker, const struct sim_world *world,
+                        struct sim_digest *digest);
+
+/* Counts the events that were judged with more of the past than a digest holds: a new locking, a
+ * record about a node that has its result, some long waits, a doubtful loss of quorum, and any
+ * violation. What followed a digest applies to other runs only if this count has not changed since.
+ */
+uint32_t sim_checker_look_backs(const struct sim_checker *checker);
 
 /* True when two coordinators were alive at once at some moment. */
 bool sim_checker_saw_two(const struct sim_checker *checker);

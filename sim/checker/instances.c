@@ -2,7 +2,7 @@
 #include "sim/checker/state.h"
 
 /* Has the node come back from a drain of this run, with no fault and no other move since? */
-static bool returned_undisturbed(const struct sim_checker *c, uint32_t node)
+bool checker_returned_undisturbed(const struct sim_checker *c, uint32_t node)
 {
     const struct turn_state *turn = &c->turns[node];
     return turn->had_all_clones && turn->resumed_at > c->last_switchover &&
@@ -34,7 +34,7 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
             return; /* the failback to a replica that has caught up */
         }
         if (!role.in_sync && c->scenario->roles[service->roles[i]].probed &&
-            returned_undisturbed(c, role.node)) {
+            checker_returned_undisturbed(c, role.node)) {
             lagging = role.node;
         }
     }

@@ -249,6 +249,7 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
     /* With allow_downscale, a crash can leave some members of a partition without quorum. */
     bool partly = c->scenario->quorum.allow_downscale && c->last_fault != LONG_AGO;
     bool cut = c->last_cut_change != LONG_AGO || c->refused;
+    c->look_backs += noted && !c->quorum_was_lost;
     if (noted &&
         violates_unless(c, RULE_S31, !c->quorum_was_lost,
                         cut ? EXEMPT_RECENT_FAULT : exempt_if(partly, EXEMPT_PARTIAL_QUORUM))) {

@@ -3,6 +3,7 @@
 
 #include "core/util/alloc.h"
 #include "sim/checker/state.h"
+#include "sim/world/digest.h"
 
 #include <stdlib.h>
 
@@ -176,16 +177,21 @@ static void on_drained(struct service_checker *c, const struct sim_world *world,
 
 /* ---- S16 and S18 ---- */
 
+static bool fits_host(const struct service_checker *c, const struct sim_node_truth *actual,
+                      const struct scenario_role *role, uint32_t node, uint8_t standby)
+{
+    return actual->quorate && actual->standby == standby &&
+           !(actual->impaired & 1u << IMPAIRED_HOSTING) && scenario_role_may_run(role, node) &&
+           ((role->movable && !role->clone) || role->node == node) &&
+           !(c->nodes[node].failed != NULL && c->nodes[node].failed[role->service]);
+}
+
 static bool can_host(const struct service_checker *c, const struct sim_world *world,
                      const struct scenario_role *role, uint32_t node, uint8_t standby)
 {
-    struct sim_node_truth actual;
+    struct sim_node_truth actual = actual_node(world, node);
 
-    sim_world_node(world, node, &actual);
-    return actual.quorate && actual.standby == standby &&
-           !(actual.impaired & 1u << IMPAIRED_HOSTING) && scenario_role_may_run(role, node) &&
-           ((role->movable && !role->clone) || role->node == node) &&
-           !(c->nodes[node].failed != NULL && c->nodes[node].failed[role->service]);
+    return fits_host(c, &actual, role, node, standby);
 }
 
 /* Was the scheduler asked about exactly the nodes that are out now, apart from `back`? */
@@ -565,13 +571,41 @@ static void note_trouble(struct service_checker *c, uint32_t service, sim_nsec a
 {
     const struct scenario *s = c->scenario;
     bool all_are_tied = s->place_count > 0 || s->order_count > 0;
+    bool has_ties = all_are_tied || depends_on_promotion(s, service);
 
-    for (uint32_t i = 0; i < s->service_count; i++) {
-        if (i == service || all_are_tied ||
-            (depends_on_promotion(s, i) && depends_on_promotion(s, service))) {
+    c->trouble_at[service] = at;
+    for (uint32_t i = 0; has_ties && i < s->service_count; i++) {
+        if (all_are_tied || depends_on_promotion(s, i)) {
             c->trouble_at[i] = at;
         }
     }
+}
+
+/* Is `lost` the only node, apart from its present one, on which the role could run? */
+static bool was_last_place(const struct service_checker *c, const struct sim_world *world,
+                           const struct scenario_role *role, uint32_t present, uint32_t lost,
+                           uint32_t *hint)
+{
+    uint32_t count = c->scenario->node_count;
+
+    if (!scenario_role_may_run(role, lost)) {
+        return false;
+    }
+    for (uint32_t k = 0; k < count; k++) { /* the place of the previous role first */
+        uint32_t n = (*hint + k) % count;
+
+        if (n == lost || n == present) {
+            continue;
+        }
+        struct sim_node_truth actual = actual_node(world, n);
+
+        if (actual.running && !actual.maintenance &&
+            fits_host(c, &actual, role, n, CAU_STANDBY_NO)) {
+            *hint = n;
+            return false;
+        }
+    }
+    return true;
 }
 
 /* A node can host nothing any more. That concerns the roles that are on it or on their way, and
@@ -579,23 +613,19 @@ static void note_trouble(struct service_checker *c, uint32_t service, sim_nsec a
 static void note_host_lost(struct service_checker *c, const struct sim_world *world,
                            const struct sim_event *event)
 {
+    uint32_t hint = 0;
+
     c->last_change = event->at;
     for (uint32_t i = 0; i < c->scenario->role_count; i++) {
         const struct scenario_role *role = &c->scenario->roles[i];
         struct sim_role_truth actual;
-        uint32_t places = 0;
 
         sim_world_role(world, i, &actual);
-        for (uint32_t n = 0; places < 2 && n < c->scenario->node_count; n++) {
-            places += n != event->node && n != actual.node && actual_node(world, n).running &&
-                      !actual_node(world, n).maintenance &&
-                      can_host(c, world, role, n, CAU_STANDBY_NO);
-        }
-        bool is_concerned = role->clone
-                                ? role->node == event->node
-                                : actual.node == event->node || actual.target == event->node ||
-                                      actual.state == SIM_ROLE_OFF ||
-                                      (places == 0 && scenario_role_may_run(role, event->node));
+        bool is_concerned =
+            role->clone ? role->node == event->node
+                        : actual.node == event->node || actual.target == event->node ||
+                              actual.state == SIM_ROLE_OFF ||
+                              was_last_place(c, world, role, actual.node, event->node, &hint);
         if (is_concerned || c->scenario->place_count > 0) {
             note_trouble(c, role->service, event->at);
         }
@@ -807,6 +837,64 @@ struct service_checker *service_checker_copy(const struct service_checker *from,
         }
     }
     return c;
+}
+
+/* Every rule here compares a time with the present or with a drain whose turn is still open,
+ * so an old time is like none at all. */
+static int64_t digest_time(sim_nsec time, sim_nsec now, sim_nsec cutoff)
+{
+    return time < cutoff ? INT64_MIN : time == SIM_NEVER ? SIM_NEVER : time - now;
+}
+
+static void digest_host(const struct service_checker *c, const struct host_state *host,
+                        sim_nsec now, sim_nsec cutoff, struct sim_digest *digest)
+{
+    const struct drain *drain = &host->drain;
+    size_t services = c->scenario->service_count;
+    bool waits = options_of(c, c->parent->run.holder)->policy.recover_limit_ms > 0;
+    const int64_t fields[] = {digest_time(drain->began, now, cutoff),
+                              drain->out ? digest_time(drain->emptied, now, cutoff) : 0,
+                              digest_time(host->failed_at, now, cutoff),
+                              digest_time(host->away_at, now, waits ? cutoff : 0),
+                              (int64_t)drain->run.lo,
+                              drain->early_for,
+                              drain->entry_count,
+                              drain->guarded | drain->out << 1 | drain->returned << 2 |
+                                  drain->failed_back << 3 | host->recovering << 4,
+                              host->failed_service};
+
+    sim_digest_add(digest, fields, sizeof fields);
+    sim_digest_add(digest, host->failed, host->failed != NULL ? services : 0);
+    sim_digest_add(digest, drain->excused, drain->excused != NULL ? services : 0);
+    for (uint32_t i = 0; i < drain->entry_count; i++) {
+        const struct entry *e = &drain->entries[i];
+        const uint32_t counts[] = {
+            e->service, e->before.running, e->before.promoted, e->before.ready, e->before.up,
+            e->running, e->promoted,       e->in_sync,         e->own,          e->own_in_sync};
+
+        sim_digest_add(digest, counts, sizeof counts);
+        sim_digest_add(digest, e->hosts, e->host_count * sizeof *e->hosts);
+    }
+}
+
+void service_checker_digest(const struct service_checker *c, sim_nsec now, sim_nsec cutoff,
+                            struct sim_digest *digest)
+{
+    const int64_t fields[] = {digest_time(c->last_change, now, cutoff),
+                              digest_time(c->last_split, now, cutoff), c->start_failed};
+
+    sim_digest_add(digest, fields, sizeof fields);
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        digest_host(c, &c->nodes[n], now, cutoff, digest);
+    }
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        const int64_t times[] = {i, digest_time(c->down_since[i], now, cutoff),
+                                 digest_time(c->trouble_at[i], now, cutoff)};
+
+        if (c->down_since[i] != SIM_NEVER || c->trouble_at[i] >= cutoff) {
+            sim_digest_add(digest, times, sizeof times);
+        }
+    }
 }
 
 void service_checker_free(struct service_checker *c)

@@ -8,12 +8,16 @@
 
 struct service_checker;
 struct sim_checker;
+struct sim_digest;
 
 /* `parent` gets the violations. */
 struct service_checker *service_checker_new(struct sim_checker *parent);
 struct service_checker *service_checker_copy(const struct service_checker *checker,
                                              struct sim_checker *parent);
 void service_checker_free(struct service_checker *checker);
+/* See sim_checker_digest. Times before `cutoff` are too old to matter. */
+void service_checker_digest(const struct service_checker *checker, sim_nsec now, sim_nsec cutoff,
+                            struct sim_digest *digest);
 
 void service_checker_event(struct service_checker *checker, const struct sim_world *world,
                            const struct sim_event *event);

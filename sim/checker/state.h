@@ -293,6 +293,7 @@ struct sim_checker {
     bool refused;  /* a node does not let some coordinator in */
     bool is_rival; /* another tool decides, not the core */
     bool feature_set_changed, has_replicas, has_clones, has_impairments;
+    uint32_t look_backs; /* see sim_checker_look_backs; the digest ends before this */
     struct sim_checker_counts counts;
     char first[256];
 };
@@ -327,6 +328,10 @@ checker_violation(struct sim_checker *c, sim_nsec at, const char *format, ...);
 /* Does the coordinator that has the lock reach a node whose cluster stack runs (with quorum)? */
 bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world *world,
                             bool quorate);
+
+/* Copies the block alone; `services` still belongs to the original. */
+struct sim_checker *checker_copy_block(const struct sim_checker *from);
+size_t checker_block_size(const struct scenario *scenario);
 
 /* quorum.c */
 void check_margin(struct sim_checker *c, const struct sim_world *world,
@@ -393,6 +398,8 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event, cau_msec sent);
 
 /* timeouts.c */
+/* The longest wait for a turn that a rule measures without counting a look back. */
+sim_nsec checker_wait_memory(const struct sim_checker *c);
 void check_storage_repair_wait(struct sim_checker *c, const struct sim_world *world,
                                const struct sim_operation *op);
 void check_lost_result(struct sim_checker *c, const struct sim_operation *op);
@@ -445,6 +452,7 @@ void check_sbd_disks(struct sim_checker *c, const struct sim_world *world,
                      const struct sim_operation *op);
 
 /* instances.c */
+bool checker_returned_undisturbed(const struct sim_checker *c, uint32_t node);
 void check_primary_stays(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event);
 void check_instances_left(struct sim_checker *c, const struct sim_world *world,

@@ -176,9 +176,15 @@ void check_lost_result(struct sim_checker *c, const struct sim_operation *op)
     }
 }
 
+sim_nsec checker_wait_memory(const struct sim_checker *c)
+{
+    return MAX(c->reboot_timeout, GRACE_MS * MS + 1);
+}
+
 static void check_waited(struct sim_checker *c, uint32_t node, sim_nsec waited, cau_msec timeout,
                          const char *option, enum sim_exemption exemption)
 {
+    c->look_backs += waited / MS + 2 < timeout || timeout > checker_wait_memory(c) / MS;
     /* Waits add up across windows, and end after so many of them [SPEC 2.14]. */
     if (c->run.lockings <= IDLE_WINDOWS &&
         violates_unless(c, RULE_S47, (waited + c->run.awake_before) / MS + 2 < timeout,

@@ -23,7 +23,7 @@ struct request {
     uint64_t budget;
     struct sim_parts parts;
     struct strv merged; /* the directories of --merge */
-    bool faults_given;
+    bool faults_given, plain;
 };
 
 static int add_merged(void *into, const struct cau_flag *flag, const char *dir)
@@ -100,6 +100,10 @@ static const struct cau_flag flag_list[] = {
      "scenario for `caucus simulate`. With --vary: index.html and comparison.json",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     {.what = "Large searches"},
+    {"--plain", NULL,
+     "simulate every run to its end, and do not reuse what is known from other runs; slower, with "
+     "the same results",
+     CAU_FLAG_TRUTH, CAU_FLAG_AT(request, plain)},
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
     {"--merge", "DIR...",
      "combine the parts that --shard wrote to these directories, and print the results; all other "
@@ -262,6 +266,9 @@ static int schedule(const struct request *request, const struct verify_search *s
     strv_addf(&arguments, "--budget=%" PRIu64, request->budget);
     strv_add(&arguments, "--fault-kinds");
     strv_add(&arguments, kinds.data);
+    if (request->plain) {
+        strv_add(&arguments, "--plain");
+    }
     if (request->faults_given) {
         strv_addf(&arguments, "--faults=%" PRIu32, request->faults);
     }
@@ -341,8 +348,10 @@ static int verify(struct request *request, const struct scenario *scenario)
 {
     const struct question *question = &request->question;
     int code = required_parse(&request->required, question, REQUIRED_WORST_CASES);
-    const struct verify_space_options options = {
-        .seed = question->seed, .kinds = request->kinds != 0 ? request->kinds : VERIFY_ALL_KINDS};
+    const struct verify_space_options options = {.seed = question->seed,
+                                                 .kinds = request->kinds != 0 ? request->kinds
+                                                                              : VERIFY_ALL_KINDS,
+                                                 .plain = request->plain};
     uint32_t required_faults = request->faults_given ? request->faults : 1;
     bool varies = request->vary.axis_count > 0;
     const struct verify_search search = {.faults = varies ? required_faults : request->faults,

@@ -1,4 +1,5 @@
-/* See search.h. For the pool, a cell is the number of faults and a run is the placement's number.
+/* See search.h. For the pool, a cell is the number of faults and a run is the placement's number,
+ * or of a single fault its place in verify_space_order.
  */
 #include "sim/study/verify/search.h"
 
@@ -25,7 +26,9 @@ static uint32_t shards_of(const struct verify_search *search)
 static bool next(void *ctx, struct sim_task *ret)
 {
     struct level *level = ctx;
-    uint64_t first = level->next_task * TASK;
+    /* A worker reuses only what it has simulated itself. */
+    uint64_t size = level->faults == 1 && level->search->shards <= 1 ? 4 * TASK : TASK;
+    uint64_t first = level->next_task * size;
     if (first >= level->count) {
         return false;
     }
@@ -33,7 +36,7 @@ static bool next(void *ctx, struct sim_task *ret)
     *ret = (struct sim_task){
         .first = first,
         .cell = level->faults,
-        .count = (uint32_t)(level->count - first < TASK ? level->count - first : TASK)};
+        .count = (uint32_t)(level->count - first < size ? level->count - first : size)};
     return true;
 }
 
@@ -74,10 +77,15 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
     free(own.down);
 }
 
+static struct verify_id id_of(const struct verify_search *search, uint32_t cell, uint64_t run)
+{
+    return (struct verify_id){cell == 1 ? verify_space_order(search->space, run) : run, cell};
+}
+
 static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
 {
     const struct level *level = ctx;
-    evaluate(level->search, (struct verify_id){run, cell}, row);
+    evaluate(level->search, id_of(level->search, cell, run), row);
     return true;
 }
 
@@ -86,7 +94,7 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
     struct level *level = ctx;
     const struct verify_search *search = level->search;
     (void)reterr_why;
-    verify_findings_add(level->findings, search->space, (struct verify_id){run, cell}, row,
+    verify_findings_add(level->findings, search->space, id_of(search, cell, run), row,
                         search->requirement_count);
     if (search->report != NULL) {
         search->report(search->ctx, row, ++level->done, level->total);

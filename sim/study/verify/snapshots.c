@@ -23,6 +23,7 @@ static void drop(struct verify_snapshot *snapshot)
 void verify_snapshots_clear(struct verify_snapshots *snapshots)
 {
     drop_trunk(snapshots);
+    verify_reuse_clear(&snapshots->reuse);
     for (uint32_t i = 0; i < VERIFY_SUCCESSORS; i++) {
         drop(&snapshots->by_successor[i]);
     }
@@ -58,29 +59,52 @@ static bool continues_trunk(const struct verify_snapshots *snapshots,
            shorter->when.at == fault->when.at && shorter->lasts < fault->lasts;
 }
 
-void verify_snapshots_branch(struct verify_snapshots *snapshots, const struct verify_base *base,
-                             uint64_t seed, const struct verify_placement *placement,
-                             struct verify_trial *ret)
+struct verify_trial *verify_snapshots_branch(struct verify_snapshots *snapshots,
+                                             const struct verify_base *base, uint64_t seed,
+                                             const struct verify_placement *placement,
+                                             struct verify_trial *spare)
 {
     const struct verify_fault *fault = &placement->faults[placement->count - 1];
     struct verify_snapshot *snapshot = &snapshots->by_successor[verify_successor_of(fault)];
+    struct verify_trial *trunk = &snapshots->trunk;
     if (continues_trunk(snapshots, fault)) {
-        verify_variant_extend(&snapshot->variant, sim_play_world(snapshots->trunk.play), fault);
+        verify_variant_extend(&snapshot->variant, sim_play_world(trunk->play), fault, trunk->shift);
     } else {
         drop_trunk(snapshots);
         advance(snapshot, base, seed, placement);
-        snapshots->has_trunk = placement->count == 1 && fault->lasts != SIM_NEVER &&
-                               fault->kind != VERIFY_COORDINATOR_DEATH;
-        struct verify_trial *trial = snapshots->has_trunk ? &snapshots->trunk : ret;
-        verify_trial_copy(trial, &snapshot->trial);
-        verify_variant_inject(&snapshot->variant, sim_play_world(trial->play), fault);
-        verify_moments_restart(&trial->moments, fault->when.at);
+        verify_trial_copy(trunk, &snapshot->trial);
+        verify_variant_inject(&snapshot->variant, sim_play_world(trunk->play), fault);
+        verify_moments_restart(&trunk->moments, fault->when.at);
     }
-    if (snapshots->has_trunk) {
-        if (fault->lasts != SIM_NEVER) {
-            verify_trial_advance(&snapshots->trunk, fault->when.at + fault->lasts - 1);
-        }
-        snapshots->trunk_fault = *fault;
-        verify_trial_copy(ret, &snapshots->trunk);
+    /* The faults with a detail have a single duration. */
+    snapshots->has_trunk = placement->count == 1 && fault->lasts != SIM_NEVER &&
+                           fault->kind != VERIFY_COORDINATOR_DEATH && fault->detail == 0;
+    if (!snapshots->has_trunk) {
+        return trunk;
     }
+    if (snapshots->reuses) {
+        verify_reuse_advance(&snapshots->reuse, trunk, &snapshot->variant, fault);
+    } else {
+        verify_trial_advance(trunk, fault->when.at + fault->lasts - 1);
+    }
+    snapshots->trunk_fault = *fault;
+    verify_trial_copy(spare, trunk);
+    return spare;
+}
+
+bool verify_snapshots_run(struct verify_snapshots *snapshots, const struct verify_base *base,
+                          uint64_t seed, const struct verify_placement *placement,
+                          struct verify_moments *ret_moments, struct verify_measures *ret)
+{
+    const struct verify_fault *fault = &placement->faults[placement->count - 1];
+    bool extends = continues_trunk(snapshots, fault) && fault->lasts == SIM_NEVER, valid = true;
+    struct verify_trial spare,
+        *trial = verify_snapshots_branch(snapshots, base, seed, placement, &spare);
+    if (placement->count == 1 && snapshots->reuses) {
+        valid = verify_reuse_finish(&snapshots->reuse, trial, extends, ret);
+    } else {
+        verify_trial_finish(trial, ret);
+    }
+    *ret_moments = trial->moments;
+    return valid;
 }

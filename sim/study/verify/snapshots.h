@@ -4,8 +4,7 @@
 #ifndef VERIFY_SNAPSHOTS_H
 #define VERIFY_SNAPSHOTS_H
 
-#include "sim/study/verify/trial.h"
-#include "sim/study/verify/variant.h"
+#include "sim/study/verify/reuse.h"
 
 struct verify_snapshot {
     struct verify_variant variant;
@@ -20,15 +19,24 @@ struct verify_snapshots {
     struct verify_trial trunk; /* with `trunk_fault`, paused before that ends */
     struct verify_fault trunk_fault;
     bool has_trunk;
+    bool reuses; /* the caller's choice: single faults use `reuse` */
+    struct verify_reuse reuse;
 };
 
 /* Must be called before the earlier faults of the placements change. */
 void verify_snapshots_clear(struct verify_snapshots *snapshots);
 
-/* Begins the trial of a placement whose last fault has a moment. The trial must be finished before
- * the next call. */
-void verify_snapshots_branch(struct verify_snapshots *snapshots, const struct verify_base *base,
-                             uint64_t seed, const struct verify_placement *placement,
-                             struct verify_trial *ret);
+/* Begins the trial of a placement whose last fault has a moment: in `spare`, or in the trunk if no
+ * longer fault can continue that. The trial must be finished before the next call. */
+struct verify_trial *verify_snapshots_branch(struct verify_snapshots *snapshots,
+                                             const struct verify_base *base, uint64_t seed,
+                                             const struct verify_placement *placement,
+                                             struct verify_trial *spare);
+
+/* Runs such a placement, and counts its moments. Returns false, and nothing to free, if it has to
+ * be run from its start instead. */
+bool verify_snapshots_run(struct verify_snapshots *snapshots, const struct verify_base *base,
+                          uint64_t seed, const struct verify_placement *placement,
+                          struct verify_moments *ret_moments, struct verify_measures *ret);
 
 #endif

@@ -131,7 +131,8 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     const struct verify_placement none = {0};
     struct verify_measures planned;
     struct verify_trial trial;
-    *ret = (struct verify_space){.judge = {.seed = options->seed}};
+    *ret = (struct verify_space){.judge = {.seed = options->seed},
+                                 .snapshots.reuses = !options->plain};
     verify_base_init(&ret->base, scenario, options->timing);
     if (!verify_trial_begin(&trial, &ret->base.scenario, options->seed, reterr_why)) {
         verify_base_done(&ret->base);
@@ -224,6 +225,31 @@ void verify_space_split(const struct verify_space *space, uint64_t number, uint3
     split(space, &space->plain, number, ret_fault, ret_moment);
 }
 
+static bool has_same_target(const struct verify_fault *a, const struct verify_fault *b)
+{
+    return verify_kinds[a->kind].cause == verify_kinds[b->kind].cause && a->target == b->target;
+}
+
+uint64_t verify_space_order(const struct verify_space *space, uint64_t place)
+{
+    const struct verify_fault *faults = &space->catalog.faults[space->catalog.timeless];
+    uint64_t moments = space->plain.moments.count;
+    if (place < space->catalog.timeless) {
+        return place;
+    }
+    place -= space->catalog.timeless;
+    uint64_t first = place / moments, end = first + 1;
+    while (first > 0 && has_same_target(&faults[first - 1], &faults[first])) {
+        first--;
+    }
+    while (end < timed_count(space) && has_same_target(&faults[end], &faults[first])) {
+        end++;
+    }
+    place -= first * moments;
+    return space->catalog.timeless + place / (end - first) * timed_count(space) + first +
+           place % (end - first);
+}
+
 /* Is a coordinator dead at that time, and its successor still to come? */
 static bool awaits_successor(const struct verify_placement *placement, sim_nsec at)
 {
@@ -304,13 +330,9 @@ void verify_space_run(struct verify_space *space, const struct verify_placement 
                       struct verify_measures *ret, uint64_t *ret_size)
 {
     struct verify_moments moments = {0};
-    if (placement->count > 0 && !verify_kinds[last_of(placement)->kind].timeless) {
-        struct verify_trial trial;
-        verify_snapshots_branch(&space->snapshots, &space->base, space->judge.seed, placement,
-                                &trial);
-        verify_trial_finish(&trial, ret);
-        moments = trial.moments;
-    } else {
+    if (placement->count == 0 || verify_kinds[last_of(placement)->kind].timeless ||
+        !verify_snapshots_run(&space->snapshots, &space->base, space->judge.seed, placement,
+                              &moments, ret)) {
         run_whole(space, placement, false, &moments, ret);
     }
     *ret_size = size_of(space, placement, moments.count);

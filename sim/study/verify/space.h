@@ -24,6 +24,7 @@ struct verify_space_options {
     uint64_t singles_max; /* fewer moments are used to keep within it; 0: no limit */
     uint32_t complete;    /* bits of the enum sim_timing_kind to which that limit does not apply */
     struct sim_timing timing;
+    bool plain; /* simulate every run to its end; see reuse.h */
 };
 
 /* A run with some faults, on which one more is placed. */
@@ -66,6 +67,10 @@ void verify_space_run(struct verify_space *space, const struct verify_placement 
 /* Runs any placement from its start. */
 void verify_space_replay(const struct verify_space *space, const struct verify_placement *placement,
                          struct verify_measures *ret);
+
+/* The number of the single fault that a search tries in this place: target by target, because
+ * runs with the same target meet the same states. */
+uint64_t verify_space_order(const struct verify_space *space, uint64_t place);
 
 /* Of a single fault: its place in the catalog, and its moment, or UINT32_MAX if it is timeless. */
 void verify_space_split(const struct verify_space *space, uint64_t number, uint32_t *ret_fault,

@@ -39,8 +39,9 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
         trial->guessed = true;
         trial->guessed_out = event->value > trial->guessed_out ? event->value : trial->guessed_out;
     } else if (event->kind == SIM_COORDINATOR_ENDED || event->kind == SIM_COORDINATOR_DIED) {
-        trial->halt = true;
+        trial->halt = trial->coordinator_left = true;
     }
+    trial->halt |= trial->turn_ended && !trial->over;
     if (!trial->over) {
         const struct sim_watch *checker = sim_checker_watch(trial->checker);
         checker->event(checker->ctx, world, event);
@@ -64,6 +65,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     if (!trial->over) {
         const struct sim_watch *checker = sim_checker_watch(trial->checker);
         checker->record(checker->ctx, coordinator, record);
+        trial->turn_ended |= record->type == CAU_REC_NODE_RESULT;
         if (sim_record_is_patched(record)) {
             trial->patched[record->node] = true;
         }
@@ -100,6 +102,8 @@ void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from
 {
     *ret = *from;
     ret->watch.ctx = ret;
+    ret->halt = ret->coordinator_left;
+    ret->turn_ended &= !from->halt;
     ret->watch.halt = &ret->halt;
     ret->patched = xmemdup(from->patched, from->scenario->node_count, sizeof(bool));
     ret->checker = sim_checker_copy(from->checker);
@@ -119,10 +123,10 @@ void verify_trial_drop(struct verify_trial *trial)
     free(trial->patched);
 }
 
-/* When the last fault that ends at all has ended, or `now` if that is later. */
-static sim_nsec end_of_faults(const struct scenario *scenario, sim_nsec now)
+sim_nsec verify_trial_end_of_faults(const struct verify_trial *trial)
 {
-    sim_nsec last = now;
+    const struct scenario *scenario = trial->scenario;
+    sim_nsec now = sim_world_now(sim_play_world(trial->play)), last = now;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
         sim_nsec lasts = fault->lasts.a != SIM_NEVER ? fault->lasts.a : fault->repair.a;
@@ -159,11 +163,25 @@ static bool is_killed_by_fault(const struct scenario *scenario, uint32_t coordin
     return scenario->coordinators[coordinator].node == CAU_NO_NODE;
 }
 
-void verify_trial_advance(struct verify_trial *trial, sim_nsec until)
+bool verify_trial_next_turn(struct verify_trial *trial, sim_nsec until)
 {
+    until = until != SIM_NEVER ? until - trial->shift : SIM_NEVER;
     while (!trial->over && sim_world_now(sim_play_world(trial->play)) < until) {
         trial->over = sim_play_on_until(trial->play, until);
-        trial->halt &= trial->over;
+        bool at_turn_end = trial->halt && trial->turn_ended && !trial->over;
+        trial->turn_ended &= !trial->halt;
+        trial->coordinator_left &= trial->over;
+        trial->halt = trial->coordinator_left;
+        if (at_turn_end) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void verify_trial_advance(struct verify_trial *trial, sim_nsec until)
+{
+    while (verify_trial_next_turn(trial, until)) {
     }
 }
 
@@ -176,8 +194,9 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
     sim_nsec end = sim_world_now(sim_play_world(trial->play));
     verify_moments_end(&trial->moments, end);
     if (ended) {
-        sim_play_until(trial->play, end_of_faults(scenario, end) + SETTLE);
+        sim_play_until(trial->play, verify_trial_end_of_faults(trial) + SETTLE);
     }
+    end += trial->shift;
 
     *ret = (struct verify_measures){
         .no_quorum = trial->no_quorum_since == SIM_NEVER ? trial->no_quorum : SIM_NEVER,
@@ -194,6 +213,7 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
         sim_play_end(trial->play, &outcome);
         trial->play = NULL;
         sim_checker_end(trial->checker, &outcome);
+        trial->look_backs = sim_checker_look_backs(trial->checker);
         if (sim_checker_violations(trial->checker) > 0) {
             snprintf(ret->violation, sizeof ret->violation, "%s",
                      sim_checker_first(trial->checker));

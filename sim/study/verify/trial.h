@@ -38,8 +38,14 @@ struct verify_trial {
     bool *patched; /* by node */
     sim_nsec no_quorum, no_quorum_since;
     uint32_t guessed_out;
+    sim_nsec shift;      /* the run's time minus the world's; see reuse.h */
+    uint32_t look_backs; /* of the checker, once the trial is finished */
+    uint32_t look_backs_at_jump;
+    bool jumped; /* it continues from another trial's snapshot */
     bool guessed, over;
-    bool halt; /* when a coordinator ends, so that transfers stay under way */
+    bool coordinator_left; /* it has just ended or died */
+    bool turn_ended;       /* a node has got its result, and no event has followed yet */
+    bool halt;             /* after either of these; at the end, so that transfers stay under way */
 };
 
 /* Returns false with a sentence (malloc'd) if the scenario's options do not fit it. */
@@ -51,6 +57,12 @@ void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from
 
 /* Runs it up to and including `until`, or until the run is over. */
 void verify_trial_advance(struct verify_trial *trial, sim_nsec until);
+
+/* The same, but it also stops just after a node's result, and then returns true. */
+bool verify_trial_next_turn(struct verify_trial *trial, sim_nsec until);
+
+/* By the world's time, when the last fault that ends at all has ended, or now if that is later. */
+sim_nsec verify_trial_end_of_faults(const struct verify_trial *trial);
 
 /* Runs it to its end, and frees all but its moments. */
 void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret);

@@ -312,11 +312,13 @@ void verify_variant_inject(struct verify_variant *variant, struct sim_world *wor
 }
 
 void verify_variant_extend(struct verify_variant *variant, struct sim_world *world,
-                           const struct verify_fault *fault)
+                           const struct verify_fault *fault, sim_nsec shift)
 {
-    uint32_t end = fill_spares(variant, fault);
+    struct verify_fault shifted = *fault;
+    shifted.when.at -= shift;
+    uint32_t end = fill_spares(variant, &shifted);
     for (uint32_t i = variant->first_spare; i < end; i++) {
         sim_world_extend_fault(
-            world, i, fault->lasts == SIM_NEVER ? SIM_NEVER : fault->when.at + fault->lasts);
+            world, i, fault->lasts == SIM_NEVER ? SIM_NEVER : shifted.when.at + fault->lasts);
     }
 }

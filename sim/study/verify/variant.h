@@ -55,8 +55,9 @@ void verify_variant_done(struct verify_variant *variant);
 void verify_variant_inject(struct verify_variant *variant, struct sim_world *world,
                            const struct verify_fault *fault);
 
-/* Gives the injected fault, which has not ended yet, the longer duration of `fault`. */
+/* Gives the injected fault, which has not ended yet, the end of `fault`. The world's time is
+ * `shift` behind that of the fault. */
 void verify_variant_extend(struct verify_variant *variant, struct sim_world *world,
-                           const struct verify_fault *fault);
+                           const struct verify_fault *fault, sim_nsec shift);
 
 #endif

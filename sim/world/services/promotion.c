@@ -138,10 +138,11 @@ uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node)
     for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
         const struct role *r = &roles(w)[i];
         const struct scenario_role *s = &w->scenario->roles[i];
-        uint32_t rank = cau_replica_rank(r->scored || s->score < 0 ? s->score : -1);
 
-        if (s->promotable && r->counted != 0 && !is_primary(r) && rank > best) {
-            best = rank;
+        if (s->promotable && r->counted != 0 && !is_primary(r)) {
+            uint32_t rank = cau_replica_rank(r->scored || s->score < 0 ? s->score : -1);
+
+            best = rank > best ? rank : best;
         }
     }
     return best;

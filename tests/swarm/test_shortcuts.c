@@ -1,0 +1,189 @@
+/* Compares the short fault search with the plain one on generated clusters, run by run, in every
+ * timing. Verdicts and worst values are computed from these measures alone.
+ *
+ *     swarm.shortcuts [FIRST CLUSTERS RUNS]
+ *
+ * Each timing gets at most RUNS consecutive single faults of the search, or all if RUNS is 0. The
+ * plain runs also test the digests: after equal ones, the checker must judge and excuse each rule
+ * equally often. */
+#include "core/util/owned.h"
+#include "sim/study/verify/timings.h"
+#include "sim/world/digest.h"
+#include "tests/swarm/cluster.h"
+
+#include <inttypes.h>
+#include <search.h>
+
+struct tally {
+    uint64_t runs, reused, jumps, met_again, differ;
+    uint32_t clusters_with_reuse;
+};
+
+/* A state after a turn, and what the checker has counted: up to it, and finally after it. */
+struct visit {
+    struct sim_digest digest;
+    struct sim_checker_counts counts;
+    uint32_t look_backs;
+    struct visit *earlier;
+};
+
+static int compare_visits(const void *a, const void *b)
+{
+    return memcmp(a, b, sizeof(struct sim_digest));
+}
+
+static void subtract_from(struct sim_checker_counts *counts, const struct sim_checker_counts *total)
+{
+    for (uint32_t i = 0; i < SIM_RULES; i++) {
+        counts->judged[i] = total->judged[i] - counts->judged[i];
+        counts->excused[i] = total->excused[i] - counts->excused[i];
+    }
+    for (uint32_t i = 0; i < SIM_EXEMPTIONS; i++) {
+        counts->used[i] = total->used[i] - counts->used[i];
+    }
+}
+
+static bool have_equal_counts(const struct sim_checker_counts *a,
+                              const struct sim_checker_counts *b)
+{
+    static const char *const rules[] = {
+#define RULE(number, summary) #number,
+#include "sim/checker/rules.def"
+#undef RULE
+    };
+    for (uint32_t i = 0; i < SIM_RULES; i++) {
+        if (a->judged[i] != b->judged[i] || a->excused[i] != b->excused[i]) {
+            printf("%s is judged %" PRIu64 " and excused %" PRIu64 " times, but earlier %" PRIu64
+                   " and %" PRIu64 "\n",
+                   rules[i], a->judged[i], a->excused[i], b->judged[i], b->excused[i]);
+        }
+    }
+    return memcmp(a, b, sizeof *a) == 0;
+}
+
+/* Runs the trial to the end of its run. Returns whether it agrees with the tree of earlier visits.
+ */
+static bool judges_alike(struct verify_trial *trial, void **visits, struct tally *tally)
+{
+    struct visit *latest = NULL, here;
+    bool alike = true;
+    while (verify_trial_next_turn(trial, SIM_NEVER)) {
+        if (verify_trial_end_of_faults(trial) == sim_world_now(sim_play_world(trial->play)) &&
+            verify_trial_digest(trial, &here.digest)) {
+            here.counts = *sim_checker_counts(trial->checker);
+            here.look_backs = sim_checker_look_backs(trial->checker);
+            here.earlier = latest;
+            latest = xmemdup(&here, 1, sizeof here);
+        }
+    }
+    while (latest != NULL) {
+        struct visit *visit = latest, **known = tfind(visit, visits, compare_visits);
+        bool reusable = visit->look_backs == sim_checker_look_backs(trial->checker);
+        latest = visit->earlier;
+        subtract_from(&visit->counts, sim_checker_counts(trial->checker));
+        if (known != NULL) {
+            tally->met_again++;
+            alike &= have_equal_counts(&visit->counts, &(*known)->counts);
+        }
+        if (known != NULL || !reusable) {
+            free(visit);
+        } else {
+            tsearch(visit, visits, compare_visits);
+        }
+    }
+    return alike;
+}
+
+static bool are_equal(const struct verify_measures *a, const struct verify_measures *b,
+                      uint32_t services)
+{
+    return a->no_quorum == b->no_quorum && a->end == b->end && a->length == b->length &&
+           a->out == b->out && a->out_node == b->out_node && a->unpatched == b->unpatched &&
+           a->status == b->status && a->why == b->why && a->orphaned == b->orphaned &&
+           a->took_node_out == b->took_node_out && a->guessed == b->guessed &&
+           a->guessed_out == b->guessed_out && strcmp(a->violation, b->violation) == 0 &&
+           (services == 0 || memcmp(a->down, b->down, services * sizeof *a->down) == 0);
+}
+
+static void compare_pass(struct verify_space *space, uint64_t cluster, uint32_t runs,
+                         struct tally *tally)
+{
+    struct verify_snapshots snapshots = {0};
+    void *visits = NULL;
+    uint64_t first = space->catalog.timeless, end = space->plain.size;
+    if (runs > 0 && end - first > runs) {
+        first += cluster * UINT64_C(2654435761) % (end - first - runs);
+        end = first + runs;
+    }
+    for (uint64_t place = first; place < end; place++) {
+        uint64_t number = verify_space_order(space, place);
+        struct verify_placement placement;
+        struct verify_measures fast, plain;
+        struct verify_trial spare;
+        uint64_t extensions;
+        if (!verify_space_find(space, (struct verify_id){number, 1}, &placement)) {
+            continue;
+        }
+        verify_space_run(space, &placement, &fast, &extensions);
+        struct verify_trial *trial = verify_snapshots_branch(&snapshots, &space->base,
+                                                             space->judge.seed, &placement, &spare);
+        bool alike = judges_alike(trial, &visits, tally);
+        verify_trial_finish(trial, &plain);
+        uint32_t timeless = space->catalog.timeless;
+        bool equal =
+            are_equal(&fast, &plain, space->base.scenario.service_count) &&
+            extensions == (uint64_t)trial->moments.count * (space->catalog.count - timeless);
+        if ((!equal || !alike)) {
+            tally->differ++;
+            printf("cluster %" PRIu64 ", %s timing, fault %" PRIu64 " (%s): %s\n", cluster,
+                   sim_timing_names[space->base.timing.kind], number,
+                   verify_kinds[placement.faults[0].kind].word,
+                   equal ? "the checker judges differently" : "the measures differ");
+        }
+        tally->runs++;
+        free(fast.down);
+        free(plain.down);
+    }
+    tally->reused += space->snapshots.reuse.ended_early;
+    tally->jumps += space->snapshots.reuse.jumps;
+    verify_snapshots_clear(&space->snapshots);
+    verify_snapshots_clear(&snapshots);
+    tdestroy(visits, free);
+}
+
+static void compare_cluster(uint64_t cluster, uint32_t runs, struct tally *tally)
+{
+    struct scenario *scenario = swarm_cluster(cluster);
+    const struct verify_space_options options = {.seed = cluster, .kinds = VERIFY_ALL_KINDS};
+    CAU_OWNED char *why = NULL;
+    struct verify_timings timings;
+    uint64_t reused = tally->reused;
+    if (!verify_timings_init(&timings, scenario, &options, &(struct verify_search){0}, &why)) {
+        fprintf(stderr, "cluster %" PRIu64 ": %s\n", cluster, why);
+        exit(1);
+    }
+    for (uint32_t i = 0; i < timings.count; i++) {
+        compare_pass(&timings.passes[i].space, cluster, runs, tally);
+    }
+    tally->clusters_with_reuse += tally->reused > reused;
+    verify_timings_done(&timings);
+    scenario_free(scenario);
+}
+
+int main(int argc, char **argv)
+{
+    uint64_t first = argc == 4 ? strtoull(argv[1], NULL, 10) : 30;
+    uint64_t count = argc == 4 ? strtoull(argv[2], NULL, 10) : 15;
+    uint32_t runs = argc == 4 ? (uint32_t)strtoul(argv[3], NULL, 10) : 800;
+    struct tally tally = {0};
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    for (uint64_t cluster = first; cluster < first + count; cluster++) {
+        compare_cluster(cluster, runs, &tally);
+    }
+    printf("%" PRIu64 " runs of %" PRIu64 " clusters: %" PRIu64 " differ. %" PRIu64
+           " runs of %" PRIu32 " clusters ended early, %" PRIu64 " jumped; %" PRIu64
+           " states were met again\n",
+           tally.runs, count, tally.differ, tally.reused, tally.clusters_with_reuse, tally.jumps,
+           tally.met_again);
+    return tally.differ > 0 || tally.reused == 0 || tally.jumps == 0;
+}
