@@ -132,4 +132,13 @@ for probed in false true; do
 done
 has probed-false 'At risk db: lag is not measured'
 want "no warning with a probe" [ "$(grep -c 'At risk' probed-true)" = 0 ]
+
+echo "a long wait does not multiply the search, unless a requirement needs it"
+jq '.roles[1].score = -1000000 | .roles[] += {monitor: "1m", timeout: "20m"}' replica.json >behind.json
+ends 0 plan replica.json --runs 10 --format json
+healthy=$(jq .FaultsTried out)
+ends 1 plan behind.json --runs 10 --format json
+want "fewer runs than without the wait, $healthy" jq -e ".FaultsTried < $healthy and .Faults > $healthy" out
+ends 1 plan behind.json --runs 10 --require 'out<=2'
+has out 'out<=2: PASS'
 finish "$checks checks"

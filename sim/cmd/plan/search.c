@@ -2,6 +2,7 @@
  * The timings that decide the requirements come first. The bound is a number of runs, so that the
  * answer does not depend on the machine. */
 #include "sim/cmd/plan/plan.h"
+#include "sim/study/countdown.h"
 #include "sim/study/forecast_services.h"
 
 #include <inttypes.h>
@@ -34,6 +35,19 @@ static uint64_t count_runs(const struct verify_timings *timings, uint32_t kinds,
     return runs;
 }
 
+/* A long wait adds moments, and makes every run longer. This is the number of runs that cost at
+ * most twice as much as the search without the waits. The coordinator's requests
+ * between two idle moments cost about a quarter of what happens between two others. */
+static uint64_t limit_for_waits(const struct verify_timings *timings, uint64_t runs)
+{
+    uint64_t idle = 0;
+    for (uint32_t i = 0; i < timings->count; i++) {
+        idle += verify_space_idle_size(&timings->passes[i].space);
+    }
+    double busy = (double)MAX(runs - idle, 1);
+    return (uint64_t)(2 * busy * busy / (busy + (double)idle / 4));
+}
+
 /* The kinds of timing to search completely: those of as many requirements as the budget allows.
  * Quorum needs the fewest runs, so it comes first. */
 static uint32_t choose_complete(const struct plan *plan)
@@ -64,12 +78,8 @@ static bool is_decided(const struct plan *plan, const struct sim_requirement *re
 
 static void show_progress(void *ctx, const struct verify_row *row, uint64_t done, uint64_t total)
 {
-    struct plan *plan = ctx;
     (void)row;
-    if (done % (total / 100 + 1) == 0) {
-        CAU_OWNED char *text = xasprintf("trying faults: %" PRIu64 " of %" PRIu64, done, total);
-        sim_progress_say(&plan->progress, text);
-    }
+    sim_countdown_update(ctx, done, total);
 }
 
 /* Of the services without a worst downtime, the one that matters most; or CAU_NO_NODE. */
@@ -115,7 +125,7 @@ static int run_and_measure(struct plan *plan, char **reterr_why)
     return rc;
 }
 
-static bool run_search(struct plan *plan, char **reterr_why)
+static bool run_search(struct plan *plan, struct sim_countdown *countdown, char **reterr_why)
 {
     const struct scenario *scenario = plan->question.scenario;
     struct verify_timings *timings = &plan->worst.timings;
@@ -125,19 +135,21 @@ static bool run_search(struct plan *plan, char **reterr_why)
                                          .requirements = plan->required.worst,
                                          .requirement_count = plan->required.worst_count,
                                          .required_faults = 1,
-                                         .ctx = plan,
-                                         .report = show_progress};
+                                         .ctx = countdown,
+                                         .report = plan->progress.fd >= 0 ? show_progress : NULL};
     if (!verify_timings_init(timings, scenario, &space, &search, reterr_why)) {
         return false;
     }
     uint64_t allowed = BUDGET / cost_of(scenario);
     plan->fault_count = count_runs(timings, ALL_TIMINGS, UINT64_MAX);
-    if (plan->fault_count > allowed && !plan->full_search) {
+    /* Timings that decide no requirement prove nothing, so they get only half of the budget. */
+    uint64_t others = MIN(plan->fault_count > allowed ? allowed / 2 : UINT64_MAX,
+                          limit_for_waits(timings, plan->fault_count));
+    if (plan->fault_count > others && !plan->full_search) {
         space.complete = choose_complete(plan);
-        /* The other timings prove nothing, so they get only half of the budget. */
         space.singles_max = allowed + 1;
         while (space.singles_max > 1 &&
-               count_runs(timings, ~space.complete, space.singles_max) > allowed / 2) {
+               count_runs(timings, ~space.complete, space.singles_max) > others) {
             space.singles_max = space.singles_max * 7 / 8;
         }
         verify_timings_done(timings);
@@ -174,8 +186,11 @@ int plan_search(struct plan *plan)
         plan->full_search || plan->question.scenario->node_count <= FORECAST_WORST_NODES_MAX;
     if (wanted && feasible) {
         char *why = NULL;
+        struct sim_countdown countdown;
         sim_progress_say(&plan->progress, "trying faults");
-        bool ok = run_search(plan, &why);
+        sim_countdown_init(&countdown, PLAN_COMMAND, "faults tried");
+        bool ok = run_search(plan, &countdown, &why);
+        plan->worst.timings.search.report = NULL;
         sim_progress_say(&plan->progress, NULL);
         if (!ok) {
             return cau_say_why(PLAN_COMMAND, why, CAU_EXIT_INTERNAL);

@@ -7,6 +7,8 @@
 
 #define MSEC INT64_C(1000000)
 
+#define REPEATS_MAX 12u /* events; any more are those of a wait */
+
 void verify_moments_keep(struct verify_moments *moments, uint32_t node_count)
 {
     moments->nodes = xcalloc(node_count, sizeof *moments->nodes);
@@ -23,14 +25,14 @@ void verify_moments_done(struct verify_moments *moments)
 }
 
 /* A moment that is like the last one. */
-static void append(struct verify_moments *moments, sim_nsec at)
+static void append(struct verify_moments *moments, sim_nsec at, bool idle)
 {
     if (moments->nodes != NULL) {
         moments->list = array_grow(moments->list, moments->count, sizeof *moments->list);
         struct verify_moment *moment = &moments->list[moments->count];
         *moment = moments->count > 0 ? moment[-1] : (struct verify_moment){0};
         moment->when.at = at;
-        moment->rank = VERIFY_FINE_MOMENT;
+        moment->rank = idle ? VERIFY_IDLE_MOMENT : VERIFY_FINE_MOMENT;
     }
     moments->count++;
     moments->last = at;
@@ -43,10 +45,10 @@ static void mark(struct verify_moments *moments, sim_nsec at, enum verify_rank r
         return;
     }
     if (moments->count > 0 && moments->lead > 0 && at - moments->last > 2 * moments->lead) {
-        append(moments, at - moments->lead);
+        append(moments, at - moments->lead, rank == VERIFY_IDLE_MOMENT);
     }
     if (at > moments->last) {
-        append(moments, at);
+        append(moments, at, rank == VERIFY_IDLE_MOMENT);
     }
     if (moments->nodes != NULL) {
         struct verify_moment *moment = &moments->list[moments->count - 1];
@@ -75,7 +77,10 @@ static sim_nsec just_after(sim_nsec at)
 
 void verify_moments_event(struct verify_moments *moments, const struct sim_event *event)
 {
-    enum verify_rank rank = VERIFY_FINE_MOMENT;
+    bool is_write = event->kind == SIM_ACCEPTED || event->kind == SIM_LOCK_CHANGED;
+    moments->repeats = is_write ? moments->repeats + 1 : 0;
+    enum verify_rank rank =
+        moments->repeats > REPEATS_MAX ? VERIFY_IDLE_MOMENT : VERIFY_FINE_MOMENT;
     switch (event->kind) {
     case SIM_SERVICE_CHANGED:
     case SIM_PLACEMENT_GUESSED:
@@ -154,7 +159,7 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
     if (changed) {
         note_state(moments, now, record->node, state);
     }
-    moments->minor = 0;
+    moments->minor = moments->repeats = 0;
     mark(moments, just_after(now), VERIFY_COARSE_MOMENT);
     if (moments->nodes == NULL || moments->count == 0) {
         return;

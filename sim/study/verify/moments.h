@@ -17,6 +17,7 @@ enum verify_rank {
     VERIFY_KEY_MOMENT,    /* a node is drained, or off for its restart */
     VERIFY_COARSE_MOMENT, /* a node's state or the membership changes */
     VERIFY_FINE_MOMENT,
+    VERIFY_IDLE_MOMENT, /* in a long wait, the coordinator renews its lock or asks again */
 };
 
 struct verify_moment {
@@ -47,7 +48,8 @@ struct verify_moments {
     sim_nsec from, last;
     sim_nsec lead; /* of that second moment */
     uint32_t count, minor;
-    uint32_t absent; /* kept up to date by the caller */
+    uint32_t repeats; /* writes of the coordinator since anything else happened */
+    uint32_t absent;  /* kept up to date by the caller */
     bool locked;
     struct verify_when *nodes; /* the state of each */
     uint32_t node_count;

@@ -83,9 +83,9 @@ static void course_init(const struct verify_space *space, const struct verify_pl
 /* Keeps the finest rank of moments that fits, and if none does, key moments at equal distances. */
 static void thin_out(struct verify_moments *moments, uint64_t most)
 {
-    uint32_t up_to[VERIFY_FINE_MOMENT + 1] = {0}, rank = VERIFY_FINE_MOMENT, seen = 0, kept = 0;
+    uint32_t up_to[VERIFY_IDLE_MOMENT + 1] = {0}, rank = VERIFY_IDLE_MOMENT, seen = 0, kept = 0;
     for (uint32_t i = 0; i < moments->count; i++) {
-        for (uint32_t r = moments->list[i].rank; r <= VERIFY_FINE_MOMENT; r++) {
+        for (uint32_t r = moments->list[i].rank; r <= VERIFY_IDLE_MOMENT; r++) {
             up_to[r]++;
         }
     }
@@ -223,6 +223,15 @@ void verify_space_split(const struct verify_space *space, uint64_t number, uint3
                         uint32_t *ret_moment)
 {
     split(space, &space->plain, number, ret_fault, ret_moment);
+}
+
+uint64_t verify_space_idle_size(const struct verify_space *space)
+{
+    uint64_t moments = 0;
+    for (uint32_t i = 0; i < space->plain.moments.count; i++) {
+        moments += space->plain.moments.list[i].rank == VERIFY_IDLE_MOMENT;
+    }
+    return moments * timed_count(space);
 }
 
 static bool has_same_target(const struct verify_fault *a, const struct verify_fault *b)

@@ -68,6 +68,9 @@ void verify_space_run(struct verify_space *space, const struct verify_placement 
 void verify_space_replay(const struct verify_space *space, const struct verify_placement *placement,
                          struct verify_measures *ret);
 
+/* How many single faults fall into long waits. */
+uint64_t verify_space_idle_size(const struct verify_space *space);
+
 /* The number of the single fault that a search tries in this place: target by target, because
  * runs with the same target meet the same states. */
 uint64_t verify_space_order(const struct verify_space *space, uint64_t place);
