@@ -197,7 +197,7 @@ int question_load(struct question *question)
         (code = add_faults(&question->scenario, &question->faults)) != 0) {
         return code;
     }
-    sim_over_apply_durations(&question->over, question->scenario, command);
+    sim_over_apply(&question->over, question->scenario, command);
     CAU_OWNED char *too_large = sim_too_large(question->scenario);
     if (too_large != NULL) {
         return cau_fail(command, CAU_EXIT_INPUT, "%s: %s", question->subject, too_large);

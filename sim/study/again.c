@@ -34,6 +34,9 @@ void sim_again_append_flags(struct cau_text *text, const struct sim_over *over)
     say_flag(text, "--profile", over->profile);
     say_flag(text, "--assume", over->assume);
     say_flag(text, "--durations", durations);
+    if (over->coordinator_outside) {
+        cau_text_say(text, " --coordinator-outside");
+    }
     for (size_t i = 0; i < over->count; i++) {
         append_setting(text, over->settings[i]);
     }

@@ -201,8 +201,11 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         break;
     case SIM_MISSING_SUCCESSOR:
         what = xstrdup("what the scenario's other coordinators do when the first dies with its "
-                       "node, which the search leaves out. Require a probability instead, or "
-                       "remove them");
+                       "node, which the search leaves out. It can judge a coordinator outside the "
+                       "cluster, with every kind of successor");
+        command = subject.command_line != NULL
+                      ? xasprintf("%s --coordinator-outside", subject.command_line)
+                      : NULL;
         break;
     case SIM_MISSING_RATES:
     case SIM_MISSING_DURATIONS:

@@ -35,8 +35,21 @@ int sim_over_durations(void *into, const struct cau_flag *flag, const char *text
     return 0;
 }
 
-void sim_over_apply_durations(const struct sim_over *over, struct scenario *scenario,
-                              const char *command)
+/* Those that resume from its journal share its host. */
+static void move_coordinator_outside(struct scenario *scenario)
+{
+    uint32_t node = scenario->coordinators[0].node;
+    for (uint32_t i = 0; node != CAU_NO_NODE && i < scenario->coordinator_count; i++) {
+        struct scenario_coordinator *one = &scenario->coordinators[i];
+        if (i == 0 || (one->resumes && one->node == node &&
+                       scenario->coordinators[one->predecessor].node == CAU_NO_NODE)) {
+            one->site = scenario->nodes[node].site;
+            one->node = CAU_NO_NODE;
+        }
+    }
+}
+
+void sim_over_apply(const struct sim_over *over, struct scenario *scenario, const char *command)
 {
     struct sim_durations unused = {0};
     for (enum sim_duration_kind kind = 0; kind < SIM_DURATION_KINDS; kind++) {
@@ -48,6 +61,9 @@ void sim_over_apply_durations(const struct sim_over *over, struct scenario *scen
                 text);
     }
     sim_durations_apply(scenario, &over->durations);
+    if (over->coordinator_outside) {
+        move_coordinator_outside(scenario);
+    }
 }
 
 int sim_over_option(void *into, const struct cau_option *option, const char *text)

@@ -13,7 +13,8 @@ struct sim_over {
     char *settings[SIM_OVER_MAX]; /* each "policy.NAME=VALUE"; malloc'd */
     size_t count;
     const char *assume;             /* the name of a set of example failure rates, or NULL */
-    struct sim_durations durations; /* see sim_over_apply_durations */
+    struct sim_durations durations; /* for these two see sim_over_apply */
+    bool coordinator_outside;
 };
 
 /* For a table of flags (cau_flag.take, cau_flags.option): what is read into begins with a struct
@@ -33,6 +34,9 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
          "your own figures for what a capture has not measured: install (all updates of a node), " \
          "restart, operation (a stop, start or promotion of a service), fencing",                  \
          CAU_FLAG_CALL, .take = sim_over_durations},                                               \
+        {"--coordinator-outside", NULL,                                                            \
+         "if the scenario's first coordinator runs on a node, move it to a host at the same site", \
+         CAU_FLAG_TRUTH, .offset = offsetof(struct sim_over, coordinator_outside)},                \
     {                                                                                              \
         "--set", "NAME=VALUE...",                                                                  \
             "the same as --NAME VALUE; start=2027-01-09 sets the day on which the run starts",     \
@@ -51,9 +55,9 @@ const char *sim_over_name(const struct sim_over *over);
 /* Reading a scenario with the result prints notes about replaced values, as `command`. */
 struct scenario_over sim_over_of(const struct sim_over *over, const char *command);
 
-/* For a scenario that has been read. Prints a note about each figure that has no effect. */
-void sim_over_apply_durations(const struct sim_over *over, struct scenario *scenario,
-                              const char *command);
+/* Applies --durations and --coordinator-outside to a scenario that has been read. Prints a note
+ * about each figure that has no effect. */
+void sim_over_apply(const struct sim_over *over, struct scenario *scenario, const char *command);
 void sim_over_done(struct sim_over *over);
 
 #endif

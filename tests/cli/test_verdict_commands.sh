@@ -68,7 +68,11 @@ search 1 own.json --require 'duration<=3h'
 is '.Requirements[0] | .Verdict == "FAIL" and (.Detail | test("never ends"))' true
 jq '.coordinators += [{name: "second", start: "1h", takeover: "now"}]' own.json >successor.json
 search 1 successor.json --require 'duration<=3h' --require 'out<=3'
-is '[.Requirements[] | .Verdict, .Command]' '["INCONCLUSIVE",null,"INCONCLUSIVE",null]'
+is '[.Requirements[].Verdict]' '["INCONCLUSIVE","INCONCLUSIVE"]'
+reaches PASS --coordinator-outside verify successor.json --faults 1 --fault-kinds no_return --require 'out<=3'
+# The run without faults ends here, but a crash of node3 leaves the rest to the second coordinator.
+jq '.policy.exclude = ["node3"] | .nodes = 5' successor.json >excluded.json
+reaches PASS --coordinator-outside verify excluded.json --faults 1 --fault-kinds crash --require quorum
 
 if command -v crm_simulate >/dev/null; then
     echo "a new capture"

@@ -46,7 +46,7 @@ static int load_cluster(struct plan *plan)
         return code;
     }
     question->seed = question->seed_given ? question->seed : question->scenario->seed;
-    sim_over_apply_durations(&question->over, question->scenario, PLAN_COMMAND);
+    sim_over_apply(&question->over, question->scenario, PLAN_COMMAND);
     char *why = sim_too_large(question->scenario);
     return why == NULL ? 0 : cau_say_why(PLAN_COMMAND, why, CAU_EXIT_INPUT);
 }

@@ -98,13 +98,15 @@ static bool has_successor(const struct scenario *scenario)
     return false;
 }
 
+/* The search ends a run whose coordinator dies with its node. A successor could repair the harm of
+ * that, or go on and cause more, so only a violation that does not depend on it is certain. */
 static bool needs_successor(const struct verify_timings *timings,
                             const struct verify_case *violation)
 {
-    bool orphaned = violation != NULL ? violation->result.orphaned &&
-                                            violation->measure->quantity != SIM_NO_QUORUM
-                                      : timings->search.space->judge.planned.orphaned;
-    return orphaned && has_successor(timings->scenario);
+    bool is_certain = violation != NULL && (!violation->result.orphaned ||
+                                            violation->measure->quantity == SIM_NO_QUORUM);
+    return !is_certain && timings->scenario->coordinators[0].node != CAU_NO_NODE &&
+           has_successor(timings->scenario);
 }
 
 static void describe_no_violation(struct cau_text *text, const struct verify_worst *worst,
