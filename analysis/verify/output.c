@@ -211,6 +211,11 @@ static void add_covered(struct output *out, const cJSON *covered)
         cau_text_printf(&text, ", and a sample of %s triples",
                         grouped(answer_number(triples, "Tried"), a));
     }
+    size_t timings = json_count(json_get(covered, "Timings"));
+    if (timings > 1 && json_get(covered, "Runs") != NULL) {
+        cau_text_printf(&text, ". The %zu timings together have %s runs with faults", timings,
+                        grouped(answer_number(covered, "Runs"), a));
+    }
     output_field(out, "Covered",
                  "all %s single faults: %zu kind%s at %s moments of the typical run, lasting %s. "
                  "Other faults and combinations may do worse.",

@@ -115,4 +115,13 @@ jq '.nodes = [{name: "n0", speed: 0.05}, {name: "n1"}] | .policy.may_stop = ["sl
 search 1 slow.json witness_lost --require 'down<=1s'
 has "nothing worse is left out" '([.Cases[].WithRun.DownSeconds] | max) > .Requirements[0].WorstSeconds - 1'
 has "nor from the headline" '.WorstCase | test("slow is down for .*a different fault can cost quorum")'
+
+# The short search finds what the plain one does, and counts the runs of all timings.
+jq -n '{caucus: 1, cluster: {name: "c"}, nodes: 4, node_defaults: {boot: {lognormal: {median: "2m", sigma: 0.2}}},
+    roles: [{name: "app", node: "node2"}], updates: [{id: "kernel", restart: true}]}' >four.json
+search 1 four.json crash --require 'down<=1s' --require 'duration<=9h' --plain
+mv out plain.json
+search 1 four.json crash --require 'down<=1s' --require 'duration<=9h'
+want "the same results" cmp out plain.json
+has "all timings count" '.Covered | .Runs == ([.Timings[].Singles] | add) and .Runs > .Singles.Tried'
 finish "verify's verdicts rest on evidence"

@@ -224,12 +224,17 @@ static void add_covered(cJSON *object, const struct verify_answer *answer)
         }
     }
     cJSON *timings = cJSON_AddArrayToObject(object, "Timings");
+    uint64_t runs = 0;
     for (uint32_t i = 0; i < answer->worst->timings.count; i++) {
         const struct verify_pass *pass = &answer->worst->timings.passes[i];
         cJSON *timing = add_element(timings);
         add_timing(timing, &pass->space);
         add_count(timing, "Singles", verify_findings_tried(pass->findings, 1));
+        for (uint32_t faults = 1; faults <= VERIFY_FAULTS_MAX; faults++) {
+            runs += verify_findings_tried(pass->findings, faults);
+        }
     }
+    add_count(object, "Runs", runs);
     CAU_OWNED char *basis = verify_basis_text(answer);
     add_text(object, "Text", basis);
     add_count(object, "Guessed", answer->findings->guessed);
