@@ -86,6 +86,8 @@ echo "a run that fails at its last node has finished, in every command"
 aborted=$(jq '(1 - .Rows[0].Finishes) * 500 | round' out)
 compare pair --runs 500 --require 'P(longer:4h)<50%'
 is "[.AbortedRuns, .Events.failed.Runs > $aborted, (.Requirements[0].Detail | test(\"^$aborted of\"))]" "[$aborted,true,true]"
+ends 0 verify pair.json --fault-kinds no_return --vary max_failed_nodes=0..1 --format json
+is '[.KeepCurrent, .Rows[].Finishes]' '[true,0.5,0.5]'
 echo '{"campaign": 1, "scenario": "pair.json", "runs": 500}' >plan.json
 ends 0 campaign plan.json --out pairs
 want "a campaign must count $aborted too: $(cat out)" grep -q "Aborted: $aborted;" out

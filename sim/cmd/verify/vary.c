@@ -58,8 +58,7 @@ static void set_figures(struct sim_variant *row, const struct verify_costs *cost
     for (enum measure i = 0; i < MEASURES; i++) {
         figures[i] /= costs->count;
     }
-    bool finishes =
-        planned->status == CAU_STATUS_SUCCEEDED || planned->status == CAU_STATUS_PARTIALLY_FAILED;
+    bool finishes = !verify_is_aborted(planned);
     figures[MEASURE_DOWNTIME] = (double)longest / 1e6;
     figures[MEASURE_NO_SPARE_COPY] = time_without_spare_copy(space);
     figures[MEASURE_TOTAL_DOWNTIME] = figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] =

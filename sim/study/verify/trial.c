@@ -68,6 +68,10 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
         trial->turn_ended |= record->type == CAU_REC_NODE_RESULT;
         if (sim_record_is_patched(record)) {
             trial->patched[record->node] = true;
+        } else if (record->type == CAU_REC_NODE_RESULT) {
+            trial->untried |= record->suspended_at == CAU_NEVER &&
+                              record->succeeded + record->failed == 0 && !record->details_missing &&
+                              !record->revised;
         }
         verify_moments_record(&trial->moments, sim_world_now(sim_play_world(trial->play)), record);
     }
@@ -139,6 +143,7 @@ sim_nsec verify_trial_end_of_faults(const struct verify_trial *trial)
 
 static void measure_nodes(const struct verify_trial *trial, struct verify_measures *ret)
 {
+    ret->untried = trial->untried;
     for (uint32_t node = 0; node < trial->scenario->node_count; node++) {
         struct sim_node_truth truth;
         sim_world_node(sim_play_world(trial->play), node, &truth);

@@ -20,6 +20,7 @@ struct verify_measures {
     uint32_t unpatched;   /* nodes that are not excluded and have not succeeded */
     uint8_t status;       /* enum cau_status; NONE: the last coordinator died, or waits */
     uint8_t why;          /* enum cau_reason */
+    bool untried;         /* the run gave up a node without touching it */
     bool orphaned;        /* the last coordinator died with its node */
     bool took_node_out;   /* the run drained or restarted one */
     bool guessed;         /* the scenario does not know where roles go in a state that it reached */
@@ -35,6 +36,7 @@ struct verify_trial {
     struct sim_checker *checker; /* NULL: there is no run */
     struct service_meter meter;
     struct verify_moments moments;
+    bool untried;  /* as in the measures */
     bool *patched; /* by node */
     sim_nsec no_quorum, no_quorum_since;
     uint32_t guessed_out;
@@ -47,6 +49,14 @@ struct verify_trial {
     bool turn_ended;       /* a node has got its result, and no event has followed yet */
     bool halt;             /* after either of these; at the end, so that transfers stay under way */
 };
+
+/* A run that fails only after it has tried every node has finished too. */
+static inline bool verify_is_aborted(const struct verify_measures *measures)
+{
+    return measures->status != CAU_STATUS_SUCCEEDED &&
+           measures->status != CAU_STATUS_PARTIALLY_FAILED &&
+           (measures->status != CAU_STATUS_FAILED || measures->untried);
+}
 
 /* Returns false with a sentence (malloc'd) if the scenario's options do not fit it. */
 bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
