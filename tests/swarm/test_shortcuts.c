@@ -100,8 +100,9 @@ static bool are_equal(const struct verify_measures *a, const struct verify_measu
     return a->no_quorum == b->no_quorum && a->end == b->end && a->length == b->length &&
            a->out == b->out && a->out_node == b->out_node && a->unpatched == b->unpatched &&
            a->status == b->status && a->why == b->why && a->orphaned == b->orphaned &&
-           a->took_node_out == b->took_node_out && a->guessed == b->guessed &&
-           a->guessed_out == b->guessed_out && strcmp(a->violation, b->violation) == 0 &&
+           a->untried == b->untried && a->took_node_out == b->took_node_out &&
+           a->guessed == b->guessed && a->guessed_out == b->guessed_out &&
+           strcmp(a->violation, b->violation) == 0 &&
            (services == 0 || memcmp(a->down, b->down, services * sizeof *a->down) == 0);
 }
 
