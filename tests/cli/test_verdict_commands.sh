@@ -80,7 +80,10 @@ if command -v crm_simulate >/dev/null; then
     recapture() {
         command=$(jq -r '.Requirements[0].Command' out |
             sed "s|--cib FILE|--cib $archetype.xml|; s|-conf FILE|-conf $archetype.conf|")
-        eval "ends 0 ${command#caucus }"
+        case $command in
+        'caucus capture --cib '*) eval "ends 0 ${command#caucus }" ;;
+        *) fail "the command must read the saved files, not contact a cluster: $command" ;;
+        esac
     }
     ends 0 capture --cib "$archetype.xml" --out alone.json
     search 1 alone.json --require quorum

@@ -10,7 +10,7 @@ prints() {
 
 echo "how many nodes may fail?"
 ends 0 forecast $clinic --assume typical --vary max_failed_nodes=0..3
-prints '^Choose max_failed_nodes=2'
+prints '^Keep max_failed_nodes=2'
 
 echo "which site first?"
 ends 0 forecast $clinic --vary site_aware_updating_order=all
