@@ -323,9 +323,8 @@ static const struct figure {
      "Vertical bars are 95 % confidence intervals; small dots are single cases.",
      analysis_campaign_risk_gp, risk_settings, risk_data, has_risks},
     {"outcomes", "How do runs end?", "Outcomes (simulated)",
-     "A run has finished if it succeeds, partially fails, or fails only after every node was "
-     "tried. "
-     "All others are aborted.",
+     "A run has finished if it succeeds, partially fails, or tries every node and fails "
+     "only because too many nodes did. All others are aborted.",
      analysis_campaign_outcomes_gp, cells_settings, cells_data, has_failures},
     {"heat", "Which policy is fastest where?", "Duration in minutes, 90th percentile (simulated)",
      "Darker is longer. \"aborts\" means that more than 10 % of the runs are aborted.",

@@ -358,9 +358,12 @@ static void add_service(const struct meter *m, uint32_t index, struct result *re
     }
 }
 
-static void add_nodes(const struct meter *m, sim_nsec end, struct result *ret)
+static void add_nodes(const struct meter *m, const struct sim_outcome *outcome, struct result *ret)
 {
     const struct scenario *scenario = m->scenario;
+    uint8_t why = outcome->coordinators[sim_principal(outcome)].status.why;
+    bool cut_short = ret->of[RESULT_OUTCOME] == RESULT_FAILED && !sim_is_limit_exceeded(why);
+    sim_nsec end = outcome->end;
     sim_nsec begin = m->begin < end ? m->begin : end;
     int64_t waited_ms = 0, included = 0;
     for (uint32_t i = 0; i < scenario->node_count; i++) {
@@ -369,7 +372,7 @@ static void add_nodes(const struct meter *m, sim_nsec end, struct result *ret)
         ret->of[RESULT_UNPATCHED] += !node->patched;
         ret->of[RESULT_HARMED] += node->harmed;
         if (!node->excluded) {
-            ret->of[RESULT_UNTRIED] += !node->tried;
+            ret->of[RESULT_UNTRIED] += !node->tried || (cut_short && !node->patched);
             waited_ms +=
                 ((done ? node->succeeded_at : end + scenario->repeat_after) - begin) / MSEC;
             included++;
@@ -415,7 +418,7 @@ static void meter_end(struct meter *m, const struct sim_outcome *outcome, struct
     for (uint32_t i = 0; i < m->scenario->service_count; i++) {
         add_service(m, i, ret);
     }
-    add_nodes(m, outcome->end, ret);
+    add_nodes(m, outcome, ret);
 }
 
 bool sim_measure_refuse(void *ret, char *why)

@@ -111,6 +111,12 @@ is '[.Rows[].NoSpareCopySeconds > 120]' '[false,true]'
 ends 0 forecast "$@" --require 'P(longer:20m)<30%'
 line 1 '^Choose max_parallel_nodes=2: .* The worst case is worse .*: a service is still down at the end'
 
+echo "a run that loses quorum during its last node has not finished"
+echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "updates": [{"id": "kernel", "install": "3m", "restart": true}],
+       "faults": [{"kind": "crash", "nodes": ["node1", "node2"], "when": {"node": "node3", "state": "Installing"}}]}' >last.json
+ends 1 forecast last.json --runs 100 --require 'P(longer:4h)<5%' --format json
+is '.Requirements[0].Verdict' '"FAIL"'
+
 if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
     echo "shared links: one rule for the engine, and no PASS for a duration that leaves them out"
     jq '.sites = [{name: "head"}, {name: "branch", uplink: "20Mbps"}] | .network.repository.site = "head" |

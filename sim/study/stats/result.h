@@ -70,7 +70,8 @@
     X(NO_SPARE_COPY, "no_spare_copy_ms", "ms", NUMBER, "no_spare_copy_s", RESULT_SECOND,           \
       "time that a replicated service ran on its last copy; the longest of any service")          \
     X(UNTRIED, "nodes_untried", "nodes", NUMBER, NULL, 1,                                          \
-      "nodes that still needed work, but were neither drained nor installed on")                   \
+      "nodes that still needed work, but were neither drained nor installed on; after a failure "  \
+      "other than too many failed or lost nodes, all that have not succeeded")                     \
     X(HARMED, "nodes_harmed", "nodes", NUMBER, NULL, 1,                                            \
       "nodes that installed a bad update, or tried to; empty if no update is bad")                 \
     X(UNPATCHED_TIME, "unpatched_ms", "ms", NUMBER, "unpatched_days", RESULT_DAY,                  \

@@ -80,8 +80,9 @@ bool verify_trial_digest(const struct verify_trial *trial, struct sim_digest *re
         return false;
     }
     sim_checker_digest(trial->checker, sim_play_world(trial->play), ret);
-    const int64_t fields[] = {trial->untried, trial->guessed, trial->guessed_out,
-                              now - trial->moments.last, trial->moments.minor};
+    const int64_t fields[] = {trial->untried,       trial->guessed,
+                              trial->guessed_out,   now - trial->moments.last,
+                              trial->moments.minor, trial->untried};
     sim_digest_add(ret, fields, sizeof fields);
     sim_digest_add(ret, trial->patched, scenario->node_count * sizeof *trial->patched);
     for (uint32_t i = 0; i < scenario->service_count; i++) {

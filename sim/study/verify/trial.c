@@ -230,6 +230,7 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
         ret->took_node_out = outcome.suspend_count > 0 || outcome.restart_count > 0;
         ret->status = last->ended ? last->status.status : CAU_STATUS_NONE;
         ret->why = last->ended ? last->status.why : CAU_WHY_NONE;
+        ret->untried |= ret->unpatched > 0 && !sim_is_limit_exceeded(ret->why);
         sim_outcome_done(&outcome);
     }
     verify_trial_drop(trial);

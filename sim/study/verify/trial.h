@@ -20,7 +20,7 @@ struct verify_measures {
     uint32_t unpatched;   /* nodes that are not excluded and have not succeeded */
     uint8_t status;       /* enum cau_status; NONE: the last coordinator died, or waits */
     uint8_t why;          /* enum cau_reason */
-    bool untried;         /* the run gave up a node without touching it */
+    bool untried;         /* the run gave up a node without touching it, or was cut short */
     bool orphaned;        /* the last coordinator died with its node */
     bool took_node_out;   /* the run drained or restarted one */
     bool guessed;         /* the scenario does not know where roles go in a state that it reached */
