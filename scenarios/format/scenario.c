@@ -105,6 +105,7 @@ void scenario_free(struct scenario *scenario)
     free(scenario->platform.source);
     free(scenario->platform.loaded);
     free(scenario->platform.ignored);
+    free(scenario->platform.traced);
     free(scenario);
 }
 

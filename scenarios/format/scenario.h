@@ -400,6 +400,8 @@ struct scenario_platform {
     char *source;  /* what `file` was, for messages */
     char *loaded;  /* `xml` without what SimGrid must not act on */
     char *ignored; /* a list of the parts that have no effect, or NULL */
+    char
+        *traced; /* the hosts that have a trace of failures but are no nodes, one a line; or NULL */
 };
 
 struct scenario_request {

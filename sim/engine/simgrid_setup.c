@@ -11,11 +11,14 @@
 
 #include <errno.h>
 #include <signal.h>
+#include <simgrid/link.h>
 #include <stdio.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
+
+#define NO_BANDWIDTH "a link on it has no bandwidth"
 
 /* Shared with the child, which describes in `problem` what is wrong if it does not get further. */
 struct probe {
@@ -110,6 +113,11 @@ static void send_byte(uint32_t from, uint32_t to)
     sg_host_t source = the_probe->hosts[from], target = the_probe->hosts[to];
     SET_PROBLEM("has no usable route from \"%s\" to \"%s\"", sg_host_get_name(source),
                 sg_host_get_name(target));
+    /* With a latency, SimGrid would take a bandwidth of 0 for no limit. */
+    if (sg_link_count() > 0 && sg_host_get_route_bandwidth(source, target) == 0) {
+        fputs(NO_BANDWIDTH "\n", stderr);
+        _exit(1);
+    }
     sg_host_sendto(source, target, 1);
 }
 
@@ -180,6 +188,14 @@ static bool has_hosts(const struct scenario *scenario)
             return false;
         }
     }
+    STRV traced = {0};
+    strv_split(&traced, scenario->platform.traced != NULL ? scenario->platform.traced : "", "\n");
+    for (uint32_t i = 0; i < traced.count; i++) {
+        if (sg_host_by_name(traced.list[i]) == NULL) {
+            describe_missing_host(traced.list[i], "a <trace_connect>");
+            return false;
+        }
+    }
     return true;
 }
 
@@ -222,7 +238,7 @@ static char *find_reason(FILE *output, const char *path)
             reason = found + 2;
         }
         if (starts_with(reason, "The Impossible Did Happen")) { /* a transfer that cannot end */
-            reason = "a link on it has no bandwidth";
+            reason = NO_BANDWIDTH;
         }
         if (*reason != '\0') {
             return xstrndup(reason, strnlen(reason, 300));
@@ -280,7 +296,7 @@ static char *check_inputs(const struct scenario *scenario)
     for (uint32_t place = 0; place <= SIM_PLACE_REPOSITORY(scenario); place++) {
         cau_text_printf(&text, "%s %d\n", sim_platform_host(scenario, place), ends[place]);
     }
-    cau_text_printf(&text, "%d %s", scenario->platform.network_model, scenario->platform.loaded);
+    cau_text_printf(&text, "%d %s", scenario->platform.network_model, scenario->platform.xml);
     return cau_text_take(&text);
 }
 

@@ -157,6 +157,13 @@ stderr_has "hosts and routes were not checked"
 stderr_has "the heap engine cannot use the platform's routes"
 
 echo "bad platforms"
+echo "the fault search cannot confirm a downtime that a slow host prolongs"
+prepare 's/2Gf/10Mf/' '.roles = [{name: "web", node: "a", movable: false}] | .policy.may_stop = ["web"]'
+ends 1 verify in/s.json --faults 1 --fault-kinds stop --require 'down:web<=20m' --format json
+is '.Requirements[0].Verdict' '"INCONCLUSIVE"'
+eval "ends 1 $(jq -r '.Requirements[0].Command | ltrimstr("caucus ")' out) --runs 10 --format json"
+is '.Requirements[0].Verdict' '"FAIL"'
+
 # refused SED JQ MESSAGE
 refused() {
     prepare "$1" "$2"
@@ -173,6 +180,9 @@ refused '' '.nodes[1].name = "z"' 'has no host "z" for the node of that name; it
 refused '' 'del(.platform.repository)' 'has no host "repository" for platform.repository'
 refused '/dst="b"/d' . 'has no usable route from "mirror" to "b"'
 refused 's/4MBps/0Bps/' . 'from "mirror" to "b": a link on it has no bandwidth'
+refused 's/2MBps/0Bps/' '.platform.network_model = "CM02"' 'to "c 1": a link on it has no bandwidth'
+refused 's|</zone>|&<trace id="t" periodicity="-1">9 0</trace><trace_connect trace="t" element="B"/>|' . \
+    'has no host "B" for a <trace_connect>'
 refused 's/Floyd/Full/; s/src="a"/src="mirror"/' '.roles = [{name: "vm", node: "a", size: 1}]' 'route from "a" to "b"'
 refused 's|<host id="b"|& state_file="no.txt"|' . 'line 8: in/grid/no.txt: No such file'
 refused 's|<zone id|<config><prop id="network/model" value="ns-3"/></config>&|' . 'ns-3 is not supported'

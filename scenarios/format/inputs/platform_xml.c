@@ -18,7 +18,7 @@ struct editor {
     const char *text, *directory;
     const char *copied;          /* `text` up to here is in `out` */
     struct cau_text *out, *tail; /* `tail` goes before </platform> */
-    struct strv *ignored;
+    struct strv *ignored, *traced;
     const struct scn_index *nodes;
     const char *repository;
     struct scenario_outages *outages;
@@ -239,11 +239,15 @@ static char *connect_trace(struct editor *editor, struct span tag)
     if (streq(host, editor->repository)) {
         strv_add_once(editor->ignored, "failures of the repository");
     }
-    CAU_OWNED char *error =
-        node == CAU_NO_NODE ? NULL
-                            : scn_parse_state_file(editor->trace_texts.list[trace],
-                                                   strtod(editor->trace_periods.list[trace], NULL),
-                                                   node, editor->outages);
+    if (node == CAU_NO_NODE) {
+        if (strchr(host, '&') == NULL) { /* entities are left to SimGrid's parser */
+            strv_add(editor->traced, host);
+        }
+        return NULL;
+    }
+    CAU_OWNED char *error = scn_parse_state_file(editor->trace_texts.list[trace],
+                                                 strtod(editor->trace_periods.list[trace], NULL),
+                                                 node, editor->outages);
     return error != NULL ? xasprintf("trace %s: %s", id, error) : NULL;
 }
 
@@ -321,8 +325,10 @@ char *scn_parse_platform(const char *text, const char *directory, const struct s
                          struct scenario_platform *platform, struct scenario_outages *to)
 {
     STRV ignored = {0};
+    STRV traced = {0};
     const struct editor editor = {.directory = directory,
                                   .ignored = &ignored,
+                                  .traced = &traced,
                                   .nodes = nodes,
                                   .repository = platform->repository,
                                   .outages = to};
@@ -332,5 +338,6 @@ char *scn_parse_platform(const char *text, const char *directory, const struct s
     }
     error = rewrite(editor, platform->xml, strip_tag, &platform->loaded);
     platform->ignored = ignored.count > 0 ? strv_join(&ignored, ", ") : NULL;
+    platform->traced = traced.count > 0 ? strv_join(&traced, "\n") : NULL;
     return error;
 }

@@ -219,7 +219,7 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
                          count->roots == 0 && more > estimate->runs ? command : NULL);
     }
     if (complete && verdict == SIM_PASS && !sim_has_failures(options->scenario)) {
-        cau_text_say(&detail, "; no faults were simulated, since the scenario has none");
+        cau_text_say(&detail, "; no faults were simulated");
     } else if (complete && verdict == SIM_PASS &&
                options->requirements[index].event == CAMPAIGN_QUORUM_LOST &&
                !sim_can_lose_votes(options->scenario)) {
@@ -262,23 +262,41 @@ int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estima
 
 /* ---- worst cases ---- */
 
-/* The search needs snapshots, which only the heap engine has. Where shared links make runs longer,
- * it can refute a limit on the duration, but not confirm it. */
-static struct sim_judgement judge_without_links(const struct sim_requirement *requirement,
-                                                const struct sim_estimate_options *options)
+/* The search needs snapshots, which only the heap engine has. Shared links make runs longer, and
+ * a platform's slow hosts also keep services down for longer. The search can then refute a limit,
+ * but not confirm it. */
+static bool needs_simgrid(const struct sim_requirement *requirement,
+                          const struct sim_estimate_options *options)
 {
+    return strcmp(options->engine, "heap") != 0 &&
+           (requirement->quantity == SIM_DURATION ||
+            (requirement->quantity == SIM_DOWNTIME && options->scenario->platform.given));
+}
+
+static struct sim_judgement judge_without_simgrid(const struct sim_requirement *requirement,
+                                                  const struct sim_estimate_options *options)
+{
+    const struct scenario *scenario = options->scenario;
     char limit[CAU_UNIT_MAX];
+    cau_duration_write((requirement->limit + 1) / VERIFY_SECOND * VERIFY_SECOND, limit);
+    CAU_OWNED char *probability =
+        requirement->quantity == SIM_DURATION ? xasprintf("P(longer:%s)<1%%", limit)
+        : requirement->service == SIM_ANY_SERVICE
+            ? xasprintf("P(down>%s)<1%%", limit)
+            : xasprintf("P(down:%s>%s)<1%%", scenario->services[requirement->service].name, limit);
     CAU_TEXT(command);
     cau_text_say(&command, "caucus forecast ");
     cau_text_word(&command, options->subject.name);
     sim_again_append_flags(&command, options->again.over);
-    cau_text_say(&command, sim_lacks_rates(options->scenario) ? " --assume typical" : "");
-    cau_text_printf(
-        &command, " --require 'P(longer:%s)<1%%'",
-        cau_duration_write((requirement->limit + 1) / VERIFY_SECOND * VERIFY_SECOND, limit));
-    return sim_judge(false, true, "no violation was found",
-                     "the delay on shared links, which the fault search does not model",
-                     command.data);
+    cau_text_say(&command, sim_lacks_rates(scenario) ? " --assume typical" : "");
+    cau_text_say(&command, " --require ");
+    cau_text_word(&command, probability);
+    return sim_judge(
+        false, true, "no violation was found",
+        scenario->platform.given
+            ? "the platform's links and host speeds, which the fault search does not model"
+            : "the delay on shared links, which the fault search does not model",
+        command.data);
 }
 
 void sim_assess_findings(struct sim_assessment *assessment,
@@ -290,8 +308,8 @@ void sim_assess_findings(struct sim_assessment *assessment,
         const struct sim_requirement *one = &search->requirements[i];
         const struct sim_judgement *found = &worst->judgements[i];
         bool passed = found->verdict == SIM_PASS;
-        if (passed && one->quantity == SIM_DURATION && strcmp(options->engine, "heap") != 0) {
-            add_judgement(assessment, one, judge_without_links(one, options));
+        if (passed && needs_simgrid(one, options)) {
+            add_judgement(assessment, one, judge_without_simgrid(one, options));
         } else {
             add_judgement(assessment, one,
                           sim_judge(found->verdict == SIM_FAIL, passed, found->detail,
