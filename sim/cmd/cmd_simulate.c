@@ -423,7 +423,7 @@ static int simulate(const struct request *r, const struct scenario *scenario)
         cau_say("simulate", "%s", o->error);
     }
     int result = print_result(r, scenario, &outcome);
-    note_unused_faults(&r->question.faults, &outcome);
+    note_unused_faults(&r->question.faults, scenario, &outcome);
     if (result == 0 && r->question.out != NULL) {
         result = write_rundir(&dir, r, scenario, &outcome);
     }

@@ -74,6 +74,7 @@ for run in 0 1 2 3; do
     at=$(events | sed 's/^n4-\([0-9]*\) .*/\1/')
     want "run $run: $(events)" [ "$(events)" = "n4-$at n5-$((at + 10)) n4+$((at + 100)) n5+$((at + 110))" ]
     want "the start must be printed: $(cat err)" grep -q 'this run starts .* into the failure trace' err
+    want "the trace had an effect: $(cat err)" [ "$(grep -c 'met no outage' err)" = 0 ]
     echo "$at" >>starts
 done
 need 4 "different starts" "$(sort -u starts | wc -l)"
@@ -110,6 +111,7 @@ want "a trace must not change other random draws" cmp without run/world.ndjson
 prepare 'n5,300d,301d' .
 simulate --fault crash:node=n1,at=100d
 want "the added fault must be the one that is reported as unused: $(cat err)" grep -q 'crash:node=n1' err
+want "a trace without effect must get a note: $(cat err)" grep -q 'met no outage of the failure trace' err
 prepare 'n1,0,\nn2,0,\nn3,0,' .
 ends 0 verify in/s.json --faults 1 --require quorum --format json
 is '[.. | .ScenarioFaultsLeftOut? | values]' '[true]'
@@ -123,7 +125,10 @@ refused 'node,start,end\nn1,1,2\n\nn9,1,2' . 'failure_trace.csv: t: line 4: the 
 refused 'n1,20,10' . 'line 1: the end is before the start'
 refused 'n1,01/02/2029,' . 'line 1: the start must be a date like'
 refused 'n1;1.500;2000' . 'is "1.500"'
-refused 'n1,47178.0028,47178.5' . "look like a spreadsheet's day numbers"
+for days in 47178.0028,47178.5 47178,47179 20290301,20290302; do
+    refused "n1,$days" . 'the times look like days'
+done
+refused 'n1,1,2\nnode,start,end\nn2,1,2' . 'line 1: looks like an outage, but the header follows only in line 2'
 refused 'n1,1:30,2:00' . 'is "1:30"'
 refused 'n1,2029-03-01,60' . 'dates cannot be mixed with durations'
 refused 'node,start (min),end (min)\nn1,1,2' . 'expected a header that names the columns'

@@ -32,7 +32,7 @@ struct table {
     struct cursor cursor;
     uint32_t columns[COLUMNS];
     bool has_dates, has_durations;
-    bool has_day_numbers, has_other_times; /* a day number is a spreadsheet's unformatted date */
+    bool has_day_numbers, has_other_times; /* a day number is a date like 47178 or 20290301 */
 };
 
 /* ---- rows ---- */
@@ -141,16 +141,22 @@ static bool is_data(const struct strv *cells)
     return cells->count >= COLUMNS && isdigit((unsigned char)*cells->list[START]);
 }
 
-/* Finds the separator and the columns, and moves to the first row of data. */
-static bool find_layout(const char *text, struct table *table)
+/* Finds the separator and the columns, and moves to the first row of data. Returns NULL or an error
+ * message (malloc'd). */
+static char *find_layout(const char *text, struct table *table)
 {
     STRV cells = {0};
     for (const char *separator = "\t;,"; *separator != '\0'; separator++) {
         table->cursor = (struct cursor){.at = text, .line = 1, .separator = *separator};
+        uint32_t data_line = 0;
         while (next_row(&table->cursor, &cells)) {
             if (parse_header(&cells, table->columns)) {
-                return true;
+                return data_line == 0 ? NULL
+                                      : xasprintf("line %u: looks like an outage, but the header "
+                                                  "follows only in line %u",
+                                                  data_line, table->cursor.row_line);
             }
+            data_line = data_line == 0 && is_data(&cells) ? table->cursor.row_line : data_line;
         }
     }
     for (const char *separator = "\t;,"; *separator != '\0'; separator++) {
@@ -158,10 +164,11 @@ static bool find_layout(const char *text, struct table *table)
                                 .columns = {NODE, START, END}};
         struct cursor first = table->cursor;
         if (next_row(&first, &cells) && is_data(&cells)) {
-            return true;
+            return NULL;
         }
     }
-    return false;
+    return xstrdup("expected a header that names the columns node, start and end, each once, or a "
+                   "node, a start and an end in the first line");
 }
 
 /* ---- times ---- */
@@ -201,8 +208,9 @@ static bool parse_time(struct table *table, const char *text, sim_nsec *ret)
     cau_msec date;
     if (parse_seconds(text, table->cursor.separator, &seconds)) {
         *(seconds >= UNIX_TIME_MIN ? &table->has_dates : &table->has_durations) = true;
-        bool day_number = seconds >= DAY_NUMBER_2000 && seconds < 2 * DAY_NUMBER_2000;
-        table->has_day_numbers |= day_number && seconds != floor(seconds);
+        bool day_number = (seconds >= DAY_NUMBER_2000 && seconds < 2 * DAY_NUMBER_2000) ||
+                          fnmatch("20[0-9][0-9][01][0-9][0-3][0-9]", text, 0) == 0;
+        table->has_day_numbers |= day_number;
         table->has_other_times |= !day_number;
         *ret = llround(seconds * 1e6) * 1000;
         return true;
@@ -279,8 +287,9 @@ char *scn_parse_outage_csv(const char *text, const struct scn_index *nodes, cau_
     struct table table = {0};
     uint32_t first = to->count;
     STRV cells = {0};
-    if (!find_layout(text, &table)) {
-        return xstrdup("expected a header that names the columns node, start and end, each once");
+    char *problem = find_layout(text, &table);
+    if (problem != NULL) {
+        return problem;
     }
     while (next_row(&table.cursor, &cells)) {
         CAU_OWNED char *error = parse_row(&table, &cells, nodes, ARRAY_APPEND(to->list, to->count));
@@ -289,7 +298,7 @@ char *scn_parse_outage_csv(const char *text, const struct scn_index *nodes, cau_
         }
     }
     if (table.has_day_numbers && !table.has_other_times) {
-        return xstrdup("the times look like a spreadsheet's day numbers; format them as dates like "
+        return xstrdup("the times look like days; write them as dates like "
                        "2029-03-01 22:00, or add the unit s if they are seconds");
     }
     if (origin != 0 && table.has_durations) {

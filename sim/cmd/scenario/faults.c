@@ -306,8 +306,13 @@ int add_faults(struct scenario **scenario, struct added_faults *faults)
     return code;
 }
 
-void note_unused_faults(const struct added_faults *faults, const struct sim_outcome *outcome)
+void note_unused_faults(const struct added_faults *faults, const struct scenario *scenario,
+                        const struct sim_outcome *outcome)
 {
+    if (scenario->trace.all.count > 0 && outcome->faults[outcome->fault_count - 1] == 0) {
+        cau_say(COMMAND, "note: the run met no outage of the failure trace; failure_trace.offset "
+                         "sets where it starts");
+    }
     for (uint32_t i = 0; i < faults->texts.count; i++) {
         uint32_t index = faults->indexes[i];
         if (index < outcome->fault_count && outcome->faults[index] == 0) {

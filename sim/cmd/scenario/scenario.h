@@ -25,7 +25,8 @@ struct added_faults {
 void print_fault_help(void);
 /* Replaces `*scenario` with one that has the faults, and no expectation. */
 int add_faults(struct scenario **scenario, struct added_faults *faults);
-void note_unused_faults(const struct added_faults *faults, const struct sim_outcome *outcome);
+void note_unused_faults(const struct added_faults *faults, const struct scenario *scenario,
+                        const struct sim_outcome *outcome);
 void added_faults_clear(struct added_faults *faults);
 
 #endif
