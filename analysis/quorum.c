@@ -31,7 +31,7 @@ char *quorum_sentence(const struct run *run)
         return xasprintf("No votes were recorded in this run.");
     }
     if (margin == 0) {
-        return xasprintf("Quorum held throughout, at one point with no spare vote.");
+        return xasprintf("Quorum held throughout, but for some time without a spare vote.");
     }
     return xasprintf("Quorum held throughout, with at least %" PRId64 " spare vote%s.", margin,
                      margin == 1 ? "" : "s");

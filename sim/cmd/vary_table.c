@@ -346,6 +346,11 @@ struct output *vary_table_output(struct vary_table *table)
         output_field(out, "Gain", "%s", strsep(&rest, "\n"));
     }
     add_free_sides(out, table);
+    if (is_sampled(table)) {
+        output_field(out, "Note",
+                     "A node counts as lost only if the run took it out and did not bring it back. "
+                     "It counts as unpatched unless it ends as Succeeded.");
+    }
     if (vary_pins_max_lost(table->vary)) {
         output_field(out, "Note",
                      "In every row, at most %" PRIu32

@@ -357,7 +357,9 @@ static const char *open_question(const struct cau_report *report)
 {
     if (is_reason(report->error.id, CAU_WHY_LOCKED) ||
         is_reason(report->error.id, CAU_WHY_LOCK_LOST)) {
-        return "who holds the lock";
+        return has_note(report, CAU_NOTE_NOT_OBSERVED)
+                   ? "how the cluster stands, and who holds the lock"
+                   : "who holds the lock";
     }
     if (changed_nothing(report)) {
         return NULL;
