@@ -113,7 +113,7 @@ static void send_byte(uint32_t from, uint32_t to)
     sg_host_t source = the_probe->hosts[from], target = the_probe->hosts[to];
     SET_PROBLEM("has no usable route from \"%s\" to \"%s\"", sg_host_get_name(source),
                 sg_host_get_name(target));
-    /* With a latency, SimGrid would take a bandwidth of 0 for no limit. */
+    /* On some routes, SimGrid ignores such a link instead of failing. */
     if (sg_link_count() > 0 && sg_host_get_route_bandwidth(source, target) == 0) {
         fputs(NO_BANDWIDTH "\n", stderr);
         _exit(1);
