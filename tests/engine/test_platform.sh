@@ -180,7 +180,7 @@ refused '' '.nodes[1].name = "z"' 'has no host "z" for the node of that name; it
 refused '' 'del(.platform.repository)' 'has no host "repository" for platform.repository'
 refused '/dst="b"/d' . 'has no usable route from "mirror" to "b"'
 refused 's/4MBps/0Bps/' . 'from "mirror" to "b": a link on it has no bandwidth'
-refused 's/4MBps/0Bps/; s/link id="near"/& sharing_policy="FATPIPE"/' . 'to "b": a link on it has no bandwidth'
+refused 's/4MBps/0Bps/' '.platform.network_model = "CM02"' 'to "b": a link on it has no bandwidth'
 refused 's|</zone>|&<trace id="t" periodicity="-1">9 0</trace><trace_connect trace="t" element="B"/>|' . \
     'has no host "B" for a <trace_connect>'
 refused 's/Floyd/Full/; s/src="a"/src="mirror"/' '.roles = [{name: "vm", node: "a", size: 1}]' 'route from "a" to "b"'
