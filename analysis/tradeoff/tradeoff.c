@@ -164,7 +164,14 @@ static void write_chart(FILE *settings, FILE *data, void *of)
     const struct chart *chart = of;
     size_t count = chart->choice->count < ROWS_MAX ? chart->choice->count : ROWS_MAX;
     double tops[PANELS_MAX] = {0};
+    const struct choice_row *first = chart->choice->rows[0];
+    bool sampled = first->runs + first->case_count > 0;
     print_rows(settings, chart, count);
+    fprintf(settings, "caption = '%s%s'\n",
+            sampled && choice_all_abort(chart->choice)
+                ? "Most runs are aborted under every policy. "
+                : "",
+            sampled && first->case_count <= 1 ? "Lines are 95 % confidence intervals." : "");
     for (size_t i = 0; i < count; i++) {
         fprintf(data, "%zu", i);
         for (size_t p = 0; p < chart->panel_count; p++) {
@@ -176,7 +183,6 @@ static void write_chart(FILE *settings, FILE *data, void *of)
             chart->panel_count);
     for (size_t p = 0; p < chart->panel_count; p++) {
         const struct measure_info *info = &measures[chart->panels[p]];
-        bool sampled = chart->choice->rows[0]->runs + chart->choice->rows[0]->case_count > 0;
         fprintf(settings, "titles[%zu] = '%s %s%s'\ntops[%zu] = %.6e\n", p + 1, info->title[0],
                 chart->panels[p] == MEASURE_DURATION && !sampled ? "without faults"
                                                                  : info->title[1],

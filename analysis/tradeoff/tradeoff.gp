@@ -1,21 +1,22 @@
 # What each policy costs on either side of the trade.
 #
-# Called with the directory of settings.gp (rows, panels, label_width, best, present, heading, titles,
-# tops, the y tics) and data.txt: the row, then the figure and its bounds for each panel.
+# Called with the directory of settings.gp (rows, panels, label_width, best, present, heading, caption,
+# titles, tops, the y tics) and data.txt: the row, then the figure and its bounds for each panel.
 
 dir = ARG1
 plot_name = 'tradeoff'
 load dir.'/settings.gp'
 left = 40 + 7.5 * label_width
 width = left + 320 * panels > 960 ? left + 320 * panels : 960
-height = 170 + (rows > 12 ? 24 : 40) * rows
+height = 184 + (rows > 12 ? 24 : 40) * rows
 load dir.'/terminal.gp'
 data = dir.'/data.txt'
 panel_width = (width - left) / (1.0 * panels)
 
 set multiplot
 set label 1 heading at screen 0.015, screen 1 - 24.0 / height font 'DejaVu Sans,14' textcolor rgb '#1f2328'
-set tmargin at screen 1 - 90.0 / height
+set label 2 caption at screen 0.015, screen 1 - 47.0 / height textcolor rgb '#333333'
+set tmargin at screen 1 - 104.0 / height
 set bmargin at screen 50.0 / height
 set yrange [rows - 0.5:-0.5]
 set border 1 linecolor rgb '#808080'
@@ -43,7 +44,7 @@ do for [p = 1:panels] {
              linecolor rgb '#222222', \
          '' using (valid(c + 2) ? column(c + 2) : valid(c) ? column(c) : 0):1:(strcol(c + 3)) with labels left \
              offset 1.4, 0 textcolor rgb '#333333'
-    unset label 1
+    unset label
     unset ytics
 }
 unset multiplot

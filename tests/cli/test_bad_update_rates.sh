@@ -97,7 +97,8 @@ scenario trade '.nodes = 8 | .updates[0].failure = 0.02 | .bad_updates = {fails:
     .assumed = "examples"'
 compare trade --runs 1000 --vary max_failed_nodes=0,1,7 --out compared
 is '[.Choice, .KeepCurrent, .HoldsAtTenTimesRates]' '[1,false,true]'
-for text in 'Recommended: max_failed_nodes=1' 'max_failed_nodes=7 (current)' 'Nodes harmed' 'Days unpatched'; do
+for text in 'Recommended: max_failed_nodes=1' 'max_failed_nodes=7 (current)' 'Nodes harmed' 'Days unpatched' \
+    'Lines are 95 % confidence intervals'; do
     want "the chart must show: $text" grep -q -F "$text" compared/tradeoff.svg
 done
 want "the page must have the chart" grep -q 'Recommended: max_failed_nodes=1' compared/index.html
