@@ -49,18 +49,30 @@ int question_run(const struct cau_command *command, struct question *question, c
     int code = cau_command_run(command, question, args);
     added_faults_clear(&question->faults);
     question->command = question->command_line = NULL;
+    free(question->file_name);
     scenario_free(question->scenario);
     sim_over_done(&question->over);
     return code;
 }
 
+static bool is_bare_name(const char *subject)
+{
+    struct stat status;
+    return *subject != '\0' && strcmp(subject, "-") != 0 && strchr(subject, '/') == NULL &&
+           !ends_with(subject, ".json") &&
+           (lstat(subject, &status) != 0 || S_ISDIR(status.st_mode));
+}
+
 bool question_is_live(const struct question *question)
 {
-    const char *subject = question->subject;
-    struct stat status;
-    return !question->file_only && *subject != '\0' && strcmp(subject, "-") != 0 &&
-           strchr(subject, '/') == NULL && !ends_with(subject, ".json") &&
-           (lstat(subject, &status) != 0 || S_ISDIR(status.st_mode));
+    return !question->file_only && is_bare_name(question->subject);
+}
+
+bool question_is_example(const struct question *question)
+{
+    CAU_OWNED char *relative = xasprintf("../share/caucus/scenarios/%s.json", question->subject);
+    CAU_OWNED char *path = cau_beside(relative);
+    return path != NULL && access(path, R_OK) == 0;
 }
 
 static int capture(const char *command, const char *cluster, const struct sim_over *over,
@@ -182,7 +194,14 @@ int question_load(struct question *question)
     if (streq(question->engine, "simgrid") && !sim_simgrid_available()) {
         return cau_fail(command, CAU_EXIT_INPUT, "%s", SIM_SIMGRID_MISSING);
     }
+    if (question->file_only && is_bare_name(question->subject)) {
+        cau_replace(&question->file_name, xasprintf("%s.json", question->subject));
+    }
     if (question_is_live(question)) {
+        if (question_is_example(question)) {
+            cau_say(command, "note: %s is taken for a host; the example is called %s.json",
+                    question->subject, question->subject);
+        }
         code = capture(command, question->subject, &question->over, &question->scenario);
     } else if ((question->scenario = scenario_read_file(question->subject, &settings, &why)) ==
                NULL) {
@@ -256,7 +275,8 @@ static bool has_secrets(const struct scenario *scenario)
 struct sim_subject question_subject(const struct question *question)
 {
     bool hide = question->over.count > 0 && has_secrets(question->scenario);
-    return (struct sim_subject){question->subject, question_is_live(question),
+    const char *name = question->file_name != NULL ? question->file_name : question->subject;
+    return (struct sim_subject){name, question_is_live(question),
                                 hide ? "caucus ..." : question->command_line};
 }
 

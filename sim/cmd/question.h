@@ -17,6 +17,7 @@ struct question {
     struct sim_over over;     /* must be first */
     const char *command;      /* for messages */
     const char *command_line; /* all of it, quoted for a shell */
+    char *file_name; /* NAME.json for a bare name, which other commands would take for a host */
     const char *subject, *out;
     const char *engine;  /* NULL: question_engine chooses */
     const char *decider; /* as given */
@@ -75,6 +76,9 @@ uint32_t question_processors(void);
 
 /* Whatever cannot be meant as a file is the address of a cluster. */
 bool question_is_live(const struct question *question);
+
+/* Is the subject a bare name such as `shop`, for which an example is installed? */
+bool question_is_example(const struct question *question);
 
 /* Reads the file or captures the cluster, with the given options as its policy, and fills in the
  * scenario, the seed and who decides. */

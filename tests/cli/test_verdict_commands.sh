@@ -59,6 +59,17 @@ if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
     eval "ends 0 $(jq -r '.Requirements[0].Command | ltrimstr("caucus ")' out)"
 fi
 
+echo "an example's bare name, which only plan and simulate accept"
+mkdir offline
+printf '#!/bin/sh\nexit 255\n' >offline/ssh
+chmod 755 offline/ssh
+PATH=$tmp/offline:$PATH "$CAUCUS" forecast shop >out 2>err || true
+stderr_has 'shop is taken for a host; the example is called shop.json'
+if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
+    ends 1 plan own-platform --runs 10 --require 'down<=5m' --format json
+    is '.Forecast.Requirements[0].Command | startswith("caucus forecast own-platform.json ")' true
+fi
+
 echo "a coordinator on a node"
 jq '.coordinators = [{name: "first", node: "node3"}] | .policy.exclude = ["node3"]' written.json >hosted.json
 ends 1 verify hosted.json --faults 1 --fault-kinds crash --require 'out<=1' --format json

@@ -17,14 +17,6 @@
 
 /* ---- the subject ---- */
 
-/* Is it a bare name such as `shop`, for which an example is installed? */
-static bool is_example(const char *name)
-{
-    CAU_OWNED char *relative = xasprintf("../share/caucus/scenarios/%s.json", name);
-    CAU_OWNED char *path = cau_beside(relative);
-    return path != NULL && access(path, R_OK) == 0;
-}
-
 static bool is_cluster_file(const char *path)
 {
     struct stat status;
@@ -116,7 +108,7 @@ static int load(struct plan *plan)
     const struct question *question = &plan->question;
     const char *subject = question->subject;
     bool live = question_is_live(question)
-                    ? !is_example(subject)
+                    ? !question_is_example(question)
                     : starts_with(subject, "ssh://") || is_cluster_file(subject);
     plan->is_file = !live && scn_is_saved_configuration(subject);
     if ((plan->approved != NULL || plan->leave_out_missing) && !live) {
