@@ -64,7 +64,7 @@ mkdir offline
 printf '#!/bin/sh\nexit 255\n' >offline/ssh
 chmod 755 offline/ssh
 PATH=$tmp/offline:$PATH "$CAUCUS" forecast shop >out 2>err || true
-stderr_has 'shop is taken for a host; the example is called shop.json'
+want "a note must name the example: $(cat err)" grep -q 'shop is taken for a host; the example is called shop.json' err
 if [ "$CAUCUS_WITH_SIMGRID" = 1 ]; then
     ends 1 plan own-platform --runs 10 --require 'down<=5m' --format json
     is '.Forecast.Requirements[0].Command | startswith("caucus forecast own-platform.json ")' true
