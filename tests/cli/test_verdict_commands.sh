@@ -90,7 +90,7 @@ if command -v crm_simulate >/dev/null; then
     # recapture: runs the printed command on the archetype's files.
     recapture() {
         command=$(jq -r '.Requirements[0].Command' out |
-            sed "s|--cib FILE|--cib $archetype.xml|; s|-conf FILE|-conf $archetype.conf|")
+            sed "s|--cib FILE|--cib \"\$archetype.xml\"|; s|-conf FILE|-conf \"\$archetype.conf\"|")
         case $command in
         'caucus capture --cib '*) eval "ends 0 ${command#caucus }" ;;
         *) fail "the command must read the saved files, not contact a cluster: $command" ;;
