@@ -10,7 +10,7 @@ refused() {
     has_logged "^error: .*cannot be drained: $refused_pattern"
     start --what-if "$@"
     exits "$refused_code"
-    has_logged "^n[0-9]: $refused_pattern"
+    has_logged "^n[0-9n, ]*: $refused_pattern"
 }
 
 echo "a healthy pair"
