@@ -26,7 +26,9 @@ javascript() {
 # but for the count of those that .clang-tidy leaves out. clang does not know some flags of gcc.
 c_files() {
     mkdir -p "$logs/lint"
-    jq 'map(.command |= gsub(" -(fprofile-|mstringop-|-param=|fno-(inline-functions|move-loop|tree-loop)-)[^ ]*"; ""))' \
+    # A file that is compiled twice is checked once: on a second pass, clang-tidy no longer recognizes va_copy.
+    jq 'unique_by(.file) |
+        map(.command |= gsub(" -(fprofile-|mstringop-|-param=|fno-(inline-functions|move-loop|tree-loop)-)[^ ]*"; ""))' \
         "$logs/compile_commands.json" >"$logs/lint/compile_commands.json"
     # Each process has a filter of its own: it writes that count in pieces, which would mix with another's.
     # shellcheck disable=SC2016 # the inner shell expands it
