@@ -37,7 +37,8 @@ c_files() {
             grep -v "^[0-9]* warnings* generated[.]\$"' "$logs/lint" | grep .
 }
 
-newest=$(find build*/compile_commands.json -printf '%T@ %h\n' | sort -n | tail -n 1)
+# build-packaged has no tests.
+newest=$(find build*/compile_commands.json ! -path 'build-packaged/*' -printf '%T@ %h\n' | sort -n | tail -n 1)
 logs=${newest#* }
 [ -n "$logs" ] || { echo "lint.sh: there is no build here; tests/run.sh makes one" >&2; exit 1; }
 phase lint-install sh tests/install.sh lint
