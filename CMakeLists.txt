@@ -147,7 +147,7 @@ caucus_library(sim ${simulated} EXCEPT ${simgrid_only}
                LINK caucus_rivals caucus_stats caucus_scenarios PkgConfig::GSL ${MATH_LIBRARY} ${CMAKE_DL_LIBS})
 caucus_library(tune sim/study/tune LINK caucus_sim)
 caucus_library(campaign sim/study/campaign LINK caucus_sim PkgConfig::SQLITE)
-caucus_library(commands sim/cmd sim/cmd/plan sim/cmd/scenario sim/cmd/verify LINK caucus_tune caucus_campaign
+caucus_library(commands sim/cmd sim/cmd/* LINK caucus_tune caucus_campaign
                caucus_tradeoff caucus_tune_report caucus_verify_report)
 
 caucus_library(node real-backend/protocol real-backend/node real-backend/node/* LINK caucus_driver)

@@ -7,7 +7,7 @@
 #include "core/driver/plan_file.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/report/spans.h"
-#include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/forecast/answer.h"
 #include "sim/run/progress.h"
 
 #define PLAN_COMMAND "plan"

@@ -3,7 +3,7 @@
 #define VERIFY_ANSWER_H
 
 #include "core/util/json.h"
-#include "sim/cmd/vary_table.h"
+#include "sim/cmd/vary/table.h"
 #include "sim/study/verify/worst.h"
 
 struct verify_answer {

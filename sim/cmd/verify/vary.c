@@ -1,7 +1,7 @@
 /* `caucus verify --vary`: the search for each value, and one row for the worst that it finds. */
 #include "sim/cmd/answer.h"
-#include "sim/cmd/forecast_answer.h"
-#include "sim/cmd/vary_strength.h"
+#include "sim/cmd/forecast/answer.h"
+#include "sim/cmd/vary/strength.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/assess/harm.h"
 #include "sim/study/sample.h"

@@ -4,7 +4,7 @@
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
 #include "sim/cmd/answer.h"
-#include "sim/cmd/campaign_open.h"
+#include "sim/cmd/campaign/open.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/question.h"
 #include "sim/run/inputs.h"

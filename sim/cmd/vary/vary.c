@@ -1,5 +1,5 @@
 /* See vary.h. */
-#include "sim/cmd/vary.h"
+#include "sim/cmd/vary/vary.h"
 
 #include <inttypes.h>
 

@@ -4,8 +4,8 @@
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/required.h"
-#include "sim/cmd/tune_report.h"
-#include "sim/cmd/vary.h"
+#include "sim/cmd/tune/report.h"
+#include "sim/cmd/vary/vary.h"
 
 #include <inttypes.h>
 #include <unistd.h>

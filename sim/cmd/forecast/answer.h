@@ -4,7 +4,7 @@
 
 #include "core/driver/words.h"
 #include "scenarios/format/plan.h"
-#include "sim/cmd/forecast_worst.h"
+#include "sim/cmd/forecast/worst.h"
 #include "sim/cmd/required.h"
 
 struct forecast_answer {
@@ -27,7 +27,7 @@ int forecast_answer_make(struct forecast_answer *ret, const struct question *que
                          const struct sim_requirements *required, uint32_t runs);
 void forecast_answer_clear(struct forecast_answer *answer);
 
-/* forecast_text.c: the fields from "Order" to "Risk", and those about what is not known. */
+/* text.c: the fields from "Order" to "Risk", and those about what is not known. */
 void forecast_output_run(struct output *out, const struct forecast_answer *answer);
 void forecast_output_basis(struct output *out, const struct forecast_answer *answer);
 /* Example failure rates, ignored cluster options, and a first window that the start cuts short. */
@@ -41,7 +41,7 @@ struct forecast_usual {
 };
 struct forecast_usual forecast_usual(const struct scenario *scenario);
 
-/* forecast_guard.c: a table of all services, and the fields about services. `worst` is NULL, or
+/* guard.c: a table of all services, and the fields about services. `worst` is NULL, or
  * has the longest downtime of each after one fault (negative if not measured). */
 void forecast_output_services(struct output *out, const struct forecast_answer *answer,
                               const sim_nsec *worst);
@@ -55,7 +55,7 @@ void forecast_append_rejoin_obstacle(struct cau_text *text, const struct forecas
 /* The caveat about lost writes, in one line. */
 void forecast_output_data_risk(struct output *out, const struct forecast_answer *answer);
 
-/* forecast_json.c: the members that follow those of answer_begin_json. */
+/* json.c: the members that follow those of answer_begin_json. */
 void forecast_json(struct json_writer *json, const struct forecast_answer *answer);
 
 #endif

@@ -5,7 +5,7 @@
 #include "core/util/strv.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/forecast/answer.h"
 #include "sim/cmd/required.h"
 #include "sim/study/rare.h"
 

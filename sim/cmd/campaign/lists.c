@@ -1,7 +1,7 @@
 /* `caucus campaign columns` and `caucus campaign deciders`. */
 #include "core/util/json_write.h"
 #include "core/util/owned.h"
-#include "sim/cmd/campaign_open.h"
+#include "sim/cmd/campaign/open.h"
 
 /* A list is built in both formats, and one of them is printed. */
 struct list {

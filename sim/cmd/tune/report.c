@@ -1,11 +1,11 @@
-/* See tune_report.h. */
-#include "sim/cmd/tune_report.h"
+/* See report.h. */
+#include "sim/cmd/tune/report.h"
 
 #include "analysis/tradeoff/tradeoff.h"
 #include "core/util/csv.h"
 #include "core/util/owned.h"
 #include "scenarios/format/profile.h"
-#include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/forecast/answer.h"
 #include "sim/run/room.h"
 
 #include <assert.h>

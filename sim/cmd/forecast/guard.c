@@ -3,7 +3,7 @@
 #include "core/driver/report/risks.h"
 #include "core/services/agents.h"
 #include "core/util/strv.h"
-#include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/forecast/answer.h"
 #include "sim/study/forecast_services.h"
 
 #include <inttypes.h>

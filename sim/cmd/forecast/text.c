@@ -1,5 +1,5 @@
 /* The fields of a forecast, except those about services and the worst case. */
-#include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/forecast/answer.h"
 
 #include "core/cli/calendar.h"
 #include "scenarios/format/file.h"

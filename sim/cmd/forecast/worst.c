@@ -1,5 +1,5 @@
-/* See forecast_worst.h. */
-#include "sim/cmd/forecast_worst.h"
+/* See worst.h. */
+#include "sim/cmd/forecast/worst.h"
 
 #include "core/util/owned.h"
 #include "sim/study/assess/assess.h"

@@ -1,5 +1,5 @@
 /* A forecast as JSON. */
-#include "sim/cmd/forecast_answer.h"
+#include "sim/cmd/forecast/answer.h"
 
 static void put_seconds(struct json_writer *json, const char *key, sim_nsec span)
 {

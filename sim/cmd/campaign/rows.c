@@ -2,7 +2,7 @@
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
-#include "sim/cmd/campaign_open.h"
+#include "sim/cmd/campaign/open.h"
 #include "sim/cmd/commands.h"
 
 #include <inttypes.h>

@@ -1,4 +1,4 @@
-#include "sim/cmd/campaign_open.h"
+#include "sim/cmd/campaign/open.h"
 
 #include <inttypes.h>
 

@@ -4,9 +4,9 @@
 #include "core/cli/run_count.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/forecast_answer.h"
-#include "sim/cmd/vary_strength.h"
-#include "sim/cmd/vary_table.h"
+#include "sim/cmd/forecast/answer.h"
+#include "sim/cmd/vary/strength.h"
+#include "sim/cmd/vary/table.h"
 
 #include <inttypes.h>
 

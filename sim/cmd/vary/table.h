@@ -3,7 +3,7 @@
 #define SIM_CMD_VARY_TABLE_H
 
 #include "sim/cmd/required.h"
-#include "sim/cmd/vary.h"
+#include "sim/cmd/vary/vary.h"
 #include "sim/study/assess/compare.h"
 
 struct vary_table {

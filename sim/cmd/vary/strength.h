@@ -2,7 +2,7 @@
 #ifndef SIM_CMD_VARY_STRENGTH_H
 #define SIM_CMD_VARY_STRENGTH_H
 
-#include "sim/cmd/vary_table.h"
+#include "sim/cmd/vary/table.h"
 
 /* Repeats the comparison at a tenth and at ten times the rates, and adds the result to the output
  * and to the table. Returns 0, or an exit code after a message. */

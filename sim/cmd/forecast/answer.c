@@ -1,5 +1,5 @@
-/* See forecast_answer.h. */
-#include "sim/cmd/forecast_answer.h"
+/* See answer.h. */
+#include "sim/cmd/forecast/answer.h"
 
 #include "core/cli/run_count.h"
 

@@ -1,5 +1,5 @@
-/* See vary_table.h. */
-#include "sim/cmd/vary_table.h"
+/* See table.h. */
+#include "sim/cmd/vary/table.h"
 
 #include "analysis/tradeoff/tradeoff.h"
 #include "core/util/owned.h"

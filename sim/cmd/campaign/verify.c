@@ -3,7 +3,7 @@
 #include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
-#include "sim/cmd/campaign_open.h"
+#include "sim/cmd/campaign/open.h"
 
 #include <errno.h>
 #include <inttypes.h>

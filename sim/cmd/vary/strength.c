@@ -1,5 +1,5 @@
-/* See vary_strength.h. */
-#include "sim/cmd/vary_strength.h"
+/* See strength.h. */
+#include "sim/cmd/vary/strength.h"
 
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
