@@ -141,7 +141,7 @@ else()
 endif()
 caucus_library(rivals sim/rivals LINK caucus_cli caucus_driver)
 set(simulated sim/engine sim/world sim/world/services sim/world/recorded sim/checker sim/run sim/study sim/study/verify
-    sim/study/assess)
+    sim/study/assess sim/study/meter)
 set(simgrid_only sim/engine/simgrid_engine.c sim/engine/simgrid_setup.c)
 caucus_library(sim ${simulated} EXCEPT ${simgrid_only}
                LINK caucus_rivals caucus_stats caucus_scenarios PkgConfig::GSL ${MATH_LIBRARY} ${CMAKE_DL_LIBS})
@@ -256,7 +256,7 @@ if(whole_objects AND NOT by_profile AND NOT CAUCUS_SANITIZE)
     file(GLOB in_each_step core/*.c core/base/*.c core/guard/*.c core/node/*.c core/run/*.c
          core/quorum/*.c core/services/*.c core/driver/decider.c core/driver/turn.c
          sim/engine/*.c sim/world/*.c sim/world/services/*.c sim/checker/*.c sim/run/*.c
-         sim/study/measure.c sim/study/service_meter.c)
+         sim/study/meter/*.c)
     set_property(SOURCE ${in_each_step} APPEND PROPERTY COMPILE_OPTIONS ${tuned})
 endif()
 

@@ -6,8 +6,10 @@
 #include <ctype.h>
 #include <inttypes.h>
 #include <math.h>
+#include <sys/param.h>
 
-#define SAMPLE_MIN 30u /* runs of a cell, to put a bound on an event that was not seen */
+#define SAMPLE_MIN      30u  /* runs of a cell, to put a bound on an event that was not seen */
+#define BAD_UPDATES_MIN 200u /* runs with one, for about two digits of its harm */
 
 /* ---- the answer ---- */
 
@@ -21,8 +23,8 @@ static void append_choice(struct cau_text *text, const struct report *report)
     }
     cau_text_say(text, choice_all_abort(choice) ? "Most runs are aborted in every row. " : "");
     if (choice_remaining(choice) == count) {
-        cau_text_say(text, "The choice makes no difference here: the rows differ by too little to "
-                           "matter, or by chance.");
+        cau_text_say(text, "The choice makes no difference here: the rows tie, because they differ "
+                           "by too little to show, or by chance.");
         cau_text_printf(text, chosen->preferred ? " Keep %s." : "", chosen->name);
     } else {
         cau_text_say(text, chosen->preferred ? "Keep " : "Choose ");
@@ -197,6 +199,22 @@ static void append_violations(struct cau_text *text, const struct choice_row *ca
     }
 }
 
+/* A campaign stores plain runs, of which few may have a bad update. */
+static void append_few_bad_updates(struct cau_text *text, const struct report *report)
+{
+    const struct choice_row *row = &report->cells->row;
+    size_t bad = 0;
+    for (size_t i = 0; i < row->runs; i++) {
+        bad += isnan(row->values[MEASURE_HARMED][i]) ? 0 : 1;
+    }
+    if (bad > 0 && bad < MIN(row->runs, BAD_UPDATES_MIN)) {
+        cau_text_printf(text,
+                        "Only %zu runs of the first cell have a bad update, so its harm is a rough "
+                        "figure; `caucus forecast --vary` simulates each kind by itself.\n",
+                        bad);
+    }
+}
+
 /* Which options bring the gain, and whether the choice depends on the rates. */
 static void append_grounds(struct cau_text *text, const struct report *report)
 {
@@ -216,7 +234,7 @@ static void append_grounds(struct cau_text *text, const struct report *report)
                      "to find out.\n");
     }
     if (report->has_strength) {
-        choice_append_strength(&strength, report->better);
+        choice_append_strength(&strength, &report->choice, report->strengths);
         cau_text_printf(text, "%s\n", strength.data);
     } else if (report->assumed != NULL) {
         cau_text_say(text,
@@ -239,6 +257,12 @@ void report_append_findings(struct cau_text *text, const struct report *report)
                         "nodes%s.\n",
                         report->roles_only ? ", and its downtime is that of roles" : "");
     }
+    if (report->without_aftermath) {
+        cau_text_say(text, "An earlier version measured these runs only until each one ended, so "
+                           "later harm is missing and fast policies may look too safe. Run the "
+                           "campaign again in a new directory.\n");
+    }
+    append_few_bad_updates(text, report);
     append_conditions(text, report);
     append_runs(text, report);
     append_effects(text, report);

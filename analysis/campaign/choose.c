@@ -26,6 +26,8 @@ void report_measure(struct report *report, struct report_cell *cell,
     if (cell == report->cells) {
         report->roles_only = results->rows[0].result.of[RESULT_SERVICE_DOWN] == RESULT_NONE;
     }
+    report->without_aftermath |=
+        results->rows[0].result.of[RESULT_FIRST_WITH_AFTERMATH] == RESULT_NONE;
     struct choice_row *row = &cell->row;
     row->runs = results->count;
     for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
@@ -165,10 +167,16 @@ void report_choose(struct report *report)
     choice_make(choice);
 }
 
-const char *report_choose_again(struct report *scaled, const struct report *report)
+bool report_choose_again(struct report *scaled, const struct report *report,
+                         struct choice_strength *ret)
 {
     scaled->is_option = report->is_option;
-    scaled->current_cell = (int64_t)report_cell_of(report->candidates->best, 0)->summary.cell;
-    report_choose(scaled); /* among equals, that cell's candidate wins */
-    return scaled->candidates->best->preferred ? NULL : scaled->candidates->best->name;
+    scaled->current_cell = report->current_cell;
+    report_choose(scaled);
+    if (scaled->candidate_count != report->candidate_count) {
+        return false;
+    }
+    *ret = choice_strength_of(&scaled->choice,
+                              (size_t)(report->candidates->best - report->candidates));
+    return true;
 }

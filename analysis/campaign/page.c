@@ -54,7 +54,8 @@ static void add_table(struct output *out, const struct table *table, const char 
             size_t k = table->columns[c];
             bool worse = page && ((isinf(row->figures[k]) && isfinite(row->best->figures[k])) ||
                                   choice_is_worse(choice, row, row->best, k));
-            output_cell(out, "%s%s", worse ? "! " : "", choice_format(k, row->figures[k], buf))
+            output_cell(out, "%s%s", worse ? "! " : "",
+                        choice_format(choice, k, row->figures[k], buf))
                 ->bad = worse;
         }
     }
@@ -121,8 +122,8 @@ char *report_json(const struct report *report)
     json_put_string(&json, "Answer", answer.data);
     json_put_string(&json, "Findings", findings.data);
     json_put_bool(&json, "KeepCurrent", report->candidates->best->preferred);
-    for (size_t i = 0; report->has_strength && i < SIM_RATE_SCALES; i++) {
-        json_put_bool(&json, sim_rate_scales[i].key, report->better[i] == NULL);
+    if (report->has_strength) {
+        choice_put_strength(&json, &report->choice, report->strengths);
     }
     json_begin_array(&json, "Rows");
     for (size_t i = 0; i < table.rows; i++) {

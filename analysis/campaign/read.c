@@ -127,12 +127,11 @@ static int read_strength(struct report *report, char **reterr_why)
             return rc;
         }
         if (scaled.cell_count != report->cell_count ||
-            scaled.factor_count != report->factor_count) {
+            scaled.factor_count != report->factor_count ||
+            !report_choose_again(&scaled, report, &report->strengths[i])) {
             *reterr_why = xasprintf("%s: is not of this campaign; remove it", path);
             return -EINVAL;
         }
-        const char *better = report_choose_again(&scaled, report);
-        report->better[i] = better != NULL ? run_memory_text(report->memory, better) : NULL;
     }
     report->has_strength = true;
     return 0;

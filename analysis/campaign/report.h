@@ -8,7 +8,7 @@
 
 #include "analysis/campaign/summary.h"
 #include "analysis/output/output.h"
-#include "sim/study/stats/choice.h"
+#include "sim/study/stats/explain.h"
 
 struct report_cell {
     struct choice_row row; /* must be first; its only case is itself */
@@ -51,16 +51,17 @@ struct report {
     struct choice_row *candidates;
     struct choice choice; /* among the candidates */
     enum summary_event risk;
-    bool roles_only;      /* an early version measured the downtime of roles, not of services */
-    const char *notes;    /* lines about the plan */
-    const char *assumed;  /* which of its failure rates are examples, or NULL */
-    int64_t current_cell; /* the number of a cell with the current policy; < 0: none has it */
-    bool is_checked;      /* `caucus campaign check` has accepted the plan */
+    bool roles_only;        /* an early version measured the downtime of roles, not of services */
+    const char *notes;      /* lines about the plan */
+    const char *assumed;    /* which of its failure rates are examples, or NULL */
+    int64_t current_cell;   /* the number of a cell with the current policy; < 0: none has it */
+    bool is_checked;        /* `caucus campaign check` has accepted the plan */
+    bool without_aftermath; /* see RESULT_FIRST_WITH_AFTERMATH */
     bool has_strength;
-    const char *better[SIM_RATE_SCALES]; /* as for choice_append_strength */
-    const char *missing;                 /* why there are no pictures, or NULL; lent */
-    char *convergence;                   /* a CSV: how the first point's quantiles came about */
-    bool converges;                      /* it has something to draw */
+    struct choice_strength strengths[SIM_RATE_SCALES];
+    const char *missing; /* why there are no pictures, or NULL; lent */
+    char *convergence;   /* a CSV: how the first point's quantiles came about */
+    bool converges;      /* it has something to draw */
 };
 
 /* read.c. Returns 0, or < 0 with a message (malloc'd); report_done is due in any case. */
@@ -72,9 +73,9 @@ void *report_alloc(const struct report *report, size_t count, size_t size); /* z
 void report_measure(struct report *report, struct report_cell *cell,
                     const struct result_cell *results);
 void report_choose(struct report *report);
-/* Chooses among the same candidates at other rates. Returns the name of one that is better than the
- * choice of `report`, or NULL. */
-const char *report_choose_again(struct report *scaled, const struct report *report);
+/* Repeats the choice with the results at other rates. False: those have other candidates. */
+bool report_choose_again(struct report *scaled, const struct report *report,
+                         struct choice_strength *ret);
 
 /* effects.c */
 void report_find_effects(struct report *report);

@@ -4,7 +4,7 @@
 #include "analysis/plot.h"
 #include "core/cli/talk.h"
 #include "core/util/owned.h"
-#include "sim/study/stats/stats.h"
+#include "sim/study/stats/explain.h"
 
 #include <math.h>
 
@@ -18,6 +18,7 @@ struct chart {
     const struct choice *choice;
     char *const *labels;
     size_t panels[PANELS_MAX], panel_count; /* criteria */
+    bool mean_duration; /* the text compares the mean durations, not the percentiles */
 };
 
 /* ---- the panels ---- */
@@ -45,10 +46,18 @@ static void add_panel(struct chart *chart, size_t criterion)
     }
 }
 
-/* Bad updates come with the wait for good ones. Then follows what tells the rows apart. */
+/* The measures that decided come first. Bad updates come with the wait for good ones. Then follows
+ * what else tells the rows apart. */
 static void choose_panels(struct chart *chart)
 {
     const struct choice *choice = chart->choice;
+    struct choice_reason reasons[CHOICE_REASONS_MAX];
+    size_t count = choice_find_reasons(choice, reasons);
+    for (size_t i = 0; i < count; i++) {
+        add_panel(chart, reasons[i].criterion);
+        chart->mean_duration |=
+            choice_quotes_means(reasons[i].rival->best, reasons[i].rival, reasons[i].criterion);
+    }
     if (choice->shown[MEASURE_HARMED]) {
         add_panel(chart, MEASURE_HARMED);
         add_panel(chart, choice->shown[MEASURE_DAYS] ? MEASURE_DAYS : MEASURE_UNPATCHED);
@@ -69,33 +78,37 @@ static void choose_panels(struct chart *chart)
 
 /* ---- the figures ---- */
 
-/* A row that averages several conditions gets no interval. */
-static struct stats_interval find_interval(const struct choice_row *row, size_t criterion)
+static double figure_of(const struct chart *chart, const struct choice_row *row, size_t criterion)
 {
-    const struct choice_row *sample = row->case_count == 1 ? row->cases[0] : row;
-    size_t runs = sample->values[criterion] != NULL ? sample->runs : 0, count = 0;
-    CAU_OWNED double *values = xcalloc(runs + 1, sizeof *values);
-    for (size_t i = 0; i < runs; i++) {
-        values[count] = sample->values[criterion][i];
-        count += isnan(values[count]) ? 0 : 1;
+    return criterion == MEASURE_DURATION && chart->mean_duration ? row->means[criterion]
+                                                                 : row->figures[criterion];
+}
+
+/* Returns the figure, and around it the uncertainty of its difference from the chosen row. All rows
+ * have the same random conditions, so that is what decides, and not the error of each figure. */
+static struct stats_interval find_interval(const struct chart *chart, const struct choice_row *row,
+                                           size_t criterion)
+{
+    struct stats_interval ret = {figure_of(chart, row, criterion), NAN, NAN};
+    const struct choice_row *sample = row->case_count > 0 ? row->cases[0] : row;
+    bool is_percentile = criterion == MEASURE_DURATION && !chart->mean_duration;
+    if (row == row->best || sample->runs < 2 || sample->values[criterion] == NULL ||
+        is_percentile) {
+        return ret;
     }
-    struct stats_interval interval = {NAN, NAN, NAN};
-    if (count > 1 && criterion == MEASURE_DURATION) {
-        interval = stats_quantile(values, count, MEASURE_DURATION_QUANTILE, CONFIDENCE);
-    } else if (count > 1 && measures[criterion].unit == MEASURE_SHARE) {
-        interval = stats_wilson((uint64_t)llround(row->means[criterion] * (double)count), count,
-                                CONFIDENCE);
-    } else if (count > 1) {
-        interval = stats_mean(values, count, CONFIDENCE);
-    }
-    interval.value = row->figures[criterion];
-    return interval;
+    struct stats_interval more = choice_difference(row, row->best, criterion, CONFIDENCE);
+    /* The harm of bad updates is compared for each run, but shown for each bad update. */
+    double scale = criterion == MEASURE_HARMED ? ret.value / row->means[criterion] : 1;
+    ret.low = ret.value - scale * (more.value - more.low);
+    ret.high = ret.value + scale * (more.high - more.value);
+    return ret;
 }
 
 /* Converts a figure to the unit of its axis. */
 static double convert(size_t criterion, double value)
 {
-    const struct measure_info *info = &measures[criterion];
+    const struct measure_info *info =
+        &measures[criterion < MEASURES ? criterion : MEASURE_QUORUM_LOST];
     if (!isfinite(value)) {
         return NAN;
     }
@@ -107,10 +120,11 @@ static double convert(size_t criterion, double value)
 }
 
 /* Prints the columns of one panel, and returns the largest number in them. */
-static double print_cell(FILE *data, const struct choice_row *row, size_t criterion)
+static double print_cell(FILE *data, const struct chart *chart, const struct choice_row *row,
+                         size_t criterion)
 {
     char buf[MEASURE_TEXT_MAX];
-    const struct stats_interval interval = find_interval(row, criterion);
+    const struct stats_interval interval = find_interval(chart, row, criterion);
     double value = convert(criterion, interval.value);
     double a = convert(criterion, interval.low), b = convert(criterion, interval.high);
     const double numbers[] = {value, fmin(a, b), fmax(a, b)};
@@ -118,7 +132,7 @@ static double print_cell(FILE *data, const struct choice_row *row, size_t criter
         bool known = !isnan(value) && (i == 0 || !isnan(a + b));
         fprintf(data, known ? " %.6g" : " NaN", numbers[i]);
     }
-    fprintf(data, " \"%s\"", choice_format(criterion, interval.value, buf));
+    fprintf(data, " \"%s\"", choice_format(chart->choice, criterion, interval.value, buf));
     return isnan(a + b) ? value : fmax(value, numbers[2]);
 }
 
@@ -171,29 +185,36 @@ static void write_chart(FILE *settings, FILE *data, void *of)
             sampled && choice_all_abort(chart->choice)
                 ? "Most runs are aborted under every policy. "
                 : "",
-            sampled && first->case_count <= 1 ? "Lines are 95 % confidence intervals." : "");
+            sampled ? TRADEOFF_CAPTION : "");
     for (size_t i = 0; i < count; i++) {
         fprintf(data, "%zu", i);
         for (size_t p = 0; p < chart->panel_count; p++) {
-            tops[p] = fmax(tops[p], print_cell(data, chart->choice->rows[i], chart->panels[p]));
+            tops[p] =
+                fmax(tops[p], print_cell(data, chart, chart->choice->rows[i], chart->panels[p]));
         }
         fputc('\n', data);
     }
-    fprintf(settings, "panels = %zu\narray titles[panels]\narray tops[panels]\n",
+    fprintf(settings,
+            "panels = %zu\narray titles[panels]\narray tops[panels]\narray marks[panels]\n",
             chart->panel_count);
     for (size_t p = 0; p < chart->panel_count; p++) {
-        const struct measure_info *info = &measures[chart->panels[p]];
-        fprintf(settings, "titles[%zu] = '%s %s%s'\ntops[%zu] = %.6e\n", p + 1, info->title[0],
-                chart->panels[p] == MEASURE_DURATION && !sampled ? "without faults"
-                                                                 : info->title[1],
-                units[info->unit], p + 1, tops[p] > 0 ? 1.35 * tops[p] : 1);
+        size_t c = chart->panels[p];
+        const struct measure_info *info = choice_info(chart->choice, c);
+        const char *second = c != MEASURE_DURATION  ? info->title[1]
+                             : !sampled             ? "without faults"
+                             : chart->mean_duration ? "mean"
+                                                    : info->title[1];
+        double mark = convert(c, figure_of(chart, first->best, c));
+        fprintf(settings, "titles[%zu] = '%s %s%s'\ntops[%zu] = %.6e\nmarks[%zu] = %.6e\n", p + 1,
+                info->title[0], second, units[info->unit], p + 1, tops[p] > 0 ? 1.35 * tops[p] : 1,
+                p + 1, isnan(mark) ? -1 : mark);
     }
 }
 
 int tradeoff_draw(const struct choice *choice, char *const *labels, const char *gnuplot,
                   const char *dir, char **reterr_why)
 {
-    struct chart chart = {choice, labels, {0}, 0};
+    struct chart chart = {.choice = choice, .labels = labels};
     choose_panels(&chart);
     const struct plot plot = {.name = TRADEOFF_NAME,
                               .title = TITLE,

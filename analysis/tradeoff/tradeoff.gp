@@ -1,7 +1,7 @@
 # What each policy costs on either side of the trade.
 #
 # Called with the directory of settings.gp (rows, panels, label_width, best, present, heading, caption,
-# titles, tops, the y tics) and data.txt: the row, then the figure and its bounds for each panel.
+# titles, tops, marks, the y tics) and data.txt: the row, then the figure and its bounds for each panel.
 
 dir = ARG1
 plot_name = 'tradeoff'
@@ -36,6 +36,11 @@ do for [p = 1:panels] {
     step = 10 ** floor(log10(tops[p] / 2.0))
     step = (tops[p] / step > 10 ? 5 : tops[p] / step > 5 ? 2 : 1) * step
     set xtics step
+    unset arrow
+    if (marks[p] >= 0) {
+        set arrow from first marks[p], graph 0 to first marks[p], graph 1 nohead back dashtype 2 \
+            linecolor rgb '#2e7d4f'
+    }
     c = 4 * p - 2
     plot data using (column(c + 1)):1:(column(c + 2) - column(c + 1)):(0):(colour($1)) \
              with vectors nohead linewidth 2 linecolor rgb variable, \

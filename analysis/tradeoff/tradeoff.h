@@ -5,8 +5,9 @@
 #include "analysis/output/output.h"
 #include "sim/study/stats/choice.h"
 
-#define TRADEOFF_NAME    "tradeoff"
-#define TRADEOFF_CAPTION "Bars are 95 % confidence intervals, where the figures come from samples."
+#define TRADEOFF_NAME "tradeoff"
+#define TRADEOFF_CAPTION                                                                           \
+    "A line is the 95 % confidence interval of the difference from the highlighted row."
 
 /* Draws DIR/tradeoff.svg and DIR/tradeoff.png for a choice that has been made. `labels` has one for
  * each row, or is NULL for their names. Returns as plot_draw() does. */

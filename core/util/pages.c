@@ -2,6 +2,8 @@
 #define _GNU_SOURCE 1
 #include "core/util/pages.h"
 
+#include "core/util/alloc.h"
+
 #include <errno.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -80,4 +82,15 @@ void cau_pages_ask(void *block, size_t size)
     if (size >= LARGE) {
         ask((char *)block - before, (before + size + page - 1) / page * page);
     }
+}
+
+void *cau_pages_new_shared(size_t size)
+{
+    void *block = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    return xcheck(block != MAP_FAILED ? block : NULL);
+}
+
+void cau_pages_free_shared(void *block, size_t size)
+{
+    munmap(block, size);
 }

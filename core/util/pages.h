@@ -12,6 +12,10 @@ size_t cau_pages_size(size_t size);
 void *cau_pages_new(size_t size);
 void cau_pages_free(void *block, size_t size);
 
+/* A block of zeroes that this process shares with those that it forks later. Aborts on failure. */
+void *cau_pages_new_shared(size_t size);
+void cau_pages_free_shared(void *block, size_t size);
+
 /* Asks for large pages for a block of malloc's. What is in it stays. */
 void cau_pages_ask(void *block, size_t size);
 

@@ -112,7 +112,7 @@ struct scenario_node {
     sim_nsec fencing_delay;  /* added to the cluster's; SIM_NEVER: nothing can fence it */
     struct scenario_dist shutdown, boot, soft_boot, startup;
     cau_msec turn_ms;     /* in no file: what sim_turns_estimate found last, */
-    uint64_t turn_policy; /* and under the policy of which digest */
+    uint64_t turn_policy; /* and a digest of the policy and engine that it is for */
 };
 
 #define SCENARIO_ROLE_ACTIONS 2u /* that a node carries out at once, as by migration-limit */

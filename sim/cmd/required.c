@@ -26,14 +26,16 @@ void required_help(const struct cau_command *command)
         {"canceled", "the run ends as Canceled"},
         {"refused",
          "the run ends before it changes anything, for example because another run holds the lock"},
-        {"node_failed", "a node ends as Failed or PartiallyFailed"},
-        {"quorum_lost", "at some moment no part of the cluster has quorum, whether planned or not"},
+        {"node_failed",
+         "a node ends as Failed or PartiallyFailed, or its update crashes it after the run"},
+        {"quorum_lost", "at some moment of the run or its aftermath, no part of the cluster has "
+                        "quorum, whether planned or not"},
         {"left_suspended", "the run leaves a node out of service"},
         {"not_ended", "the coordinator dies, and no other one takes over"},
         {"longer:TIME",
          "the run has not finished after TIME, as in longer:4h; an aborted run never finishes"},
         {"down:SERVICE>TIME", "the service is down for longer than TIME in total, or is still down "
-                              "at the end, as in down:db>5m; down>5m means any service"},
+                              "an hour after the run, as in down:db>5m; down>5m means any service"},
     };
     cau_flags_help(stdout, command);
     fputs("\nValues of EVENT:\n", stdout);
@@ -108,7 +110,8 @@ uint32_t required_failing_run(const struct sim_requirements *required,
 {
     for (uint32_t i = 0; i < required->sampled_count; i++) {
         const struct sim_count *count = &estimate->required[i];
-        if (count->hits > 0 && sim_verdict_of(count, required->sampled[i].below) == SIM_FAIL) {
+        if (count->first != SIM_NO_RUN &&
+            sim_verdict_of(count, required->sampled[i].below) == SIM_FAIL) {
             return count->first;
         }
     }
@@ -131,8 +134,9 @@ void required_output(struct output *out, const struct sim_requirements *required
 
 void required_put_count(struct json_writer *json, const struct sim_count *count)
 {
+    json_put_raw(json, "Probability", "%.6g", count->probability);
     json_put_uint(json, "Runs", count->hits);
-    json_put_raw(json, "FirstRun", count->hits > 0 ? "%" PRIu32 : "null", count->first);
+    json_put_raw(json, "FirstRun", count->first != SIM_NO_RUN ? "%" PRIu32 : "null", count->first);
     json_put_raw(json, "Low", "%.6g", count->low);
     json_put_raw(json, "High", "%.6g", count->high);
 }
@@ -149,8 +153,6 @@ void required_put_json(struct json_writer *json, const struct sim_requirements *
         if (sampled < required->sampled_count && required->sampled[sampled].index == i) {
             const struct sim_count *count = &estimate->required[sampled++];
             json_put_string(json, "Method", count->roots > 0 ? "splitting" : "counting");
-            json_put_raw(json, "Probability", "%.6g",
-                         count->roots > 0 ? count->split : (double)count->hits / estimate->runs);
             required_put_count(json, count);
         } else {
             json_put_string(json, "Method", "search");

@@ -2,7 +2,6 @@
 #include "sim/run/bad_update.h"
 
 #include "core/util/owned.h"
-#include "sim/run/turns.h"
 #include "sim/world/chance.h"
 
 enum draw { DRAW_UPDATE, DRAW_SERVICE, DRAW_KIND };
@@ -44,6 +43,28 @@ static uint32_t draw_index(const struct sim_chance *chance, const struct scenari
     return candidates[(uint32_t)(draw(chance, what) * count)];
 }
 
+enum scenario_bad_kind sim_bad_kind_of(const struct scenario *scenario, uint64_t seed, uint64_t run)
+{
+    const struct sim_chance chance = {.seed = seed, .run = run};
+    enum scenario_bad_kind kind =
+        scenario->bad_updates.given ? draw_kind(&chance, scenario->bad_updates.rates) : BAD_KINDS;
+    return kind < BAD_KINDS && scenario_has_bad_kind(scenario, kind) ? kind : BAD_KINDS;
+}
+
+struct sim_bad_update sim_bad_update_of(const struct scenario *scenario, uint64_t seed,
+                                        uint64_t run)
+{
+    const struct sim_chance chance = {.seed = seed, .run = run};
+    struct sim_bad_update bad = {.kind = sim_bad_kind_of(scenario, seed, run)};
+    if (bad.kind != BAD_KINDS) {
+        bad.update = draw_index(&chance, scenario, bad.kind, DRAW_UPDATE);
+    }
+    if (bad.kind == BAD_BREAKS) {
+        bad.service = draw_index(&chance, scenario, bad.kind, DRAW_SERVICE);
+    }
+    return bad;
+}
+
 const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct scenario *scenario,
                                            uint64_t seed, uint64_t run)
 {
@@ -51,25 +72,17 @@ const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct
                                              [BAD_BREAKS] = FATE_SUCCEEDS,
                                              [BAD_KILLS] = FATE_KILLS,
                                              [BAD_CRASHES] = FATE_CRASHES};
-    const struct sim_chance chance = {seed, run};
-    if (!scenario->bad_updates.given) {
+    drawn->bad = sim_bad_update_of(scenario, seed, run);
+    if (drawn->bad.kind == BAD_KINDS) {
         return scenario;
     }
-    drawn->kind = draw_kind(&chance, scenario->bad_updates.rates);
-    if (drawn->kind == BAD_KINDS || !scenario_has_bad_kind(scenario, drawn->kind)) {
-        return scenario;
-    }
-    sim_turns_cache(scenario, seed); /* a coordinator does not foresee the bad update */
-    struct scenario *copy = &drawn->scenario;
-    *copy = *scenario;
+    struct scenario *copy = drawn->scenario = xmemdup(scenario, 1, sizeof *scenario);
     copy->updates = xmemdup(scenario->updates, scenario->update_count, sizeof *copy->updates);
     memset(copy->bad_updates.rates, 0, sizeof copy->bad_updates.rates); /* in case it is saved */
-    drawn->update = draw_index(&chance, scenario, drawn->kind, DRAW_UPDATE);
-    struct scenario_update *update = &copy->updates[drawn->update];
-    update->fate = fates[drawn->kind];
-    if (drawn->kind == BAD_BREAKS) {
-        drawn->service = draw_index(&chance, scenario, drawn->kind, DRAW_SERVICE);
-        update->breaks = &drawn->service;
+    struct scenario_update *update = &copy->updates[drawn->bad.update];
+    update->fate = fates[drawn->bad.kind];
+    if (drawn->bad.kind == BAD_BREAKS) {
+        update->breaks = &drawn->bad.service;
         update->break_count = 1;
     }
     return copy;
@@ -77,18 +90,21 @@ const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct
 
 void sim_drawn_clear(struct sim_drawn *drawn)
 {
-    free(drawn->scenario.updates);
+    if (drawn->scenario != NULL) {
+        free(drawn->scenario->updates);
+    }
+    free(drawn->scenario);
 }
 
 char *sim_drawn_describe(const struct sim_drawn *drawn)
 {
-    const struct scenario *scenario = &drawn->scenario;
-    if (scenario->updates == NULL) {
+    const struct scenario *scenario = drawn->scenario;
+    if (scenario == NULL) {
         return NULL;
     }
-    const char *id = scenario->updates[drawn->update].id;
-    return drawn->kind == BAD_BREAKS
+    const char *id = scenario->updates[drawn->bad.update].id;
+    return drawn->bad.kind == BAD_BREAKS
                ? xasprintf("the update \"%s\" breaks %s", id,
-                           scenario->services[drawn->service].name)
-               : xasprintf("the update \"%s\" %s", id, scenario_bad_phrases[drawn->kind]);
+                           scenario->services[drawn->bad.service].name)
+               : xasprintf("the update \"%s\" %s", id, scenario_bad_phrases[drawn->bad.kind]);
 }

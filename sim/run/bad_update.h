@@ -5,13 +5,22 @@
 
 #include "scenarios/format/scenario.h"
 
+struct sim_bad_update {
+    enum scenario_bad_kind kind; /* BAD_KINDS: the run has none */
+    uint32_t update, service;    /* 0 where they do not apply */
+};
+
+/* What a run draws. Neither function simulates it. */
+enum scenario_bad_kind sim_bad_kind_of(const struct scenario *scenario, uint64_t seed,
+                                       uint64_t run);
+struct sim_bad_update sim_bad_update_of(const struct scenario *scenario, uint64_t seed,
+                                        uint64_t run);
+
 /* Begins as zeroes, and must not move while `scenario` is in use. */
 struct sim_drawn {
-    struct scenario scenario; /* owns only its updates, which are NULL if none is bad */
-    uint32_t update, service;
-    enum scenario_bad_kind kind;
+    struct scenario *scenario; /* a copy that owns only its updates; NULL if none is bad */
+    struct sim_bad_update bad;
 };
-#define SIM_DRAWN CAU_AT_END(sim_drawn_clear) struct sim_drawn
 
 /* Returns the scenario of that run: `scenario` itself, or the one in `drawn`. */
 const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct scenario *scenario,

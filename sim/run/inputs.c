@@ -34,7 +34,7 @@ void sim_note_trace_offset(struct strv *notes, const struct scenario *scenario, 
 {
     char text[CAU_UNIT_MAX];
     if (scenario->trace.all.count > 0 && scenario->trace.offset == SIM_NEVER) {
-        const struct sim_chance chance = {scenario->seed, run};
+        const struct sim_chance chance = {.seed = scenario->seed, .run = run};
         strv_addf(notes, "this run starts %s into the failure trace",
                   cau_duration_write(sim_trace_offset(&scenario->trace, &chance), text));
     }

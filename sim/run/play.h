@@ -42,9 +42,12 @@ struct sim_play {
     struct sim_outcome outcome;
     struct sim_host *hosts;
     struct sim_ports ports;
-    sim_nsec rested; /* until when a coordinator last waited for its window */
-    sim_nsec pause;  /* see sim_play_on_until */
-    bool stuck;      /* or given up */
+    sim_nsec rested;        /* until when a coordinator last waited for its window */
+    sim_nsec pause;         /* see sim_play_on_until */
+    sim_nsec faults_end;    /* see sim_play_finish */
+    sim_nsec aftermath_end; /* 0: the run is not over */
+    bool finishing;         /* in sim_play_finish */
+    bool stuck;             /* or given up */
     bool skips_journals;
 };
 

@@ -7,6 +7,7 @@
 #include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define DAY   (INT64_C(86400) * 1000000000)
 #define LIMIT (30 * DAY)
@@ -47,7 +48,8 @@ static void happened(void *ctx, const struct sim_world *world, const struct sim_
 {
     struct sim_play *play = ctx;
 
-    if (!play->options.quiet || what->kind == SIM_SUSPENDED || what->kind == SIM_RESTARTING) {
+    if ((!play->options.quiet || what->kind == SIM_SUSPENDED || what->kind == SIM_RESTARTING) &&
+        play->aftermath_end == 0) {
         keep(play, world, what);
     }
     if (play->options.watch != NULL) {
@@ -85,17 +87,69 @@ static bool halted(const struct sim_play *play)
 {
     const struct sim_watch *watch = play->options.watch;
 
-    return watch != NULL && watch->halt != NULL && *watch->halt;
+    return watch != NULL && watch->halt != NULL && *watch->halt && !play->finishing;
+}
+
+/* Copies what the outcome says about the world, which is its state at the end of the run. */
+static void record_final_state(struct sim_play *play)
+{
+    struct sim_outcome *o = &play->outcome;
+
+    o->counts = sim_world_counts(play->stage.world);
+    o->roles = play->options.quiet ? NULL : xcalloc(play->scenario->role_count, sizeof *o->roles);
+    for (uint32_t r = 0; o->roles != NULL && r < play->scenario->role_count; r++) {
+        struct sim_role_truth role;
+
+        sim_world_role(play->stage.world, r, &role);
+        o->roles[r] = role.state == SIM_ROLE_OFF || role.state == SIM_ROLE_LOST ? CAU_NO_NODE
+                      : role.state == SIM_ROLE_STOPPING                         ? role.target
+                                                                                : role.node;
+    }
+    for (uint32_t f = 0; f < play->scenario->fault_count; f++) {
+        o->faults[f] = sim_world_fault_count(play->stage.world, f);
+    }
+}
+
+static void begin_aftermath(struct sim_play *play)
+{
+    const struct sim_watch *watch = play->options.watch;
+
+    record_final_state(play);
+    if (watch != NULL && watch->run_over != NULL) {
+        watch->run_over(watch->ctx, play->stage.world);
+    }
+    play->aftermath_end =
+        sim_world_stop_faults(play->stage.world, play->faults_end) + SIM_AFTERMATH;
+}
+
+/* A node that was still booting when the run ended schedules its crash only in the aftermath, so
+ * the end is checked again when it is reached. */
+static sim_nsec next_in_aftermath(struct sim_play *play)
+{
+    const struct sim_world *world = play->stage.world;
+    sim_nsec at = sim_world_next(world);
+
+    if (at > play->aftermath_end) {
+        play->aftermath_end = MAX(play->aftermath_end, sim_world_last_crash(world) + SIM_AFTERMATH);
+    }
+    return at <= play->aftermath_end ? at : SIM_NEVER;
 }
 
 static sim_nsec next(void *ctx)
 {
     struct sim_play *play = ctx;
+
+    if (finished(play) && play->finishing) {
+        if (play->aftermath_end == 0) {
+            begin_aftermath(play);
+        }
+        return next_in_aftermath(play);
+    }
+    if (finished(play)) { /* SIM_NEVER lets all transfers end */
+        return halted(play) || play->options.has_aftermath ? SIM_STOP : SIM_NEVER;
+    }
     sim_nsec at = sim_world_next(play->stage.world);
 
-    if (finished(play)) {
-        return halted(play) ? SIM_STOP : SIM_NEVER; /* which lets all transfers end */
-    }
     if (at - play->rested > play->options.limit || play->stuck) {
         play->outcome.did_not_end = true;
         return SIM_NEVER;
@@ -111,7 +165,8 @@ static sim_nsec horizon(const struct sim_play *play, sim_nsec now)
 {
     struct sim_engine *engine = play->stage.engine;
 
-    if (engine->ops->next_report == NULL || play->options.onlooker != NULL) {
+    if (engine->ops->next_report == NULL || play->options.onlooker != NULL ||
+        play->aftermath_end != 0) {
         return now;
     }
     sim_nsec until = engine->ops->next_report(engine) - 1;
@@ -125,7 +180,8 @@ static void step(void *ctx, sim_nsec now)
     const struct sim_onlooker *onlooker = play->options.onlooker;
     const struct sim_watch *watch = play->options.watch;
 
-    if (onlooker != NULL && !play->stuck && now > sim_world_now(play->stage.world)) {
+    if (onlooker != NULL && !play->stuck && play->aftermath_end == 0 &&
+        now > sim_world_now(play->stage.world)) {
         play->stuck = !onlooker->pass(onlooker->ctx, now);
     }
     sim_world_steps(play->stage.world, now, horizon(play, now), watch != NULL ? watch->halt : NULL);
@@ -144,6 +200,16 @@ bool sim_play_on_until(struct sim_play *play, sim_nsec pause)
 bool sim_play_on(struct sim_play *play)
 {
     return sim_play_on_until(play, SIM_NEVER);
+}
+
+sim_nsec sim_play_finish(struct sim_play *play, sim_nsec faults_end)
+{
+    play->finishing = true;
+    play->faults_end = faults_end;
+    if (!play->outcome.did_not_end) {
+        sim_play_on(play);
+    }
+    return play->aftermath_end != 0 ? play->aftermath_end : sim_world_now(play->stage.world);
 }
 
 void sim_play_skip_journals(struct sim_play *play)
@@ -230,7 +296,7 @@ static int make_plans(struct sim_play *play, size_t *ret_progress_max, char **re
             return rc;
         }
         play->plans->count++;
-        sim_turns_estimate(plan, plan_owner(s, c));
+        sim_turns_estimate(plan, plan_owner(s, c), play->options.engine);
         size_t size = cau_progress_max(&plan->plan);
         if (size > *ret_progress_max) {
             *ret_progress_max = size;
@@ -285,6 +351,7 @@ struct sim_play *sim_play_begin(const struct sim_run_options *options, char **re
     struct sim_setup setup = {.scenario = play->scenario,
                               .seed = options->seed,
                               .run = options->run,
+                              .draws = options->draws,
                               .prepared = options->prepared};
     struct sim_ports mine = ports;
     int rc = make_plans(play, &setup.progress_max, reterr_why);
@@ -385,18 +452,8 @@ static void gather(struct sim_play *play)
     play->event_log = (struct sim_event_log){0};
     o->plans = play->plans;
     o->plans->users++;
-    o->counts = sim_world_counts(play->stage.world);
-    o->roles = play->options.quiet ? NULL : xcalloc(play->scenario->role_count, sizeof *o->roles);
-    for (uint32_t r = 0; o->roles != NULL && r < play->scenario->role_count; r++) {
-        struct sim_role_truth role;
-
-        sim_world_role(play->stage.world, r, &role);
-        o->roles[r] = role.state == SIM_ROLE_OFF || role.state == SIM_ROLE_LOST ? CAU_NO_NODE
-                      : role.state == SIM_ROLE_STOPPING                         ? role.target
-                                                                                : role.node;
-    }
-    for (uint32_t f = 0; f < play->scenario->fault_count; f++) {
-        o->faults[f] = sim_world_fault_count(play->stage.world, f);
+    if (play->aftermath_end == 0) {
+        record_final_state(play);
     }
     for (uint32_t c = 0; c < play->scenario->coordinator_count; c++) {
         struct sim_host *h = &play->hosts[c];

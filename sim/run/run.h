@@ -7,6 +7,8 @@
 #include "sim/run/event_log.h"
 #include "sim/world/world.h"
 
+#define SIM_AFTERMATH (INT64_C(3600) * 1000000000)
+
 /* Called after every change of the truth, and for every record of a coordinator; the world is read
  * only in it. */
 struct sim_watch {
@@ -16,6 +18,8 @@ struct sim_watch {
     const bool *halt; /* true: sim_play_on returns after this moment; NULL: never */
     /* As in struct sim_ports; may be NULL. */
     void (*operation)(void *ctx, const struct sim_world *world, const struct sim_operation *op);
+    /* The run is over, and all further events belong to its aftermath. May be NULL. */
+    void (*run_over)(void *ctx, const struct sim_world *world);
 };
 
 /* Somebody who looks on, live: `caucus simulate --speed`. Nothing that it does has an effect on
@@ -44,12 +48,14 @@ struct sim_run_options {
     const struct cau_decider_ops *const *deciders; /* or one for each; a NULL entry: `decider` */
     const struct sim_watch *watch;                 /* or NULL */
     const struct sim_onlooker *onlooker;           /* or NULL */
+    struct sim_draw_log *draws;                    /* as in struct sim_setup; or NULL */
     sim_nsec limit; /* of simulated time in one stretch; 0: 30 days */
     /* Coordinator 0 dies in this turn of its own (from 1; 0: it does not), after `die_part` of it;
      * CAU_TURN_WHOLE: before it, between two turns. For tests of every possible death. */
     uint64_t die_turn;
     enum cau_turn_part die_part;
-    bool quiet; /* keeps nothing of which texts could be made: for campaigns */
+    bool quiet;         /* keeps nothing of which texts could be made: for campaigns */
+    bool has_aftermath; /* the caller ends it with sim_play_finish, so time stops at its end */
 };
 
 struct sim_outcome_coordinator {
@@ -78,7 +84,7 @@ struct sim_outcome {
     uint32_t restart_count;
     uint32_t *faults; /* per fault of the scenario: how often it happened */
     uint32_t fault_count;
-    uint32_t *roles; /* by role: its node, or CAU_NO_NODE; NULL of a quiet run */
+    uint32_t *roles; /* by role: its node at the end, or CAU_NO_NODE; NULL of a quiet run */
     struct sim_event_log event_log;
     struct sim_plans *plans; /* what the recordings are of; they borrow the scenario */
     struct sim_counts counts;
@@ -97,6 +103,11 @@ struct sim_play *sim_play_begin(const struct sim_run_options *options, char **re
 bool sim_play_on(struct sim_play *play);
 /* The same, but it also returns false after the time `pause`. */
 bool sim_play_on_until(struct sim_play *play, sim_nsec pause);
+/* Lets time pass to the end of the run and through its aftermath, whatever the watch's `halt` says.
+ * In the aftermath, only faults that the run has triggered still strike, and those that are due by
+ * `faults_end`. It ends SIM_AFTERMATH after the last of these: the run's end, `faults_end`, such a
+ * fault, and a crash that an update causes. Returns that time. A run that does not end has none. */
+sim_nsec sim_play_finish(struct sim_play *play, sim_nsec faults_end);
 /* Lets a resuming coordinator copy its predecessor's state instead of replaying a journal. Call it
  * before time passes, and only for a quiet run in which no coordinator dies within a turn. */
 void sim_play_skip_journals(struct sim_play *play);

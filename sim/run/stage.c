@@ -3,10 +3,14 @@
 
 #include "core/util/alloc.h"
 #include "core/util/pages.h"
+#include "core/util/process.h"
 
 #include <assert.h>
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
 
 static void bind(struct sim_stage *stage)
 {
@@ -32,6 +36,24 @@ struct sim_engine *sim_stage_prepare(const struct scenario *scenario, const char
     const struct sim_engine_kind *kind = kind_of(engine, reterr_why);
 
     return kind != NULL ? kind->make(scenario, NULL, reterr_why) : NULL;
+}
+
+void sim_stage_call(const char *engine, void (*simulate)(void *ctx), void *ctx)
+{
+    if (strcmp(engine, "simgrid") != 0) {
+        simulate(ctx);
+        return;
+    }
+    sim_simgrid_preload();
+    fflush(NULL);
+    pid_t child = fork();
+    if (child == 0) {
+        simulate(ctx);
+        _exit(0);
+    }
+    if (child < 0 || process_wait(child) != 0) {
+        abort(); /* as the run would have in this process */
+    }
 }
 
 int sim_stage_init(struct sim_stage *stage, const struct sim_setup *setup, const char *engine,

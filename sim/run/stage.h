@@ -32,6 +32,10 @@ struct sim_stage {
 struct sim_engine *sim_stage_prepare(const struct scenario *scenario, const char *engine,
                                      char **reterr_why);
 
+/* Calls a function that simulates one run. A process can run SimGrid only once, so for that engine
+ * the call is made in a child process, and its results must go to shared memory. */
+void sim_stage_call(const char *engine, void (*simulate)(void *ctx), void *ctx);
+
 /* Makes world and engine and binds them; ports->engine is filled in here, the rest is the caller's.
  * Returns 0, or -EINVAL with a sentence (malloc'd): no such engine, or it does not take the
  * scenario. */

@@ -16,10 +16,11 @@ struct sim_turn {
 bool sim_turn_ends(struct sim_turn *turn, const struct cau_record *record);
 
 /* Gives each node of a plan the time that its turn keeps to with window_probability, from simulated
- * runs without windows. The scenario remembers the answer. */
-void sim_turns_estimate(struct scenario_plan *plan, uint32_t coordinator);
+ * runs without windows on that engine. The scenario remembers the answer. With SimGrid, the process
+ * must not have had an engine yet. */
+void sim_turns_estimate(struct scenario_plan *plan, uint32_t coordinator, const char *engine);
 
 /* Stores the estimate in the scenario's nodes, so that its runs need not repeat it. */
-void sim_turns_cache(const struct scenario *scenario, uint64_t seed);
+void sim_turns_cache(const struct scenario *scenario, uint64_t seed, const char *engine);
 
 #endif

@@ -3,8 +3,7 @@
 
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
-#include "sim/study/sample.h"
-#include "sim/study/stats/stats.h"
+#include "sim/run/turns.h"
 #include "sim/study/timing.h"
 
 #include <gsl/gsl_cdf.h>
@@ -14,8 +13,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#define MSEC     1000000 /* ns */
-#define TASK_MAX 64u     /* runs */
+#define MSEC         1000000 /* ns */
+#define TASK_MAX     64u     /* runs */
+#define GOLDEN_RATIO 1.618033988749895
 
 struct work {
     const struct sim_estimate_options *options;
@@ -25,34 +25,6 @@ struct work {
 
 /* ---- in a worker ---- */
 
-struct watcher {
-    cau_msec start;
-    struct sim_run_figures *figures;
-};
-
-static void on_record(void *ctx, const struct cau_record *record)
-{
-    const struct watcher *watcher = ctx;
-    struct sim_run_figures *figures = watcher->figures;
-    if (record->type == CAU_REC_NODE_RESULT && !record->revised &&
-        record->why != CAU_WHY_EXCLUDED && figures->done_count < SIM_COURSE_MAX) {
-        figures->done[figures->done_count++] = (uint32_t)(record->at - watcher->start);
-    }
-}
-
-static bool measure_with_course(void *ctx, struct sim_measure_options *how, void *row)
-{
-    const struct sim_estimate_options *options = ((struct work *)ctx)->options;
-    struct watcher watcher = {how->scenario->start_ms, row};
-    if (how->run < options->detailed) {
-        how->service_down = options->service_down + how->run * how->scenario->service_count;
-    }
-    watcher.figures->done_count = 0;
-    how->record = on_record;
-    how->ctx = &watcher;
-    return sim_measure_run(how, row);
-}
-
 static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
 {
     const struct sim_estimate_options *options = ((struct work *)ctx)->options;
@@ -61,6 +33,7 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
     ret->scenario = (struct scenario *)options->scenario; /* the worker's copy; the only cell */
     ret->decider = options->decider;
     ret->first = options->first_run;
+    ret->strata = &((struct work *)ctx)->estimate->strata;
     return true;
 }
 
@@ -69,7 +42,7 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
 static bool next(void *ctx, struct sim_task *ret)
 {
     struct work *work = ctx;
-    uint32_t runs = work->options->runs, size = runs / 20 + 1;
+    uint32_t runs = work->estimate->strata.total, size = runs / 20 + 1;
     return sim_task_cut(ret, size < TASK_MAX ? size : TASK_MAX, &work->handed_out, runs);
 }
 
@@ -82,7 +55,9 @@ static double pace_of(const struct sim_estimate_options *options, uint64_t run)
     if (from->runs == 0 || options->scenario->options.window_count > 0) {
         return 1; /* the calendar has one pace */
     }
-    double rank = ((double)run + 0.5) / options->runs, count = from->runs;
+    double count = from->runs, place = (double)run + 0.5;
+    /* Multiples of the golden ratio spread the runs after the plain ones evenly too. */
+    double rank = run < options->runs ? place / options->runs : fmod(place * GOLDEN_RATIO, 1);
     double freedom = count > 3 ? count - 1 : 2; /* with 1, two runs would allow anything */
     double seen = from->spread * sqrt(1 + 1 / count) * gsl_cdf_tdist_Pinv(rank, freedom);
     double unseen = from->drift * gsl_cdf_ugaussian_Pinv(rank);
@@ -101,10 +76,32 @@ static void apply_pace(const struct sim_estimate_options *options, uint64_t run,
     }
 }
 
-static void add(struct sim_count *count, bool happened, uint32_t run)
+static void add(struct sim_count *count, bool happened, const struct sim_strata *strata,
+                uint32_t index)
 {
-    count->first = happened && (count->hits == 0 || run < count->first) ? run : count->first;
-    count->hits += happened;
+    if (happened) {
+        count->first = MIN(count->first, sim_strata_run(strata, index));
+        count->hits += index < strata->plain;
+        count->by_stratum[strata->stats.of[index]]++;
+    }
+}
+
+static void add_events(struct sim_estimate *estimate, const struct result *result, uint32_t index)
+{
+    const struct sim_strata *strata = &estimate->strata;
+    uint32_t events = result_events(result);
+    bool no_quorum = result->of[RESULT_NO_QUORUM_BEFORE] > 0;
+    bool unsound = no_quorum || result->of[RESULT_DOWN_BEFORE] > 0;
+    add(&estimate->aborted, isinf(result_through(result)), strata, index);
+    add(&estimate->services_lost, result->of[RESULT_SERVICES_LOST] > 0, strata, index);
+    add(&estimate->broken, result->of[RESULT_VIOLATIONS] > 0, strata, index);
+    add(&estimate->any, events != 0, strata, index);
+    add(&estimate->down_before, unsound, strata, index);
+    add(&estimate->no_quorum_before, no_quorum, strata, index);
+    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
+        add(&estimate->events[i], (events >> i & 1) != 0, strata, index);
+        add(&estimate->sound_events[i], (events >> i & 1) != 0 && !unsound, strata, index);
+    }
 }
 
 static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct result *row,
@@ -112,75 +109,90 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
 {
     const struct sim_estimate_options *options = ((struct work *)ctx)->options;
     struct sim_estimate *estimate = ((struct work *)ctx)->estimate;
-    uint32_t run = (uint32_t)number;
+    const struct sim_strata *strata = &estimate->strata;
+    uint32_t index = (uint32_t)number;
     struct sim_run_figures figures;
     (void)cell;
     (void)reterr_why;
     cau_run_count_add();
-    add(&estimate->died, row == NULL, run);
+    add(&estimate->died, row == NULL, strata, index);
     if (row == NULL) {
         return true;
     }
     figures.done_count = 0;
     memcpy(&figures, row, options->courses ? sizeof figures : sizeof *row);
-    apply_pace(options, run, &figures);
+    apply_pace(options, index, &figures);
     const struct result *result = &figures.result;
     double length = result_through(result);
-    uint32_t events = result_events(result);
-    estimate->lengths[run] = isinf(length) ? SIM_NEVER : (sim_nsec)length * MSEC;
-    estimate->aborted += isinf(length) != 0;
-    estimate->services_lost += result->of[RESULT_SERVICES_LOST] > 0;
-    add(&estimate->broken, result->of[RESULT_VIOLATIONS] > 0, run);
-    add(&estimate->any, events != 0, run);
-    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
-        add(&estimate->events[i], (events >> i & 1) != 0, run);
+    if (index < estimate->runs) {
+        estimate->lengths[index] = isinf(length) ? SIM_NEVER : (sim_nsec)length * MSEC;
     }
+    add_events(estimate, result, index);
     for (uint32_t i = 0; i < options->requirement_count; i++) {
         bool happened = sim_requirement_happened(&options->requirements[i], result);
-        add(&estimate->required[i], happened, run);
-        add(&estimate->possible[i], happened || result->unasked_out > 0, run);
+        add(&estimate->required[i], happened, strata, index);
+        add(&estimate->possible[i], happened || result->unasked_out > 0, strata, index);
     }
     estimate->took_node_out |= result->took_node_out;
     estimate->unasked_out = MAX(estimate->unasked_out, result->unasked_out);
     if (options->each != NULL) {
-        options->each(options->ctx, run, &figures);
+        options->each(options->ctx, index, &figures);
     }
     return true;
 }
 
-static void bound(struct sim_count *counts, uint32_t count, uint32_t runs)
+static void reset_count(struct sim_count *count, const struct sim_strata *strata)
 {
-    for (uint32_t i = 0; i < count; i++) {
-        struct stats_interval p =
-            stats_clopper_pearson(counts[i].hits, runs, 2 * SIM_CONFIDENCE - 1);
-        counts[i].low = p.low;
-        counts[i].high = p.high;
+    (void)strata;
+    *count = (struct sim_count){.first = SIM_NO_RUN};
+}
+
+static void bound_count(struct sim_count *count, const struct sim_strata *strata)
+{
+    struct stats_interval p =
+        stats_stratified_share(count->by_stratum, &strata->stats, 2 * SIM_CONFIDENCE - 1);
+    count->probability = p.value;
+    count->low = p.low;
+    count->high = p.high;
+}
+
+static void visit_counts(struct sim_estimate *estimate, uint32_t requirement_count,
+                         void (*visit)(struct sim_count *, const struct sim_strata *))
+{
+    struct sim_count *const single[] = {
+        &estimate->any,         &estimate->aborted,          &estimate->services_lost,
+        &estimate->down_before, &estimate->no_quorum_before, &estimate->broken,
+        &estimate->died};
+    for (size_t i = 0; i < ARRAY_SIZE(single); i++) {
+        visit(single[i], &estimate->strata);
     }
+    for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
+        visit(&estimate->events[i], &estimate->strata);
+        visit(&estimate->sound_events[i], &estimate->strata);
+    }
+    for (uint32_t i = 0; i < requirement_count; i++) {
+        visit(&estimate->required[i], &estimate->strata);
+        visit(&estimate->possible[i], &estimate->strata);
+    }
+}
+
+uint32_t sim_count_total(const struct sim_count *count)
+{
+    uint32_t total = 0;
+    for (uint32_t i = 0; i < STATS_STRATA_MAX; i++) {
+        total += count->by_stratum[i];
+    }
+    return total;
+}
+
+double sim_count_error(const struct sim_count *count)
+{
+    return (count->high - count->low) / 2 / gsl_cdf_ugaussian_Pinv(SIM_CONFIDENCE);
 }
 
 enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit)
 {
     return sim_verdict_decide(count->low >= limit, count->high < limit, false);
-}
-
-static void finish(struct sim_estimate *estimate, const struct sim_estimate_options *options)
-{
-    sim_sort_times(estimate->lengths, estimate->runs);
-    bound(estimate->events, CAMPAIGN_EVENTS, estimate->runs);
-    bound(estimate->required, options->requirement_count, estimate->runs);
-    bound(estimate->possible, options->requirement_count, estimate->runs);
-}
-
-void sim_estimate_from(struct sim_estimate *ret, const struct sim_estimate_options *options,
-                       const struct result *rows)
-{
-    struct work work = {.options = options, .estimate = ret};
-    *ret = (struct sim_estimate){.runs = options->runs,
-                                 .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
-    for (uint32_t run = 0; run < options->runs; run++) {
-        collect(&work, 0, run, &rows[run], NULL);
-    }
-    finish(ret, options);
 }
 
 bool sim_has_failures(const struct scenario *scenario)
@@ -216,19 +228,17 @@ static int find_defect(const struct sim_estimate *estimate,
                        const struct sim_estimate_options *options, char **reterr_why)
 {
     const struct sim_count *died = &estimate->died, *broken = &estimate->broken;
-    uint32_t violations = options->decider == NULL ? broken->hits : 0;
-    if (violations + died->hits == 0) {
+    uint32_t violations = options->decider == NULL ? sim_count_total(broken) : 0;
+    uint32_t first = MIN(died->first, violations > 0 ? broken->first : SIM_NO_RUN);
+    if (first == SIM_NO_RUN) {
         return 0;
     }
-    uint32_t first = died->hits > 0 && (violations == 0 || died->first < broken->first)
-                         ? died->first
-                         : broken->first;
     CAU_OWNED char *command = sim_estimate_replay(options, first);
     *reterr_why = xasprintf(
         "of %" PRIu32 " runs %" PRIu32 " broke an invariant and %" PRIu32
         " crashed; this is a bug in Caucus, so there is no result; the first is run %" PRIu64
         "%s%s%s",
-        estimate->runs, violations, died->hits, options->first_run + first,
+        estimate->strata.total, violations, sim_count_total(died), options->first_run + first,
         command != NULL ? ": `" : "", command != NULL ? command : "",
         command != NULL ? "` shows it" : "");
     return SIM_ESTIMATE_DEFECT;
@@ -244,22 +254,29 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                       .jobs = options->jobs,
                                       .requirements = options->requirements,
                                       .requirement_count = options->requirement_count,
-                                      .row_size = sizeof(struct sim_run_figures),
                                       .stop = options->stop,
                                       .next = next,
                                       .open = open_cell,
-                                      .measure = options->courses ? measure_with_course : NULL,
+                                      .courses = options->courses,
+                                      .service_down = options->service_down,
+                                      .detailed = options->detailed,
                                       .took = collect};
     *ret = (struct sim_estimate){.runs = options->runs,
                                  .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
+    sim_strata_init(&ret->strata, options->scenario, options->seed, options->first_run,
+                    options->runs);
+    sim_turns_cache(options->scenario, options->seed, options->engine); /* once for all workers */
+    visit_counts(ret, options->requirement_count, reset_count);
     int rc = sim_sample_run(&sample, reterr_why);
-    finish(ret, options);
+    sim_sort_times(ret->lengths, ret->runs);
+    visit_counts(ret, options->requirement_count, bound_count);
     return rc != 0 ? rc : find_defect(ret, options, reterr_why);
 }
 
 void sim_estimate_done(struct sim_estimate *estimate)
 {
     free(estimate->lengths);
+    sim_strata_clear(&estimate->strata);
 }
 
 sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share)
@@ -277,16 +294,18 @@ uint32_t sim_runs_needed(const struct sim_requirement *requirements, uint32_t co
     return most < SIM_RUNS_MAX ? (uint32_t)most : SIM_RUNS_MAX;
 }
 
-static void keep_length(void *ctx, uint32_t run, const struct sim_run_figures *figures)
+static void keep_length(void *ctx, uint32_t index, const struct sim_run_figures *figures)
 {
-    (void)run;
+    (void)index;
     *(double *)ctx = result_length(&figures->result);
 }
 
 double sim_first_length(const struct scenario *scenario, uint64_t seed, const char *engine)
 {
     double length = -1;
-    const struct sim_estimate_options options = {.scenario = scenario,
+    struct scenario plain = *scenario;
+    plain.bad_updates.given = false; /* one might end the run before the engines differ */
+    const struct sim_estimate_options options = {.scenario = &plain,
                                                  .engine = engine,
                                                  .seed = seed,
                                                  .runs = 1,

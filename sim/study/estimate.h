@@ -5,28 +5,29 @@
 
 #include "sim/study/again.h"
 #include "sim/study/evidence.h"
-#include "sim/study/requirement.h"
+#include "sim/study/sample.h"
 
 #include <errno.h>
 #include <signal.h>
 
 #define SIM_CONFIDENCE 0.95 /* of each bound by itself */
 #define SIM_RUNS_MAX   10000000u
-#define SIM_COURSE_MAX 256u
+#define SIM_NO_RUN     UINT32_MAX
 
-/* One run. */
-struct sim_run_figures {
-    struct result result;                      /* must be first */
-    uint32_t done_count, done[SIM_COURSE_MAX]; /* with `courses`: when nodes got their result, ms */
-};
-
-/* How often something happened, in which run first, and the bounds of its probability. */
+/* How often something happened, and its probability with each stratum weighted by its rate. */
 struct sim_count {
-    uint32_t hits, first;
-    double low, high;
-    double split;   /* the probability by importance splitting, which then gave the bounds; */
-    uint32_t roots; /* and the runs that it started from. 0: runs were only counted */
+    uint32_t hits;                         /* in the plain runs */
+    uint32_t by_stratum[STATS_STRATA_MAX]; /* in all runs */
+    uint32_t first;                        /* the number of such a run, or SIM_NO_RUN */
+    double probability, low, high;
+    uint32_t roots; /* of importance splitting, which then gave those three; 0: runs were counted */
 };
+
+/* The number of runs, of all strata, in which it happened. */
+uint32_t sim_count_total(const struct sim_count *count);
+
+/* The standard error of its probability. */
+double sim_count_error(const struct sim_count *count);
 
 /* Is the probability below the limit? */
 enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit);
@@ -44,26 +45,28 @@ struct sim_estimate_options {
     uint64_t seed, first_run;
     uint32_t runs, jobs;
     const volatile sig_atomic_t *stop; /* as in struct sim_pool, or NULL */
-    bool courses;
-    /* With `courses`: memory shared with the workers, for the downtime of each service (ms) in each
-     * of the first `detailed` runs. */
+    bool courses;                      /* these three as in struct sim_sample */
     int64_t *service_down;
     uint32_t detailed;
     struct sim_again again; /* how a message names a run; `scenario` NULL: by its number */
-    /* Gets each run, in no particular order; or NULL. */
-    void (*each)(void *ctx, uint32_t run, const struct sim_run_figures *figures);
+    /* Gets each run with its index in the estimate's strata, in no particular order; or NULL. */
+    void (*each)(void *ctx, uint32_t index, const struct sim_run_figures *figures);
     void *ctx;
 };
 
 struct sim_estimate {
-    uint32_t runs, aborted, services_lost;
+    uint32_t runs; /* the plain ones */
+    struct sim_strata strata;
     uint32_t unasked_out; /* the maximum over the runs; see struct result */
     bool took_node_out;   /* in any run */
-    sim_nsec *lengths;    /* in ascending order; SIM_NEVER: the run was aborted */
+    sim_nsec *lengths;    /* of the plain runs, ascending; SIM_NEVER: the run was aborted */
     struct sim_count events[CAMPAIGN_EVENTS], required[SIM_REQUIREMENTS_MAX];
     /* As `required`, but a run with a guessed placement counts as if the event happened. */
     struct sim_count possible[SIM_REQUIREMENTS_MAX];
-    struct sim_count any;          /* of the events */
+    struct sim_count any; /* of the events */
+    struct sim_count aborted, services_lost;
+    /* Runs that began with a node down, or without quorum; and the events of all other runs. */
+    struct sim_count down_before, no_quorum_before, sound_events[CAMPAIGN_EVENTS];
     struct sim_count broken, died; /* an invariant; the run's process */
 };
 
@@ -74,10 +77,6 @@ struct sim_estimate {
 int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_options *options,
                       char **reterr_why);
 void sim_estimate_done(struct sim_estimate *estimate);
-
-/* Makes the estimate from options->runs results that are already there. */
-void sim_estimate_from(struct sim_estimate *ret, const struct sim_estimate_options *options,
-                       const struct result *rows);
 
 /* Does the scenario have a fault, or anything that fails by chance? */
 bool sim_has_failures(const struct scenario *scenario);
@@ -92,7 +91,8 @@ sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share);
 uint32_t sim_runs_needed(const struct sim_requirement *requirements, uint32_t count,
                          uint32_t least);
 
-/* When the first run ends, aborted or not; < 0: this engine cannot make it. */
+/* When the first run ends without a random bad update, aborted or not; < 0: this engine cannot make
+ * it. */
 double sim_first_length(const struct scenario *scenario, uint64_t seed, const char *engine);
 
 #define SIM_ENGINE_TOLERANCE 0.05

@@ -2,6 +2,7 @@
 #ifndef SIM_FORECAST_H
 #define SIM_FORECAST_H
 
+#include "core/driver/report/spans.h"
 #include "core/util/units.h"
 #include "sim/study/estimate.h"
 #include "sim/study/stats/stats.h"
@@ -14,6 +15,7 @@ struct forecast_service {
     sim_nsec down;      /* the same; SIM_NEVER: it is still down at the end */
     sim_nsec low, high; /* the 10th and 90th percentile over all runs; the above are medians */
     sim_nsec at_most;   /* if each operation of unknown duration took its timeout */
+    sim_nsec no_spare;  /* the time in which it has no spare copy */
     uint32_t outages;
     uint32_t most_stopped; /* instances, at the same time */
     bool migrates, restarts_in_place;
@@ -27,6 +29,22 @@ struct forecast_wait {
     uint8_t why;      /* enum cau_reason */
 };
 
+/* An outage of a service or the turn of a node, in ms UTC. */
+struct forecast_stretch {
+    cau_msec from, to;
+    uint32_t index; /* of the service or node */
+};
+
+/* The typical run against the clock, in ms UTC. */
+struct forecast_timeline {
+    cau_msec begins, ends;
+    struct cau_lane *lanes;           /* by node */
+    struct forecast_stretch *outages; /* by their start; one that lasts ends at CAU_NEVER */
+    uint32_t *promoted_on; /* by role: its node after the run; CAU_NO_NODE: it is not promoted */
+    char *records;         /* of the first coordinator */
+    uint32_t lane_count, outage_count, restarts;
+};
+
 struct forecast {
     struct sim_estimate estimate;
     /* FORECAST_COURSES rows, the shortest run first: when the first node was done, the second, ...,
@@ -38,7 +56,7 @@ struct forecast {
     uint32_t overruns;                    /* runs that do not finish in their first */
     uint64_t begun, late;                 /* turns of all runs; those that end outside */
     struct stats_interval late_share;
-    /* The typical one of them. */
+    /* The typical one of them; see typical.h. */
     uint64_t typical;
     sim_nsec ends_after;           /* aborted or not; SIM_NEVER: it does not end */
     uint32_t *order;               /* nodes, as they are taken out of service */
@@ -57,9 +75,11 @@ struct forecast {
     struct sim_best tightest; /* the votes when fewest could be spared */
     uint32_t *tightest_out;   /* the nodes that are out then, the latest last */
     uint32_t tightest_count;
+    struct forecast_timeline timeline;
 };
 
-/* Returns 0, or < 0 with a sentence (malloc'd). forecast_done is due in any case. */
+/* Simulates the many runs, and picks the typical one. Returns 0, or < 0 with a sentence (malloc'd).
+ * forecast_done is due in any case. */
 int forecast_make(struct forecast *ret, const struct sim_estimate_options *options,
                   char **reterr_why);
 void forecast_done(struct forecast *forecast);

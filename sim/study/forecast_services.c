@@ -13,14 +13,15 @@ struct open_wait {
     sim_nsec longest; /* of the node's waits for one cause */
 };
 
-void forecast_watch_init(struct forecast_watch *ret, const struct scenario *scenario)
+void forecast_watch_init(struct forecast_watch *ret, const struct scenario *scenario,
+                         struct forecast *forecast)
 {
-    *ret = (struct forecast_watch){
-        .services = xcalloc(scenario->service_count, sizeof *ret->services),
-        .waits = xcalloc(scenario->node_count, sizeof *ret->waits),
-        .open = xcalloc(scenario->node_count, sizeof *ret->open),
-        .stopped_on = xcalloc(scenario->role_count, sizeof *ret->stopped_on)};
-    service_meter_init(&ret->meter, scenario);
+    *ret = (struct forecast_watch){.scenario = scenario,
+                                   .services = forecast->services,
+                                   .waits = forecast->waits,
+                                   .open = xcalloc(scenario->node_count, sizeof *ret->open),
+                                   .stopped_on =
+                                       xcalloc(scenario->role_count, sizeof *ret->stopped_on)};
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         ret->stopped_on[i] = CAU_NO_NODE;
     }
@@ -28,9 +29,6 @@ void forecast_watch_init(struct forecast_watch *ret, const struct scenario *scen
 
 void forecast_watch_clear(struct forecast_watch *watch)
 {
-    service_meter_clear(&watch->meter);
-    free(watch->services);
-    free(watch->waits);
     free(watch->open);
     free(watch->stopped_on);
 }
@@ -47,7 +45,7 @@ static void count_stopped(struct forecast_watch *watch, const struct sim_world *
 {
     struct sim_service_truth state;
     sim_world_service(world, service, &state);
-    uint32_t stopped = watch->meter.scenario->services[service].role_count - state.running;
+    uint32_t stopped = watch->scenario->services[service].role_count - state.running;
     if (stopped > watch->services[service].most_stopped) {
         watch->services[service].most_stopped = stopped;
     }
@@ -56,14 +54,13 @@ static void count_stopped(struct forecast_watch *watch, const struct sim_world *
 void forecast_watch_event(struct forecast_watch *watch, const struct sim_world *world,
                           const struct sim_event *event)
 {
-    service_meter_event(&watch->meter, world, event);
-    if (event->kind == SIM_SERVICE_CHANGED && watch->meter.started) {
+    if (event->kind == SIM_SERVICE_CHANGED) {
         count_stopped(watch, world, event->value);
     } else if (event->kind == SIM_ROLE_STOPPED) {
         watch->stopped_on[event->value] =
             is_in_service(world, event->node) ? event->node : CAU_NO_NODE;
     } else if (event->kind == SIM_ROLE_STARTED) {
-        const struct scenario_role *role = &watch->meter.scenario->roles[event->value];
+        const struct scenario_role *role = &watch->scenario->roles[event->value];
         struct forecast_service *service = &watch->services[role->service];
         service->restarts_in_place |= watch->stopped_on[event->value] == event->node;
         service->migrates |= role->migrate > 0 || role->size > 0;
@@ -97,18 +94,6 @@ void forecast_watch_record(struct forecast_watch *watch, const struct cau_record
         open->wait = next;
     }
     open->since = record->at;
-}
-
-void forecast_watch_end(struct forecast_watch *watch, sim_nsec end)
-{
-    service_meter_end(&watch->meter, end);
-    for (uint32_t i = 0; i < watch->meter.scenario->service_count; i++) {
-        const struct service_downtime *measured = &watch->meter.services[i];
-        struct forecast_service *service = &watch->services[i];
-        service->down = service->at_most = measured->down ? SIM_NEVER : measured->total;
-        service->until_end = measured->total;
-        service->outages = measured->outages;
-    }
 }
 
 static bool raise_to(sim_nsec *duration, sim_nsec timeout)

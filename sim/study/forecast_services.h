@@ -5,25 +5,22 @@
 
 #include "core/record.h"
 #include "sim/study/forecast.h"
-#include "sim/study/service_meter.h"
 
 struct forecast_watch {
-    struct service_meter meter;
-    struct forecast_service *services; /* by service */
-    struct forecast_wait *waits;       /* by node */
+    const struct scenario *scenario;
+    struct forecast_service *services; /* the forecast's, by service */
+    struct forecast_wait *waits;       /* the forecast's, by node */
     struct open_wait *open;            /* by node */
     uint32_t *stopped_on;              /* by role: a node that is in service, or CAU_NO_NODE */
 };
 
-void forecast_watch_init(struct forecast_watch *ret, const struct scenario *scenario);
+void forecast_watch_init(struct forecast_watch *ret, const struct scenario *scenario,
+                         struct forecast *forecast);
 void forecast_watch_clear(struct forecast_watch *watch);
 
 void forecast_watch_event(struct forecast_watch *watch, const struct sim_world *world,
                           const struct sim_event *event);
 void forecast_watch_record(struct forecast_watch *watch, const struct cau_record *record);
-
-/* Once, when the run is over: fills in the downtime of the services. */
-void forecast_watch_end(struct forecast_watch *watch, sim_nsec end);
 
 /* Makes each operation whose duration is a guess take its timeout, and lets the run wait for that.
  * False: there is none. */

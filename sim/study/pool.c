@@ -157,6 +157,9 @@ static void work(const struct sim_pool *pool, int tasks, int results)
     struct sim_task task;
     bool made = true;
     while (made && read(tasks, &task, sizeof task) == (ssize_t)sizeof task) {
+        if (pool->enter != NULL) {
+            pool->enter(pool->ctx, task.cell);
+        }
         bool shared = pool->apart && pool->prepare != NULL && task.count > 1;
         made = (shared ? prepare_and_make : make_all)(pool, &task, results);
     }

@@ -235,8 +235,11 @@ int sim_rare_run(const struct sim_rare_options *options, struct sim_rare *ret, c
 
 struct sim_count sim_rare_count(const struct sim_rare *rare)
 {
-    return (struct sim_count){
-        .low = rare->p.low, .high = rare->p.high, .split = rare->p.value, .roots = rare->roots};
+    return (struct sim_count){.low = rare->p.low,
+                              .high = rare->p.high,
+                              .probability = rare->p.value,
+                              .first = SIM_NO_RUN,
+                              .roots = rare->roots};
 }
 
 double sim_rare_plain_runs(const struct sim_rare *rare)

@@ -3,8 +3,7 @@
  * once. */
 #include "sim/study/split.h"
 
-#include "sim/run/bad_update.h"
-#include "sim/study/measure.h"
+#include "sim/study/meter/measure.h"
 
 static const char *const ladders[] = {
     [SIM_LADDER_VOTES] = "votes", [SIM_LADDER_FAILURES] = "failures"};
@@ -30,7 +29,8 @@ enum sim_ladder sim_ladder_to(const struct sim_requirement *what)
 struct climb {
     struct sim_watch watch;
     const struct sim_split_options *options;
-    uint32_t votes; /* at the beginning */
+    const struct sim_meter *meter; /* of its run */
+    uint32_t votes;                /* at the beginning */
     uint32_t failures;
     uint32_t high, split; /* the highest level so far; and up to which it was split */
     bool seen, halt;
@@ -49,7 +49,7 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
 {
     struct climb *climb = ctx;
     struct sim_best best;
-    if (climb->options->what->event == CAMPAIGN_QUORUM_LOST && what->kind == SIM_QUORUM_LOST) {
+    if (climb->options->what->event == CAMPAIGN_QUORUM_LOST && climb->meter->quorum.losses > 0) {
         climb->hit = climb->halt = true;
     }
     if (climb->options->ladder != SIM_LADDER_VOTES ||
@@ -96,50 +96,51 @@ static uint32_t count_levels(struct climb *climb, struct sim_split *ret)
     return many;
 }
 
-/* Follows a run to its end and frees it. */
-static void follow(struct sim_play *play, struct climb *climb, double weight, struct sim_split *ret)
+/* Follows a run to its end, or until the event has happened. */
+static void follow(struct sim_measurement *run, struct climb *climb, double weight,
+                   struct sim_split *ret)
 {
-    struct sim_outcome outcome = {0};
-    uint64_t before = sim_play_turns(play);
+    uint64_t before = sim_play_turns(run->play);
     ret->copies++;
-    while (!sim_play_on(play) && !climb->hit) {
+    climb->meter = &run->meter;
+    while (!sim_play_on(run->play) && !climb->hit) {
         uint32_t many = count_levels(climb, ret);
         climb->halt = false;
         weight /= many;
         for (uint32_t i = 1; i < many; i++) {
             struct climb other = *climb;
-            struct sim_play *copy = sim_play_copy(play, &ready(&other)->watch);
-            sim_world_branch(sim_play_world(copy), climb->high, i);
-            follow(copy, &other, weight, ret);
+            SIM_MEASUREMENT copy;
+            sim_measure_copy(&copy, run, &ready(&other)->watch);
+            sim_world_branch(sim_play_world(copy.play), climb->high, i);
+            follow(&copy, &other, weight, ret);
         }
     }
     count_levels(climb, ret);
-    ret->turns += sim_play_turns(play) - before;
-    sim_play_end(play, &outcome);
-    const struct result result = sim_result_of(&outcome);
-    if (climb->hit || sim_requirement_happened(climb->options->what, &result)) {
+    ret->turns += sim_play_turns(run->play) - before;
+    if (!climb->hit) {
+        sim_measure_finish(run, 0);
+    }
+    if (climb->hit || sim_requirement_happened(climb->options->what, &run->result)) {
         ret->weight += weight;
         ret->hits++;
     }
-    sim_outcome_done(&outcome);
 }
 
 bool sim_split_root(const struct sim_split_options *options, struct sim_split *ret,
                     char **reterr_why)
 {
-    struct climb climb = {.options = options};
-    SIM_DRAWN drawn = {0};
-    const struct sim_run_options run = {
-        .scenario = sim_draw_bad_update(&drawn, options->scenario, options->seed, options->run),
-        .seed = options->seed,
-        .run = options->run,
-        .engine = "heap",
-        .watch = &ready(&climb)->watch,
-        .quiet = true};
-    struct sim_play *play = sim_play_begin(&run, reterr_why);
+    SIM_MEASUREMENT run;
+    struct climb climb = {.options = options, .meter = &run.meter};
+    const struct sim_run_options how = {.scenario = options->scenario,
+                                        .seed = options->seed,
+                                        .run = options->run,
+                                        .engine = "heap",
+                                        .watch = &ready(&climb)->watch,
+                                        .quiet = true};
     *ret = (struct sim_split){0};
-    if (play != NULL) {
-        follow(play, &climb, 1, ret);
+    if (!sim_measure_begin(&run, how, SIM_WITHOUT_COSTS | SIM_WITHOUT_CHECKER, reterr_why)) {
+        return false;
     }
-    return play != NULL;
+    follow(&run, &climb, 1, ret);
+    return true;
 }

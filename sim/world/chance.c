@@ -24,13 +24,33 @@ struct sim_chance sim_chance_branch(const struct sim_chance *chance, uint32_t le
     return (struct sim_chance){.seed = drawn.v[0], .run = drawn.v[1]};
 }
 
-double sim_chance_uniform(const struct sim_chance *chance, uint32_t node, enum sim_purpose purpose,
-                          uint32_t sub, uint64_t index)
+static double uniform(const struct sim_chance *chance, uint32_t node, enum sim_purpose purpose,
+                      uint32_t sub, uint64_t index)
 {
     philox4x64_ctr_t drawn = drawn_for(chance, node, purpose, sub, index);
 
     /* 52 bits and a half: never 0, never 1, so that every inverse is finite. */
     return ((double)(drawn.v[0] >> 12) + 0.5) * 0x1p-52;
+}
+
+double sim_chance_uniform(const struct sim_chance *chance, uint32_t node, enum sim_purpose purpose,
+                          uint32_t sub, uint64_t index)
+{
+    if (chance->log != NULL) {
+        chance->log->unique = true;
+    }
+    return uniform(chance, node, purpose, sub, index);
+}
+
+static void log_draw(struct sim_draw_log *log, struct sim_draw draw)
+{
+    if (log == NULL || log->unique) {
+        return;
+    }
+    log->unique = log->count == SIM_DRAWS_MAX;
+    if (!log->unique) {
+        log->list[log->count++] = draw;
+    }
 }
 
 /* Nearest nanosecond. What is beyond a century is far beyond any run: cut there. */
@@ -128,5 +148,45 @@ bool sim_chance_happens(const struct sim_chance *chance, double probability, uin
     if (probability <= 0) {
         return false;
     }
-    return sim_chance_uniform(chance, node, purpose, sub, index) < probability;
+    bool happened = uniform(chance, node, purpose, sub, index) < probability;
+
+    log_draw(chance->log, (struct sim_draw){.probability = probability,
+                                            .index = index,
+                                            .node = node,
+                                            .sub = sub,
+                                            .purpose = (uint8_t)purpose,
+                                            .happened = happened});
+    return happened;
+}
+
+static sim_nsec due_after(sim_nsec since, sim_nsec delay)
+{
+    return delay > SIM_NEVER - since ? SIM_NEVER : since + delay;
+}
+
+sim_nsec sim_chance_next_fault(const struct sim_chance *chance, const struct scenario_dist *dist,
+                               uint32_t node, uint32_t fault, uint64_t index, sim_nsec now)
+{
+    const struct sim_chance unlogged = {.seed = chance->seed, .run = chance->run};
+    sim_nsec due =
+        due_after(now, sim_chance_draw(&unlogged, dist, node, SIM_FOR_FAULT, fault, index));
+
+    if (dist->law != LAW_FIXED && dist->law != LAW_SEQUENCE) {
+        log_draw(chance->log, (struct sim_draw){.delay = dist,
+                                                .since = now,
+                                                .due = due,
+                                                .index = index,
+                                                .node = node,
+                                                .sub = fault,
+                                                .purpose = SIM_FOR_FAULT});
+    }
+    return due;
+}
+
+bool sim_chance_agrees(const struct sim_chance *chance, const struct sim_draw *draw, sim_nsec end)
+{
+    double u = uniform(chance, draw->node, draw->purpose, draw->sub, draw->index);
+
+    return draw->delay != NULL ? due_after(draw->since, sim_chance_quantile(draw->delay, u)) > end
+                               : (u < draw->probability) == draw->happened;
 }

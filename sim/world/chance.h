@@ -43,8 +43,29 @@ enum sim_purpose {
     SIM_PURPOSES
 };
 
+/* A draw that decides whether, or how soon, something goes wrong. */
+struct sim_draw {
+    const struct scenario_dist *delay; /* of the time until a fault; NULL: by `probability` */
+    sim_nsec since, due;               /* when that time begins and ends */
+    double probability;
+    uint64_t index;
+    uint32_t node, sub;
+    uint8_t purpose; /* enum sim_purpose */
+    bool happened;
+};
+
+#define SIM_DRAWS_MAX 4096u
+
+/* The draws of one run, by which a study recognizes other runs that would go the same way. */
+struct sim_draw_log {
+    uint32_t count;
+    bool unique; /* it drew a duration, or too much to list, so the list is incomplete */
+    struct sim_draw list[SIM_DRAWS_MAX];
+};
+
 struct sim_chance {
     uint64_t seed, run;
+    struct sim_draw_log *log; /* or NULL */
 };
 
 /* One uniform number in the open interval (0, 1), an odd multiple of 2^-53. */
@@ -59,8 +80,16 @@ sim_nsec sim_chance_quantile(const struct scenario_dist *dist, double u);
 sim_nsec sim_chance_draw(const struct sim_chance *chance, const struct scenario_dist *dist,
                          uint32_t node, enum sim_purpose purpose, uint32_t sub, uint64_t index);
 
-/* The same of a law of which it is known that its value is beyond `age` (0 or more): no value that
- * comes out is less. Of a fixed law and a sequence that is the value anyhow. */
+/* Draws the time until a fault, which is counted from `now`, and returns when the fault is due. */
+sim_nsec sim_chance_next_fault(const struct sim_chance *chance, const struct scenario_dist *dist,
+                               uint32_t node, uint32_t fault, uint64_t index, sim_nsec now);
+
+/* Would this draw of another run, which ended at `end` before any drawn fault was due, have had the
+ * same effect under `chance`? */
+bool sim_chance_agrees(const struct sim_chance *chance, const struct sim_draw *draw, sim_nsec end);
+
+/* As sim_chance_quantile, of a law of which it is known that its value is beyond `age` (0 or more):
+ * no value that comes out is less. Of a fixed law and a sequence that is the value anyhow. */
 sim_nsec sim_chance_quantile_beyond(const struct scenario_dist *dist, sim_nsec age, double u);
 
 /* Another chance, that has nothing to do with this one or other branches of it. */

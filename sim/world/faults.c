@@ -75,10 +75,13 @@ static void schedule_trace(struct sim_world *w, uint32_t fault)
 static void again(struct sim_world *w, uint32_t fault, uint32_t node)
 {
     const struct scenario_fault *f = &w->scenario->faults[fault];
-    sim_nsec delay = sim_chance_draw(&w->chance, &f->when.every, node, SIM_FOR_FAULT, fault,
-                                     (*occurrences(w, fault, node))++);
+    if (w->faults_stopped) {
+        return;
+    }
+    sim_nsec due = sim_chance_next_fault(&w->chance, &f->when.every, node, fault,
+                                         (*occurrences(w, fault, node))++, w->now);
 
-    sim_timer_put(w, sim_later(w->now, delay), TIMER_FAULT, fault, node, (uint64_t)w->now);
+    sim_timer_put(w, due, TIMER_FAULT, fault, node, (uint64_t)w->now);
 }
 
 static bool by_state(const struct scenario_when *when)

@@ -394,6 +394,7 @@ struct sim_world {
     uint32_t marked_nodes;
     bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
     bool has_triggers;     /* a fault, request or coordinator waits for a state */
+    bool faults_stopped;   /* see sim_world_stop_faults */
     sim_nsec trace_offset; /* the time in the failure trace at which the run started */
 };
 

@@ -17,6 +17,7 @@ struct sim_world;
 struct sim_setup {
     const struct scenario *scenario; /* lent, unchanged as long as the world lives */
     uint64_t seed, run;
+    struct sim_draw_log *draws;  /* gets the draws of the world (chance.h); or NULL */
     size_t progress_max;         /* bytes of the largest progress that a coordinator can write */
     struct sim_engine *prepared; /* for sim_stage_init alone: see sim_stage_prepare; or NULL */
 };
@@ -122,6 +123,14 @@ void sim_world_schedule_request(struct sim_world *world, uint32_t request);
 void sim_world_schedule_start(struct sim_world *world, uint32_t coordinator);
 /* For a search: a fault that is in effect now ends at the later time `end`, or SIM_NEVER. */
 void sim_world_extend_fault(struct sim_world *world, uint32_t fault, sim_nsec end);
+/* After a run: cancels the faults that would strike later than `keep_until` whatever the run has
+ * done, and draws no new ones. Returns the time of the last remaining one, but at least the present
+ * and `keep_until`. */
+sim_nsec sim_world_stop_faults(struct sim_world *world, sim_nsec keep_until);
+/* The time of the last crash, past or pending, that an update has scheduled; 0 if there is none. */
+sim_nsec sim_world_last_crash(const struct sim_world *world);
+/* Is the node down, and does an update keep it from booting again? */
+bool sim_world_is_killed(const struct sim_world *world, uint32_t node);
 /* Tells the engine which hosts are off. Once, after the first bind of a fresh world. */
 void sim_world_begin(struct sim_world *world);
 

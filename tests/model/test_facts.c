@@ -5,8 +5,8 @@
  * distribution alone: binomial failures, sums and maxima of lengths, Poisson counts of faults,
  * repairs. All intervals together hold with 95 % (each with 1 - 0.05 / number of facts); the draws
  * are always the same, so what holds once holds always. */
-#include "sim/study/measure.h"
 #include "sim/study/stats/stats.h"
+#include "tests/lib/measured.h"
 #include "tests/lib/unit.h"
 
 #include <math.h>
@@ -217,10 +217,8 @@ static struct scenario *read(const char *text)
 
 static struct result measure(const struct scenario *scenario, uint64_t run)
 {
-    const struct sim_measure_options options = {
-        .scenario = scenario, .engine = "heap", .seed = 1, .run = run};
-    struct result ret;
-    CU_ASSERT_TRUE_FATAL(sim_measure_run(&options, &ret));
+    struct result ret = measured_result(
+        (struct sim_run_options){.scenario = scenario, .engine = "heap", .seed = 1, .run = run});
     CU_ASSERT_EQUAL(ret.of[RESULT_VIOLATIONS], 0);
     return ret;
 }

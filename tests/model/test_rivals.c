@@ -2,16 +2,13 @@
  * whenever it is made again; under the weather that the core meets; a copy of it goes on as it does
  * itself; a thousand nodes are not too many. */
 #include "sim/rivals/rivals.h"
-#include "sim/study/measure.h"
+#include "tests/lib/measured.h"
 #include "tests/lib/unit.h"
 #include "tests/model/trial.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 /* With as much of each as is safe on a quiet night. */
 static const char *const quiet[] = {"core",
@@ -38,26 +35,11 @@ static struct result measure(const char *word, const struct scenario *scenario, 
                              uint64_t seed)
 {
     struct rival_decider decider;
-    struct result *shared =
-        mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    CU_ASSERT_PTR_NOT_EQUAL_FATAL(shared, MAP_FAILED);
     choose(word, &decider);
-    const struct sim_measure_options options = {.scenario = scenario,
-                                                .engine = engine,
-                                                .decider = rival_decider_ops(&decider),
-                                                .seed = seed};
-    fflush(NULL);
-    sim_simgrid_preload();
-    pid_t child = fork();
-    if (child == 0) {
-        _exit(sim_measure_run(&options, shared) ? 0 : 1);
-    }
-    int status = -1;
-    CU_ASSERT_EQUAL(waitpid(child, &status, 0), child);
-    CU_ASSERT_EQUAL(status, 0);
-    struct result ret = *shared;
-    munmap(shared, sizeof *shared);
-    return ret;
+    return measured_result((struct sim_run_options){.scenario = scenario,
+                                                    .engine = engine,
+                                                    .decider = rival_decider_ops(&decider),
+                                                    .seed = seed});
 }
 
 static struct scenario *quiet_night(void)

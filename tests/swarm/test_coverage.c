@@ -203,8 +203,9 @@ static uint32_t check(const struct scenario *scenario, const struct cau_decider_
                       bool copies, char first[SWARM_FINDING_MAX])
 {
     struct sim_checker *checker = sim_checker_new(scenario);
-    struct halter h = {{&h, halter_event, halter_record, copies ? &h.halt : NULL, on_operation},
-                       .checker = sim_checker_watch(checker)};
+    struct halter h = {
+        {&h, halter_event, halter_record, copies ? &h.halt : NULL, on_operation, NULL},
+        .checker = sim_checker_watch(checker)};
     const struct sim_run_options options = {.scenario = scenario,
                                             .engine = "heap",
                                             .decider = decider,

@@ -68,19 +68,19 @@ static bool judges_alike(struct verify_trial *trial, void **visits, struct tally
     struct visit *latest = NULL, here;
     bool alike = true;
     while (verify_trial_next_turn(trial, SIM_NEVER)) {
-        if (verify_trial_end_of_faults(trial) == sim_world_now(sim_play_world(trial->play)) &&
+        if (verify_trial_end_of_faults(trial) == sim_world_now(sim_play_world(trial->run.play)) &&
             verify_trial_digest(trial, &here.digest)) {
-            here.counts = *sim_checker_counts(trial->checker);
-            here.look_backs = sim_checker_look_backs(trial->checker);
+            here.counts = *sim_checker_counts(trial->run.checker);
+            here.look_backs = sim_checker_look_backs(trial->run.checker);
             here.earlier = latest;
             latest = xmemdup(&here, 1, sizeof here);
         }
     }
     while (latest != NULL) {
         struct visit *visit = latest, **known = tfind(visit, visits, compare_visits);
-        bool reusable = visit->look_backs == sim_checker_look_backs(trial->checker);
+        bool reusable = visit->look_backs == sim_checker_look_backs(trial->run.checker);
         latest = visit->earlier;
-        subtract_from(&visit->counts, sim_checker_counts(trial->checker));
+        subtract_from(&visit->counts, sim_checker_counts(trial->run.checker));
         if (known != NULL) {
             tally->met_again++;
             alike &= have_equal_counts(&visit->counts, &(*known)->counts);
@@ -100,7 +100,7 @@ static bool are_equal(const struct verify_measures *a, const struct verify_measu
     return a->no_quorum == b->no_quorum && a->end == b->end && a->length == b->length &&
            a->out == b->out && a->out_node == b->out_node && a->unpatched == b->unpatched &&
            a->status == b->status && a->why == b->why && a->orphaned == b->orphaned &&
-           a->untried == b->untried && a->took_node_out == b->took_node_out &&
+           a->aborted == b->aborted && a->lost == b->lost && a->took_node_out == b->took_node_out &&
            a->guessed == b->guessed && a->guessed_out == b->guessed_out &&
            strcmp(a->violation, b->violation) == 0 &&
            (services == 0 || memcmp(a->down, b->down, services * sizeof *a->down) == 0);

@@ -125,8 +125,23 @@ static int work_on(struct open_campaign *c, const struct request *request)
     return finish(c, request->out, &end, request->parts.shards == 1);
 }
 
+/* Runs that an earlier version measured without their aftermath must not be mixed with others. */
+static int check_same_meaning(struct open_campaign *c, const char *dir, bool adds_aftermath)
+{
+    char *why = NULL;
+    int rc = store_has_runs(c->store, !adds_aftermath, &why);
+    if (rc <= 0) {
+        return rc < 0 ? campaign_fail(why) : 0;
+    }
+    return cau_fail("campaign", CAU_EXIT_INPUT,
+                    "%s: would mix runs of an earlier version, which did not count harm after the "
+                    "end of a run, with runs that do; `caucus campaign report` still reads the "
+                    "earlier ones, and a new directory gets complete figures",
+                    dir);
+}
+
 /* Opens the directory of --out, to add runs to it. It holds one part, or all of them. */
-static int open_out(struct open_campaign *c, const struct request *request)
+static int open_out(struct open_campaign *c, const struct request *request, bool adds_aftermath)
 {
     char *why = NULL;
     int code = campaign_open(c, request->out);
@@ -147,7 +162,8 @@ static int open_out(struct open_campaign *c, const struct request *request)
         return cau_fail("campaign", CAU_EXIT_INPUT, "%s: holds part %s of this campaign, not %s",
                         request->out, is, word);
     }
-    return campaign_check_sample(c, request->out);
+    code = check_same_meaning(c, request->out, adds_aftermath);
+    return code != 0 ? code : campaign_check_sample(c, request->out);
 }
 
 static int merge(const char *dir, char **parts);
@@ -223,7 +239,7 @@ static int run(const struct request *request)
         cau_say("campaign", "note: %s", notes.list[i]);
     }
     campaign_close(&plan);
-    code = code == 0 ? open_out(&c, request) : code;
+    code = code == 0 ? open_out(&c, request, true) : code;
     if (code == 0 && !request->parts.scheduled) {
         code = work_on(&c, request);
     }
@@ -354,11 +370,18 @@ static int merge_part(struct open_campaign *c, const struct request *request, co
     }
     int code = campaign_open(&part, dir);
     code = code == 0 ? campaign_check_sample(&part, dir) : code;
-    if (code == 0 && folder_make(request->out, part.campaign, &why) != 0) {
+    int earlier = code == 0 ? store_has_runs(part.store, false, &why) : 0;
+    int later = code == 0 && earlier == 0 ? store_has_runs(part.store, true, &why) : 0;
+    if (earlier < 0 || later < 0 ||
+        (code == 0 && folder_make(request->out, part.campaign, &why) != 0)) {
         code = campaign_fail(why);
     }
     campaign_close(&part); /* a store is locked while it is open */
-    code = code == 0 && c->store == NULL ? open_out(c, request) : code;
+    if (code == 0 && c->store == NULL) {
+        code = open_out(c, request, earlier == 0);
+    } else if (code == 0 && earlier + later > 0) {
+        code = check_same_meaning(c, request->out, earlier == 0);
+    }
     if (code == 0 && store_merge(c->store, db, &why) != 0) {
         code = campaign_fail(why);
     }

@@ -45,12 +45,24 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
     return design_open(&check->c->design, cell, &check->decider, ret, reterr_why);
 }
 
+/* Does the column count harm in the aftermath, which earlier versions did not? */
+static bool includes_aftermath(size_t column)
+{
+    static const bool included[RESULT_COLUMNS] = {
+        [RESULT_NODES_FAILED] = true, [RESULT_QUORUM_LOSSES] = true, [RESULT_NO_QUORUM] = true,
+        [RESULT_SERVICE_DOWN] = true, [RESULT_SERVICES_LOST] = true, [RESULT_WORST_DOWN] = true,
+        [RESULT_UNPATCHED] = true,    [RESULT_NODES_LOST] = true};
+    return included[column];
+}
+
 /* The first column that differs, as "length_ms was 1, is 2" (malloc'd), or NULL. What the stored
- * row does not have is not compared. */
+ * row does not have, or has with another meaning, is not compared. */
 static char *difference(const struct result *was, const struct result *is)
 {
+    bool same_meaning = was->of[RESULT_FIRST_WITH_AFTERMATH] != RESULT_NONE;
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
-        if (was->of[i] != is->of[i] && (i < RESULT_FIRST_OPTIONAL || was->of[i] != RESULT_NONE)) {
+        if (was->of[i] != is->of[i] && (i < RESULT_FIRST_OPTIONAL || was->of[i] != RESULT_NONE) &&
+            (same_meaning || !includes_aftermath(i))) {
             return xasprintf("%s was %" PRId64 ", is %" PRId64, result_columns[i].name, was->of[i],
                              is->of[i]);
         }

@@ -2,11 +2,13 @@
 #include "sim/cmd/forecast/answer.h"
 
 #include "core/cli/run_count.h"
+#include "sim/study/typical.h"
 
 #define RUNS 200u
 
 int forecast_answer_sample(struct forecast_answer *ret, const struct question *question,
-                           const struct sim_requirements *required, uint32_t runs)
+                           const struct sim_requirements *required, uint32_t runs,
+                           bool with_timeline)
 {
     struct sim_estimate_options *options = &ret->options;
     bool sampled = required->sampled_count > 0;
@@ -24,7 +26,8 @@ int forecast_answer_sample(struct forecast_answer *ret, const struct question *q
     }
     bool done = (runs > 0 || !sampled || sim_assess_plan(options, &why) == 0) &&
                 forecast_make(&ret->forecast, options, &why) == 0 &&
-                sim_assess_sample(&ret->assessment, options, &ret->forecast.estimate, &why) == 0;
+                sim_assess_sample(&ret->assessment, options, &ret->forecast.estimate, &why) == 0 &&
+                typical_replay(&ret->forecast, options, with_timeline, &why);
     cau_run_count_end();
     return done ? 0 : cau_say_why(question->command, why, CAU_EXIT_INTERNAL);
 }
@@ -33,7 +36,7 @@ int forecast_answer_make(struct forecast_answer *ret, const struct question *que
                          const struct sim_requirements *required, uint32_t runs)
 {
     char *why = NULL;
-    int code = forecast_answer_sample(ret, question, required, runs);
+    int code = forecast_answer_sample(ret, question, required, runs, false);
     if (code != 0) {
         return code;
     }

@@ -21,7 +21,8 @@ struct forecast_answer {
 /* Simulates `runs` runs, or a default number if that is 0, and judges the probabilities. Returns 0,
  * or an exit code after a message. Call forecast_answer_clear in any case. */
 int forecast_answer_sample(struct forecast_answer *ret, const struct question *question,
-                           const struct sim_requirements *required, uint32_t runs);
+                           const struct sim_requirements *required, uint32_t runs,
+                           bool with_timeline);
 /* Also searches for the worst case, and judges the other requirements. */
 int forecast_answer_make(struct forecast_answer *ret, const struct question *question,
                          const struct sim_requirements *required, uint32_t runs);
@@ -40,6 +41,10 @@ struct forecast_usual {
     sim_nsec restart, install;
 };
 struct forecast_usual forecast_usual(const struct scenario *scenario);
+
+/* text.c: how many runs begin in a broken cluster, and how many were added for bad updates. */
+void forecast_output_before(struct output *out, const struct sim_estimate *estimate);
+void forecast_output_strata(struct output *out, const struct sim_estimate *estimate);
 
 /* guard.c: a table of all services, and the fields about services. `worst` is NULL, or
  * has the longest downtime of each after one fault (negative if not measured). */

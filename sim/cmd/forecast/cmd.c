@@ -53,6 +53,7 @@ static int forecast(const struct request *request)
     forecast_output_run(out, &answer);
     output_field(out, "Worst case", "%s", answer.worst.text != NULL ? answer.worst.text : "");
     forecast_output_basis(out, &answer);
+    forecast_output_strata(out, &answer.forecast.estimate);
     uint32_t failing = required_failing_run(answer.required, &answer.forecast.estimate);
     CAU_OWNED char *replay =
         failing != UINT32_MAX ? sim_estimate_replay(&answer.options, failing) : NULL;
@@ -123,6 +124,8 @@ static int compare(struct request *request, struct sim_estimate_options *options
                  " simulated runs per row, under the same random conditions (engine %s%s).",
                  options->runs, options->engine,
                  mixed ? ", or heap where shared links change the duration by 5 % or less" : "");
+    forecast_output_strata(out, &table.rows[0].estimate);
+    forecast_output_before(out, &table.rows[0].estimate);
     forecast_output_assumptions(out, options->scenario);
     forecast_output_scripted_faults(out, options->scenario);
     output_field(out, "Note", "%s", note.data);

@@ -142,6 +142,7 @@ static void put_risk(struct json_writer *json, const struct forecast_answer *ans
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         json_begin_object(json, campaign_event_words.list[i]);
         json_put_uint(json, "Runs", events[i].hits);
+        json_put_raw(json, "Probability", "%.6g", events[i].probability);
         json_put_raw(json, "Below", "%.3g", events[i].high);
         json_end(json);
     }
@@ -226,7 +227,11 @@ void forecast_json(struct json_writer *json, const struct forecast_answer *answe
     put_seconds(json, "0.9", sim_estimate_length(estimate, 0.9));
     put_seconds(json, "0.95", sim_estimate_length(estimate, 0.95));
     json_end(json);
-    json_put_uint(json, "AbortedRuns", estimate->aborted);
+    json_put_uint(json, "AbortedRuns", estimate->aborted.hits);
+    json_begin_object(json, "Before");
+    json_put_raw(json, "NodeDown", "%.6g", estimate->down_before.probability);
+    json_put_raw(json, "NoQuorum", "%.6g", estimate->no_quorum_before.probability);
+    json_end(json);
     put_seconds(json, "EndsAfterSeconds", forecast->ends_after);
     json_put_string(json, "Error",
                     forecast->why == CAU_WHY_NONE ? NULL : cau_word_reason(forecast->why));

@@ -6,6 +6,7 @@
 #include "sim/study/stats/measures.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <time.h>
 
 #define NAMES_MAX   8 /* in a list; more are counted */
@@ -24,6 +25,12 @@ static void end_field(const struct answer *answer, const char *label)
 {
     output_field(answer->out, label, "%s", answer->text->data);
     cau_text_clear(answer->text);
+}
+
+static const char *format_count(const struct sim_count *count, char buf[MEASURE_TEXT_MAX])
+{
+    return measure_format_estimate(MEASURE_QUORUM_LOST, count->probability, sim_count_error(count),
+                                   buf);
 }
 
 /* The time of day, here, when so much of the run is over, to the nearest minute. */
@@ -187,8 +194,7 @@ static void say_length(const struct answer *answer)
     char one[CAU_UNIT_MAX], other[CAU_UNIT_MAX], begin[16], then[16], later[16];
     if (median == SIM_NEVER) {
         bool ends = forecast->ends_after != SIM_NEVER && forecast->stall.why == CAU_WHY_NONE;
-        cau_text_printf(text, "%s of the runs %s%s\n",
-                        measure_percent((double)estimate->aborted / estimate->runs, one),
+        cau_text_printf(text, "%s of the runs %s%s\n", format_count(&estimate->aborted, one),
                         ends ? "are aborted, typically after " : "never finish",
                         ends ? forecast_span(forecast->ends_after, other) : "");
         return;
@@ -202,7 +208,7 @@ static void say_length(const struct answer *answer)
     cau_text_printf(text, "about %s", forecast_span(median, one));
     if (most == SIM_NEVER) {
         cau_text_printf(text, ", but %s of the runs are aborted",
-                        measure_percent((double)estimate->aborted / estimate->runs, other));
+                        format_count(&estimate->aborted, other));
     } else if (strcmp(one, forecast_span(most, other)) != 0) {
         cau_text_printf(text, ", 90th percentile %s", other);
     }
@@ -340,6 +346,47 @@ static bool has_seen_risks(const struct sim_estimate *estimate)
     return any;
 }
 
+/* Appends the chance of an event in those runs that begin in a sound cluster, if that differs. */
+static void append_without_earlier_faults(struct cau_text *text,
+                                          const struct sim_estimate *estimate, uint32_t event)
+{
+    struct sim_count sound = estimate->sound_events[event];
+    double share = 1 - estimate->down_before.probability;
+    char buf[MEASURE_TEXT_MAX];
+    if (share > 0 && sound.probability < estimate->events[event].probability) {
+        sound.probability = fmin(1, sound.probability / share);
+        cau_text_printf(text, " (%s if all nodes are up at its start)", format_count(&sound, buf));
+    }
+}
+
+void forecast_output_before(struct output *out, const struct sim_estimate *estimate)
+{
+    char share[MEASURE_TEXT_MAX];
+    CAU_TEXT(text);
+    if (estimate->down_before.probability <= 0) {
+        return;
+    }
+    cau_text_printf(&text, "%s of the runs begin with a node already down",
+                    format_count(&estimate->down_before, share));
+    if (estimate->no_quorum_before.probability > 0) {
+        cau_text_printf(&text, ", and %s without quorum",
+                        format_count(&estimate->no_quorum_before, share));
+    }
+    output_field(out, "Before", "%s. Outages that follow from that alone are not counted.",
+                 text.data);
+}
+
+void forecast_output_strata(struct output *out, const struct sim_estimate *estimate)
+{
+    const struct sim_strata *strata = &estimate->strata;
+    if (strata->total > strata->plain) {
+        output_field(out, "Weighted",
+                     "%" PRIu32 " more runs were simulated, so that %" PRIu32
+                     " have a bad update; each kind counts by its rate",
+                     strata->total - strata->plain, sim_strata_bad_runs(strata));
+    }
+}
+
 static void say_risks(const struct answer *answer)
 {
     const struct sim_estimate *estimate = &answer->forecast->estimate;
@@ -347,11 +394,16 @@ static void say_risks(const struct answer *answer)
     char share[MEASURE_TEXT_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i <= CAMPAIGN_EVENTS; i++) {
-        const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is still down at the end";
-        uint32_t hits = i < CAMPAIGN_EVENTS ? estimate->events[i].hits : estimate->services_lost;
-        if (what != NULL && hits > 0) {
-            cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
-                            measure_percent((double)hits / estimate->runs, share), what);
+        const char *what = i < CAMPAIGN_EVENTS ? risks[i] : "a service is still down an hour later";
+        const struct sim_count *seen =
+            i < CAMPAIGN_EVENTS ? &estimate->events[i] : &estimate->services_lost;
+        if (what == NULL || seen->probability <= 0) {
+            continue;
+        }
+        cau_text_printf(text, "%s%s chance that %s", count++ > 0 ? "\n" : "",
+                        format_count(seen, share), what);
+        if (i < CAMPAIGN_EVENTS) {
+            append_without_earlier_faults(text, estimate, i);
         }
     }
     if (count == 0) {
@@ -425,6 +477,7 @@ void forecast_output_run(struct output *out, const struct forecast_answer *answe
             "how often your nodes fail is not known; see `caucus forecast --assume typical`");
     }
     end_field(&fields, "Risk");
+    forecast_output_before(out, &answer->forecast.estimate);
 }
 
 void forecast_output_basis(struct output *out, const struct forecast_answer *answer)

@@ -324,6 +324,9 @@ static int save(const struct plan *plan, const char *json, const char *page)
 static int deliver(struct plan *plan)
 {
     const struct question *question = &plan->question;
+    if (plan->captured == NULL) {
+        plan_collect_updates(plan, plan->answer.forecast.timeline.records);
+    }
     if (plan->captured == NULL && plan->check != NULL) {
         plan_add_findings(plan);
     }
@@ -368,9 +371,10 @@ static int execute(void *arguments)
     }
     hide_scripted_faults(plan);
     sim_progress_say(&plan->progress, "simulating the run");
-    code = forecast_answer_sample(&plan->answer, &plan->question, &plan->required, plan->runs);
+    code =
+        forecast_answer_sample(&plan->answer, &plan->question, &plan->required, plan->runs, true);
     sim_progress_say(&plan->progress, NULL);
-    if (code == 0 && (code = plan_search(plan)) == 0 && (code = plan_replay(plan)) == 0) {
+    if (code == 0 && (code = plan_search(plan)) == 0) {
         code = deliver(plan);
     }
     verify_worst_done(&plan->worst); /* both borrow the scenario */
@@ -442,13 +446,6 @@ int sim_cmd_plan(char **argv)
     cJSON_Delete(plan.updates);
     cJSON_Delete(plan.json);
     free(plan.update_records);
-    for (uint32_t i = 0; i < plan.lane_count; i++) {
-        cau_lane_clear(&plan.lanes[i]);
-    }
-    free(plan.lanes);
-    free(plan.outages);
-    free(plan.promoted_on);
     free(plan.worst_down);
-    free(plan.no_spare);
     return code;
 }

@@ -157,12 +157,13 @@ static void output_checks(struct output *out, const struct plan *plan)
 static void output_no_spare(struct output *out, const struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
+    const struct forecast_service *services = plan->answer.forecast.services;
     uint32_t count = 0, first = 0;
     char span[CAU_UNIT_MAX];
     for (uint32_t i = 0; i < scenario->service_count; i++) {
-        count += plan->no_spare[i] > 0;
-        if (comes_first(&scenario->services[i], plan->no_spare[i], &scenario->services[first],
-                        plan->no_spare[first])) {
+        count += services[i].no_spare > 0;
+        if (comes_first(&scenario->services[i], services[i].no_spare, &scenario->services[first],
+                        services[first].no_spare)) {
             first = i;
         }
     }
@@ -171,7 +172,7 @@ static void output_no_spare(struct output *out, const struct plan *plan)
     }
     CAU_TEXT(text);
     cau_text_printf(&text, "%s has no spare copy for %s", scenario->services[first].name,
-                    forecast_span(plan->no_spare[first], span));
+                    forecast_span(services[first].no_spare, span));
     sim_nsec worst = plan->worst_down != NULL ? plan->worst_down[first] : 0;
     if (worst == SIM_NEVER) {
         cau_text_say(&text, "; one fault can leave it down");
@@ -188,12 +189,13 @@ static void output_no_spare(struct output *out, const struct plan *plan)
 static void output_summary(struct output *out, const struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
+    cau_msec begins = plan->answer.forecast.timeline.begins;
     char moment[CAU_MOMENT_MAX];
     plan_output_changes(out, plan);
-    if (scenario->options.window_count > 0 && plan->begins != CAU_NEVER) {
+    if (scenario->options.window_count > 0 && begins != CAU_NEVER) {
         output_field(out, "Starts", "%s",
                      cau_calendar_say(scenario->options.windows, scenario->options.window_count,
-                                      plan->begins, moment));
+                                      begins, moment));
     } else if (scenario->options.window_count == 0) {
         output_select(out, OUTPUT_PAGE);
         output_field(out, "Starts", "when the command is given; no maintenance window is set");

@@ -6,17 +6,10 @@
 #include "analysis/output/output.h"
 #include "core/driver/plan_file.h"
 #include "core/driver/report/json_tree.h"
-#include "core/driver/report/spans.h"
 #include "sim/cmd/forecast/answer.h"
 #include "sim/run/progress.h"
 
 #define PLAN_COMMAND "plan"
-
-/* An outage of a service or the turn of a node in the typical run, in ms UTC. */
-struct plan_stretch {
-    cau_msec from, to;
-    uint32_t index; /* of the service or node */
-};
 
 struct plan {
     struct question question; /* must be first */
@@ -38,15 +31,9 @@ struct plan {
     struct forecast_answer answer;
     struct verify_worst worst; /* without passes if there was no search */
     sim_nsec *worst_down; /* by service, after one fault; -1: not measured. NULL without a search */
-    sim_nsec *no_spare;   /* by service: time without a spare copy in the typical run */
     uint64_t faults_tried, fault_count;
-    uint32_t hidden_faults;       /* of the scenario */
-    struct cau_lane *lanes;       /* by node: the typical run */
-    struct plan_stretch *outages; /* by their start */
-    uint32_t *promoted_on; /* by role: its node after the typical run; CAU_NO_NODE: not promoted */
-    uint32_t lane_count, outage_count, restarts;
+    uint32_t hidden_faults;   /* of the scenario */
     bool removes, leaves_out; /* packages, according to the dry run */
-    cau_msec begins, ends;    /* the typical run */
     cJSON *json;              /* PLAN_FILE */
 };
 
@@ -72,9 +59,7 @@ void plan_output_updates(struct output *out, const struct plan *plan);
 int plan_search(struct plan *plan);
 void plan_output_coverage(struct output *out, const struct plan *plan);
 
-/* timeline.c: repeats the typical run for its spans, and for the updates of a scenario. */
-int plan_replay(struct plan *plan);
-/* Draws the run in its first window, or else in the later ones. */
+/* timeline.c: draws the typical run in its first window, or else in the later ones. */
 void plan_output_timeline(struct output *out, const struct plan *plan, bool first);
 
 /* services.c: when each service is interrupted, and where promoted roles end up. */

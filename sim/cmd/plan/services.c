@@ -8,10 +8,11 @@ void plan_output_outages(struct output *out, const struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
     const struct cau_options *options = &scenario->options;
+    const struct forecast_timeline *timeline = &plan->answer.forecast.timeline;
     char moment[CAU_MOMENT_MAX], span[CAU_UNIT_MAX];
     uint32_t count = 0;
-    for (uint32_t i = 0; i < plan->outage_count; i++) {
-        const struct plan_stretch *outage = &plan->outages[i];
+    for (uint32_t i = 0; i < timeline->outage_count; i++) {
+        const struct forecast_stretch *outage = &timeline->outages[i];
         if (count++ >= OUTAGES_MAX) {
             continue;
         }
@@ -27,13 +28,13 @@ void plan_output_outages(struct output *out, const struct plan *plan)
                 cau_calendar_say(options->windows, options->window_count, outage->from, moment));
         } else {
             output_cell(out, "%s after the start",
-                        forecast_span((outage->from - plan->begins) * 1000000, span));
+                        forecast_span((outage->from - timeline->begins) * 1000000, span));
         }
         uint32_t index = outage->index;
         const struct forecast_service *service = &plan->answer.forecast.services[index];
         output_cell(out, "%s", scenario->services[index].name);
         output_cell(out, "%s",
-                    outage->to == plan->ends           ? "still down at the end"
+                    outage->to == CAU_NEVER            ? "still down at the end"
                     : service->at_most > service->down ? "not yet timed"
                     : outage->to - outage->from < 1000
                         ? "under 1s"
@@ -58,7 +59,7 @@ void plan_output_primaries(struct output *out, const struct plan *plan)
         CAU_TEXT(after);
         for (uint32_t k = 0; k < service->role_count; k++) {
             const struct scenario_role *role = &scenario->roles[service->roles[k]];
-            uint32_t node = plan->promoted_on[service->roles[k]];
+            uint32_t node = plan->answer.forecast.timeline.promoted_on[service->roles[k]];
             if (role->promoted && role->node != CAU_NO_NODE) {
                 cau_text_item(&before, ", ", "%s", scenario->nodes[role->node].name);
             }

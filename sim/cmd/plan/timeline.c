@@ -1,11 +1,9 @@
 /* The typical run of a plan, drawn against the clock: one chart for each window that it uses. */
 #include "analysis/chart.h"
 #include "core/cli/calendar.h"
-#include "core/driver/report/model.h"
 #include "core/util/file.h"
 #include "sim/cmd/plan/plan.h"
-#include "sim/run/expect.h"
-#include "sim/study/service_meter.h"
+#include "sim/study/typical.h"
 
 #include <sys/param.h>
 
@@ -20,134 +18,9 @@ static const struct chart_look window_look = {.colour = 0xb7dfc0};
 static const struct chart_look outage_look = {
     .legend = "service down", .colour = 0xb91c1c, .height = 0.75, .rank = RUN_PHASES};
 
-/* ---- recording ---- */
-
-struct recorder {
-    struct plan *plan;
-    struct service_meter meter;
-    cau_msec *down_since; /* by service; 0: it is up */
-};
-
-static void set_down(struct recorder *recorder, uint32_t service, bool down, cau_msec at)
-{
-    struct plan *plan = recorder->plan;
-    cau_msec *since = &recorder->down_since[service];
-    if (!down && *since != 0 && at > *since) {
-        *ARRAY_APPEND(plan->outages, plan->outage_count) =
-            (struct plan_stretch){*since, at, service};
-    }
-    *since = !down ? 0 : *since != 0 ? *since : at;
-}
-
-static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
-{
-    struct plan *plan = ((struct recorder *)ctx)->plan;
-    (void)coordinator;
-    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
-        plan->begins = MIN(plan->begins, record->at);
-    } else if (record->node < plan->lane_count) {
-        cau_lane_add(&plan->lanes[record->node], record, NULL);
-    }
-}
-
-static void record_promoted(struct plan *plan, const struct sim_world *world, uint32_t index)
-{
-    const struct scenario_service *service = &plan->question.scenario->services[index];
-    for (uint32_t i = 0; service->promotable && i < service->role_count; i++) {
-        struct sim_role_truth role;
-        sim_world_role(world, service->roles[i], &role);
-        plan->promoted_on[service->roles[i]] = role.promoted ? role.node : CAU_NO_NODE;
-    }
-}
-
-static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
-{
-    struct recorder *recorder = ctx;
-    const struct scenario *scenario = recorder->meter.scenario;
-    service_meter_event(&recorder->meter, world, event);
-    if (event->kind == SIM_SERVICE_CHANGED) {
-        record_promoted(recorder->plan, world, event->value);
-        set_down(recorder, event->value, recorder->meter.services[event->value].down,
-                 scenario->start_ms + event->at / 1000000);
-    }
-}
-
-static int compare_starts(const void *a, const void *b)
-{
-    const struct plan_stretch *x = a, *y = b;
-    return x->from != y->from ? (x->from > y->from) - (x->from < y->from)
-                              : (x->index > y->index) - (x->index < y->index);
-}
-
-static void read_no_spare(struct plan *plan, const struct sim_outcome *outcome)
-{
-    const struct scenario *scenario = plan->question.scenario;
-    CAU_OWNED char *why = NULL, *text = sim_report_of(outcome, 0, &why);
-    CAU_REPORT report;
-    cau_report_parse(&report, text);
-    plan->no_spare = xcalloc(scenario->service_count + 1, sizeof *plan->no_spare);
-    for (size_t i = 0; i < report.downtime.affected; i++) {
-        const struct cau_service_result *result = &report.downtime.services[i];
-        for (uint32_t k = 0; result->no_spare_ms > 0 && k < scenario->service_count; k++) {
-            if (streq(scenario->services[k].name, result->name)) {
-                plan->no_spare[k] = result->no_spare_ms * 1000000;
-            }
-        }
-    }
-}
-
-int plan_replay(struct plan *plan)
-{
-    const struct scenario *scenario = plan->question.scenario;
-    CAU_OWNED cau_msec *down_since = xcalloc(scenario->service_count + 1, sizeof *down_since);
-    struct recorder recorder = {.plan = plan, .down_since = down_since};
-    const struct sim_watch watch = {.ctx = &recorder, .event = on_event, .record = on_record};
-    const struct sim_run_options run = {.scenario = scenario,
-                                        .seed = plan->question.seed,
-                                        .run = plan->answer.forecast.typical,
-                                        .engine = plan->answer.options.engine,
-                                        .watch = &watch};
-    struct sim_outcome outcome;
-    char *why = NULL;
-    plan->begins = CAU_NEVER;
-    plan->lane_count = scenario->node_count;
-    plan->lanes = xcalloc(plan->lane_count, sizeof *plan->lanes);
-    plan->promoted_on = xcalloc(scenario->role_count + 1, sizeof *plan->promoted_on);
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        plan->promoted_on[i] = scenario->roles[i].promoted ? scenario->roles[i].node : CAU_NO_NODE;
-    }
-    service_meter_init(&recorder.meter, scenario);
-    int rc = sim_run(&run, &outcome, &why);
-    service_meter_clear(&recorder.meter);
-    if (rc != 0) {
-        return cau_say_why(PLAN_COMMAND, why, CAU_EXIT_INTERNAL);
-    }
-    plan->ends = scenario->start_ms + outcome.end / 1000000;
-    plan->restarts = outcome.restart_count;
-    for (uint32_t i = 0; i < plan->lane_count; i++) {
-        cau_lane_finish(&plan->lanes[i], plan->ends);
-    }
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        set_down(&recorder, i, false, plan->ends);
-    }
-    if (plan->outage_count > 0) {
-        qsort(plan->outages, plan->outage_count, sizeof *plan->outages, compare_starts);
-        plan->begins = MIN(plan->begins, plan->outages[0].from);
-    }
-    if (plan->captured == NULL) {
-        CAU_OWNED char *records = sim_outcome_text(&outcome, 0, SIM_TEXT_RECORDS, NULL);
-        plan_collect_updates(plan, records);
-    }
-    read_no_spare(plan, &outcome);
-    sim_outcome_done(&outcome);
-    return 0;
-}
-
-/* ---- drawing ---- */
-
 /* The part of the run that one chart shows. */
 struct part {
-    const struct plan *plan;
+    const struct forecast_timeline *timeline;
     const struct scenario *scenario;
     const struct cau_window *window; /* or NULL */
     cau_msec from, to;               /* the axis */
@@ -204,21 +77,28 @@ static cau_msec find_work(const struct part *part, const struct cau_lane *lane, 
     return begin;
 }
 
-/* Lists the nodes that are worked on, in that order, and sets the end of the axis. */
-static struct plan_stretch *list_turns(struct part *part, uint32_t *ret_count)
+/* An outage that lasts is drawn up to the end of the run, or for a minute if it begins later. */
+static cau_msec visible_end(const struct forecast_timeline *timeline,
+                            const struct forecast_stretch *outage)
 {
-    const struct plan *plan = part->plan;
-    struct plan_stretch *turns = xcalloc(plan->lane_count + 1, sizeof *turns);
+    return outage->to != CAU_NEVER ? outage->to : MAX(timeline->ends, outage->from + MINUTE_MS);
+}
+
+/* Lists the nodes that are worked on, in that order, and sets the end of the axis. */
+static struct forecast_stretch *list_turns(struct part *part, uint32_t *ret_count)
+{
+    const struct forecast_timeline *timeline = part->timeline;
+    struct forecast_stretch *turns = xcalloc(timeline->lane_count + 1, sizeof *turns);
     *ret_count = 0;
-    for (uint32_t i = 0; i < plan->lane_count; i++) {
-        cau_msec begin = find_work(part, &plan->lanes[i], &part->to);
-        turns[*ret_count] = (struct plan_stretch){.from = begin, .index = i};
+    for (uint32_t i = 0; i < timeline->lane_count; i++) {
+        cau_msec begin = find_work(part, &timeline->lanes[i], &part->to);
+        turns[*ret_count] = (struct forecast_stretch){.from = begin, .index = i};
         *ret_count += begin != CAU_NEVER;
     }
-    qsort(turns, *ret_count, sizeof *turns, compare_starts);
-    for (uint32_t i = 0; i < plan->outage_count; i++) {
-        if (begins_in(part, plan->outages[i].from)) {
-            part->to = MAX(part->to, plan->outages[i].to);
+    qsort(turns, *ret_count, sizeof *turns, forecast_compare_stretches);
+    for (uint32_t i = 0; i < timeline->outage_count; i++) {
+        if (begins_in(part, timeline->outages[i].from)) {
+            part->to = MAX(part->to, visible_end(timeline, &timeline->outages[i]));
         }
     }
     return turns;
@@ -231,7 +111,7 @@ static double add_lane(struct part *part, const char *name)
 
 static void draw_node(struct part *part, uint32_t node)
 {
-    const struct cau_lane *lane = &part->plan->lanes[node];
+    const struct cau_lane *lane = &part->timeline->lanes[node];
     double y = add_lane(part, part->scenario->nodes[node].name);
     for (size_t i = 0; i < lane->count; i++) {
         const struct cau_span *span = &lane->spans[i];
@@ -244,10 +124,10 @@ static void draw_node(struct part *part, uint32_t node)
 
 static void draw_services(struct part *part)
 {
-    const struct plan *plan = part->plan;
+    const struct forecast_timeline *timeline = part->timeline;
     CAU_OWNED double *y = xcalloc(part->scenario->service_count + 1, sizeof *y);
-    for (uint32_t i = 0, lanes = 0; i < plan->outage_count; i++) {
-        const struct plan_stretch *outage = &plan->outages[i];
+    for (uint32_t i = 0, lanes = 0; i < timeline->outage_count; i++) {
+        const struct forecast_stretch *outage = &timeline->outages[i];
         if (!begins_in(part, outage->from)) {
             continue;
         }
@@ -259,13 +139,14 @@ static void draw_services(struct part *part)
             y[outage->index] = add_lane(part, part->scenario->services[outage->index].name);
         }
         double from = x_of(part, outage->from);
-        chart_box(&part->chart, &outage_look, from,
-                  MAX(x_of(part, outage->to), from + 2 * chart_pixel(&part->chart)),
-                  y[outage->index], 0.7 * LANE);
+        chart_box(
+            &part->chart, &outage_look, from,
+            MAX(x_of(part, visible_end(timeline, outage)), from + 2 * chart_pixel(&part->chart)),
+            y[outage->index], 0.7 * LANE);
     }
 }
 
-static void draw_part(struct part *part, const struct plan_stretch *turns, uint32_t count)
+static void draw_part(struct part *part, const struct forecast_stretch *turns, uint32_t count)
 {
     /* A much longer window would leave no space for the run. */
     if (part->window != NULL && part->window->closes - part->from < 6 * (part->to - part->from)) {
@@ -324,6 +205,7 @@ static bool output_chart(struct output *out, struct part *part, const char *dir,
 void plan_output_timeline(struct output *out, const struct plan *plan, bool first)
 {
     const struct scenario *scenario = plan->question.scenario;
+    const struct forecast_timeline *timeline = &plan->answer.forecast.timeline;
     struct cau_window windows[WINDOWS_MAX];
     uint32_t count =
         scenario->options.window_count == 0
@@ -334,14 +216,14 @@ void plan_output_timeline(struct output *out, const struct plan *plan, bool firs
     CAU_OWNED char *dir = xasprintf("%s/caucus-plan-XXXXXX", tmp != NULL ? tmp : "/tmp");
     bool made = mkdtemp(dir) != NULL, ok = true; /* otherwise drawing fails with a message */
     for (uint32_t i = 0, drawn = 0; ok && i < MAX(count, 1); i++) {
-        struct part part = {.plan = plan,
+        struct part part = {.timeline = timeline,
                             .scenario = scenario,
                             .window = i < count ? &windows[i] : NULL,
                             .from = i < count ? MAX(windows[i].opens, scenario->start_ms)
-                                              : plan->begins,
+                                              : timeline->begins,
                             .next = i + 1 < count ? windows[i + 1].opens : CAU_NEVER};
         uint32_t turn_count;
-        CAU_OWNED struct plan_stretch *turns = list_turns(&part, &turn_count);
+        CAU_OWNED struct forecast_stretch *turns = list_turns(&part, &turn_count);
         if (part.to == 0) {
             continue;
         }

@@ -134,8 +134,8 @@ void plan_output_changes(struct output *out, const struct plan *plan)
         cau_text_printf(&text, "; %u security fix%s", security.count,
                         security.count == 1 ? "" : "es");
     }
-    output_field(out, "Changes", "%s; %u restart%s%s%s", text.data, plan->restarts,
-                 plan_plural(plan->restarts),
+    uint32_t restarts = plan->answer.forecast.timeline.restarts;
+    output_field(out, "Changes", "%s; %u restart%s%s%s", text.data, restarts, plan_plural(restarts),
                  plan->removes ? "; packages are also removed (see the notes)" : "",
                  plan->leaves_out ? "; some updates are left out (see the notes)" : "");
 }

@@ -118,24 +118,26 @@ static void add_counts(struct output *out, const struct request *request,
     char half[CAU_UNIT_MAX], most[CAU_UNIT_MAX], all[CAU_UNIT_MAX];
     if (request->question.who.rival != NULL) {
         output_field(out, "Decider", "%s; %" PRIu32 " runs violated an invariant",
-                     request->question.decider, estimate->broken.hits);
+                     request->question.decider, sim_count_total(&estimate->broken));
     }
     output_field(out, "Duration", "median %s, 90th percentile %s, longest %s%s",
                  forecast_span(sim_estimate_length(estimate, 0.5), half),
                  forecast_span(sim_estimate_length(estimate, 0.9), most),
                  forecast_span(sim_estimate_length(estimate, 1), all),
-                 estimate->aborted > 0 ? " (an aborted run never finishes)" : "");
+                 estimate->aborted.hits > 0 ? " (an aborted run never finishes)" : "");
+    forecast_output_before(out, estimate);
+    forecast_output_strata(out, estimate);
     output_table(out, "Events", "Event|#Runs|#First run|Probability, 90 % confidence interval");
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         const struct sim_count *count = &estimate->events[i];
         output_cell(out, "%s", campaign_event_words.list[i]);
         output_cell(out, "%" PRIu32, count->hits);
-        output_cell(out, count->hits > 0 ? "%" PRIu32 : "-", count->first);
+        output_cell(out, count->first != SIM_NO_RUN ? "%" PRIu32 : "-", count->first);
         output_cell(out, "%.2g .. %.2g", sim_round_bound(count->low, floor),
                     sim_round_bound(count->high, ceil));
     }
     uint32_t run = required_failing_run(&request->required, estimate);
-    run = run == UINT32_MAX && estimate->any.hits > 0 ? estimate->any.first : run;
+    run = run == UINT32_MAX ? estimate->any.first : run;
     if (run != UINT32_MAX) {
         CAU_OWNED char *command = sim_estimate_replay(options, run);
         output_command(out, "Example", command);
@@ -151,7 +153,7 @@ static void print_counts_json(const struct request *request,
     struct json_writer json = {.out = &text};
     begin_json(&json, &request->question);
     json_put_string(&json, "Decider", request->question.decider);
-    json_put_uint(&json, "Violations", estimate->broken.hits);
+    json_put_uint(&json, "Violations", sim_count_total(&estimate->broken));
     json_put_uint(&json, "Runs", estimate->runs);
     json_put_string(&json, "Engine", options->engine);
     json_put_raw(&json, "ConfidenceEachSide", "%g", SIM_CONFIDENCE);
@@ -290,7 +292,9 @@ static int split_and_judge(struct request *request, struct sim_rare *rare, char 
     if (rc != 0 || (rc = sim_estimate_make(&estimate, &options, reterr_why)) != 0) {
         return rc;
     }
-    estimate.required[0] = sim_rare_count(rare);
+    sim_assess_add_split(&estimate, 0, rare);
+    const struct sim_count *count = &estimate.required[0];
+    rare->p = (struct stats_interval){count->probability, count->low, count->high};
     return sim_assess_sample(&request->assessment, &options, &estimate, reterr_why);
 }
 

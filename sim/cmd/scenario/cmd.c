@@ -7,14 +7,13 @@
 #include "scenarios/format/errors.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/schema.h"
-#include "sim/checker/checker.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/scenario/scenario.h"
-#include "sim/run/bad_update.h"
 #include "sim/run/expect.h"
 #include "sim/run/inputs.h"
 #include "sim/run/room.h"
+#include "sim/study/meter/measure.h"
 
 #include <unistd.h>
 
@@ -126,28 +125,19 @@ static void add_difference(void *differences, const char *message)
 
 static int test_here(const struct scenario *given, const struct test *test)
 {
-    SIM_DRAWN drawn = {0};
-    const struct scenario *scenario = sim_draw_bad_update(&drawn, given, given->seed, 0);
-    struct sim_checker *checker = sim_checker_new(scenario);
-    struct sim_run_options options = {.scenario = scenario,
-                                      .seed = scenario->seed,
-                                      .engine = test->engine,
-                                      .watch = sim_checker_watch(checker)};
-    struct sim_outcome outcome;
+    const struct sim_run_options options = {
+        .scenario = given, .seed = given->seed, .engine = test->engine};
+    SIM_MEASUREMENT run;
     char *why = NULL;
-    if (sim_run(&options, &outcome, &why) != 0) {
-        sim_checker_free(checker);
+    if (!sim_measure_run(&run, options, &why)) {
         return refuse_test(test, why);
     }
-    sim_checker_end(checker, &outcome);
     STRV differences = {0};
-    sim_expect(scenario, test->engine, &outcome, add_difference, &differences);
-    if (sim_checker_violations(checker) > 0) {
-        strv_add(&differences, sim_checker_first(checker));
+    sim_expect(run.scenario, test->engine, &run.outcome, add_difference, &differences);
+    if (sim_checker_violations(run.checker) > 0) {
+        strv_add(&differences, sim_checker_first(run.checker));
     }
     print_test(test, NULL, &differences);
-    sim_outcome_done(&outcome);
-    sim_checker_free(checker);
     fflush(stdout);
     return differences.count > 0;
 }

@@ -392,17 +392,6 @@ void tune_output(struct output *out, const struct tune *tune, const char *flags)
 
 #define CHART_ROWS 3u
 
-/* Without rates of bad updates, each kind has the same weight. */
-static double mean_harm(const struct sim_harm *harm)
-{
-    double sum = 0, kinds = 0;
-    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
-        sum += isnan(harm->mean[kind]) ? 0 : harm->mean[kind];
-        kinds += isnan(harm->mean[kind]) ? 0 : 1;
-    }
-    return kinds > 0 ? sum / kinds : NAN;
-}
-
 /* From the runs of the search. `values` has space for each measure of each run. */
 static void init_chart_row(struct choice_row *row, float *values, const struct tune *tune,
                            uint32_t index)
@@ -419,9 +408,9 @@ static void init_chart_row(struct choice_row *row, float *values, const struct t
     choice_average(row);
     row->figures[MEASURE_DURATION] =
         tune_duration(sample, MEASURE_DURATION_QUANTILE).value * RESULT_MINUTE;
-    if (isnan(row->figures[MEASURE_HARMED])) {
-        row->figures[MEASURE_HARMED] = mean_harm(&trial->harm);
-    }
+    row->values[MEASURE_HARMED] = NULL; /* few of these runs have a bad update */
+    row->figures[MEASURE_HARMED] = row->means[MEASURE_HARMED] = trial->harm.overall;
+    row->errors[MEASURE_HARMED] = SIM_HARM_ERROR;
     if (!applies(tune, MEASURE_OVERRUN)) {
         row->figures[MEASURE_OVERRUN] = NAN;
     }

@@ -4,16 +4,22 @@
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
 
-/* Sets *ret to the row that is best at these rates, which among equals is the table's choice. Rows
- * that the requirements have ruled out stay so. */
+#include <sys/param.h>
+
+#define FEWEST_RUNS 125u
+
+/* Repeats the choice at other rates. Rows that the requirements have ruled out stay so. */
 static int choose_at(const struct vary_table *table, struct sim_estimate_options options,
-                     double factor, uint32_t *ret)
+                     double factor, struct choice_strength *ret)
 {
     uint32_t count = table->vary->row_count;
     CAU_OWNED struct sim_variant *variants = xcalloc(count, sizeof *variants);
     struct choice_row *rows[VARY_ROWS_MAX];
-    struct choice choice = {.rows = rows, .count = count};
+    struct choice choice = {.rows = rows, .count = count, .option_count = table->rule.option_count};
     int code = 0;
+    if (factor > 1) { /* an eighth of the runs still has more failures than the table's */
+        options.runs = MAX(options.runs / 8, MIN(options.runs, FEWEST_RUNS));
+    }
     for (uint32_t i = 0; i < count && code == 0; i++) {
         struct sim_variant *variant = &variants[i];
         char *why = NULL;
@@ -28,10 +34,14 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
         }
         rows[i] = &variant->row;
         rows[i]->excluded = table->rows[i].row.excluded;
-        rows[i]->preferred = i == table->choice;
+        rows[i]->preferred = table->rows[i].row.preferred;
+        rows[i]->settings = table->rows[i].row.settings;
         choice_show_columns(&choice, rows[i]);
     }
-    *ret = code == 0 ? (uint32_t)choice_make(&choice) : 0;
+    if (code == 0) {
+        choice_make(&choice);
+        *ret = choice_strength_of(&choice, table->choice);
+    }
     for (uint32_t i = 0; i < count; i++) {
         sim_variant_done(&variants[i]);
     }
@@ -39,7 +49,7 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
 }
 
 /* The same for the worst cases of `verify`, in which only the harm of bad updates has a rate. */
-static uint32_t choose_worst_at(const struct vary_table *table, double factor)
+static struct choice_strength choose_worst_at(const struct vary_table *table, double factor)
 {
     struct choice choice = table->rule;
     CAU_OWNED struct choice_row *copies = xcalloc(choice.count, sizeof *copies);
@@ -48,22 +58,17 @@ static uint32_t choose_worst_at(const struct vary_table *table, double factor)
     for (uint32_t i = 0; i < choice.count; i++) {
         copies[i] = table->rows[i].row;
         copies[i].means[MEASURE_HARMED] *= rate * factor > 1 ? 1 / rate : factor;
-        copies[i].preferred = i == table->choice;
         rows[i] = &copies[i];
     }
     choice.rows = rows;
-    return (uint32_t)choice_make(&choice);
+    choice_make(&choice);
+    return choice_strength_of(&choice, table->choice);
 }
 
 static void append_strength(struct cau_text *text, struct vary_table *table)
 {
-    const char *better[SIM_RATE_SCALES];
-    for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
-        uint32_t best = table->scaled_choices[i];
-        better[i] = best != table->choice ? table->rows[best].row.name : NULL;
-    }
     table->has_strength = true;
-    choice_append_strength(text, better);
+    choice_append_strength(text, &table->rule, table->strengths);
     if (table->required->sampled_count > 0) {
         cau_text_say(text, " The requirements were judged only at the assumed rates.");
     }
@@ -77,7 +82,7 @@ int vary_add_strength(struct output *out, struct vary_table *table,
     options.again.scenario = NULL;
     for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
         cau_run_count_begin();
-        int code = choose_at(table, options, sim_rate_scales[i].factor, &table->scaled_choices[i]);
+        int code = choose_at(table, options, sim_rate_scales[i].factor, &table->strengths[i]);
         cau_run_count_end();
         if (code != 0) {
             return code;
@@ -101,7 +106,7 @@ void vary_add_worst_strength(struct output *out, struct vary_table *table)
                                         : "The table uses no failure rates");
     if (assumed != NULL) {
         for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
-            table->scaled_choices[i] = choose_worst_at(table, sim_rate_scales[i].factor);
+            table->strengths[i] = choose_worst_at(table, sim_rate_scales[i].factor);
         }
         append_strength(&text, table);
     }

@@ -156,18 +156,21 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
     const struct vary *vary = table->vary;
     bool any_failure = false, sampled = is_sampled(table);
     for (uint32_t i = 0; i < vary->row_count; i++) {
-        any_failure |= table->rows[i].estimate.events[CAMPAIGN_NODE_FAILED].hits > 0;
+        any_failure |= table->rows[i].estimate.events[CAMPAIGN_NODE_FAILED].probability > 0;
     }
     cau_text_printf(text, "%s%s%s%s no difference here: ", vary->axes[0].option->name,
                     vary->axis_count > 1 ? " and " : " makes",
                     vary->axis_count > 1 ? vary->axes[1].option->name : "",
                     vary->axis_count > 1 ? " make" : "");
-    cau_text_printf(text, "%sthe rows differ by too little to matter%s.",
+    cau_text_printf(text, "%sthe rows tie, because they differ by too little to show%s.",
                     sampled && !any_failure ? "no node fails in any run, and " : "",
                     sampled ? ", or by chance" : "");
     const struct sim_variant *chosen = &table->rows[table->choice];
     if (!choice_append_worst_case(text, &table->rule) && chosen->assessment.verdict == SIM_PASS) {
-        cau_text_printf(text, " Keep %s.", chosen->row.name);
+        cau_text_printf(text,
+                        chosen->row.preferred ? " Keep %s."
+                                              : " Choose %s, which is no worse in any column.",
+                        chosen->row.name);
     }
     if (sampled && any_failure && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may show a difference.");
@@ -225,7 +228,8 @@ static void add_figure(struct output *out, const struct vary_table *table, uint3
                   choice_is_worse(&table->rule, chosen, other, measure);
         most = isfinite(other->figures[measure]) ? fmax(most, other->figures[measure]) : most;
     }
-    struct output_cell *cell = output_cell(out, "%s", choice_format(measure, value, buf));
+    struct output_cell *cell =
+        output_cell(out, "%s", choice_format(&table->rule, measure, value, buf));
     if (isfinite(value) && differ) {
         cell->bar = measures[measure].inverted ? 1 - value : value / most;
     }
@@ -348,8 +352,9 @@ struct output *vary_table_output(struct vary_table *table)
     add_free_sides(out, table);
     if (is_sampled(table)) {
         output_field(out, "Note",
-                     "A node counts as lost only if the run took it out and did not bring it back. "
-                     "It counts as unpatched unless it ends as Succeeded.");
+                     "Harm counts until an hour after the run, or after the last crash that its "
+                     "update causes. A node is lost only if the run leaves it out of service, or "
+                     "the update kills it.");
     }
     if (vary_pins_max_lost(table->vary)) {
         output_field(out, "Note",
@@ -371,21 +376,63 @@ struct output *vary_table_output(struct vary_table *table)
 
 /* ---- JSON ---- */
 
+static void put_options(struct json_writer *json, const char *key, const struct vary_table *table,
+                        uint32_t index)
+{
+    json_begin_object(json, key);
+    for (uint32_t i = 0; i < table->vary->axis_count; i++) {
+        json_put_string(json, table->vary->axes[i].option->name, vary_value(table->vary, index, i));
+    }
+    json_end(json);
+}
+
+static void put_intervals(struct json_writer *json, const struct choice_row *row)
+{
+    json_begin_object(json, "Intervals");
+    for (enum measure i = 0; i < MEASURES; i++) {
+        struct stats_interval interval = choice_interval(row, i, SIM_CONFIDENCE);
+        bool inverted = measures[i].inverted;
+        if (!isnan(interval.value)) {
+            json_begin_array(json, measures[i].key);
+            json_put_raw(json, NULL, "%.6g", inverted ? 1 - interval.high : interval.low);
+            json_put_raw(json, NULL, "%.6g", inverted ? 1 - interval.low : interval.high);
+            json_end(json);
+        }
+    }
+    json_end(json);
+}
+
+static void put_decision(struct json_writer *json, const struct vary_table *table)
+{
+    struct choice_reason reasons[CHOICE_REASONS_MAX];
+    size_t count = choice_find_reasons(&table->rule, reasons);
+    json_begin_array(json, "DecidedBy");
+    for (size_t i = 0; i < count; i++) {
+        json_put_string(json, NULL, measures[reasons[i].criterion].key);
+    }
+    json_end(json);
+    json_begin_array(json, "Ties");
+    for (uint32_t i = 0; i < table->vary->row_count; i++) {
+        if (i != table->choice && choice_remains(&table->rows[i].row)) {
+            put_options(json, NULL, table, i);
+        }
+    }
+    json_end(json);
+}
+
 static void put_row(struct json_writer *json, const char *key, const struct vary_table *table,
                     uint32_t index)
 {
     const struct sim_variant *row = &table->rows[index];
     CAU_TEXT(flags);
     json_begin_object(json, key);
-    json_begin_object(json, "Options");
-    for (uint32_t i = 0; i < table->vary->axis_count; i++) {
-        json_put_string(json, table->vary->axes[i].option->name, vary_value(table->vary, index, i));
-    }
-    json_end(json);
+    put_options(json, "Options", table, index);
     vary_append_flags(&flags, table->vary, index, table->question);
     json_put_string(json, "Flags", flags.size > 0 ? flags.data : "");
     measures_put_json(json, row->row.figures);
-    json_put_raw(json, "NodesHarmedPerRun", "%.10g", row->row.means[MEASURE_HARMED]);
+    double per_run = row->row.means[MEASURE_HARMED];
+    json_put_raw(json, "NodesHarmedPerRun", isnan(per_run) ? "null" : "%.10g", per_run);
+    put_intervals(json, &row->row);
     json_put_string(json, "Verdict", sim_verdict_words[row->assessment.verdict]);
     required_put_json(json, table->required, &row->assessment, &row->estimate);
     if (row->row.worst.known) {
@@ -412,8 +459,9 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
     const struct vary *vary = table->vary;
     json_put_uint(json, "Choice", table->given_choice);
     json_put_bool(json, "KeepCurrent", table->rows[table->choice].row.preferred);
-    for (size_t i = 0; table->has_strength && i < SIM_RATE_SCALES; i++) {
-        json_put_bool(json, sim_rate_scales[i].key, table->scaled_choices[i] == table->choice);
+    put_decision(json, table);
+    if (table->has_strength) {
+        choice_put_strength(json, &table->rule, table->strengths);
     }
     json_begin_array(json, "Rows");
     for (uint32_t i = 0; i < vary->combinations; i++) {

@@ -5,6 +5,7 @@
 #include "sim/cmd/required.h"
 #include "sim/cmd/vary/vary.h"
 #include "sim/study/assess/compare.h"
+#include "sim/study/stats/explain.h"
 
 struct vary_table {
     const struct question *question;
@@ -19,7 +20,7 @@ struct vary_table {
     uint32_t choice;
     uint32_t given_choice; /* the same, or the best other row if that is an added one */
     bool has_strength;
-    uint32_t scaled_choices[SIM_RATE_SCALES];
+    struct choice_strength strengths[SIM_RATE_SCALES];
 };
 
 /* Expands the values, makes the scenario of each row, and passes it to question_choose_engine.

@@ -4,70 +4,64 @@
 #include "sim/cmd/vary/strength.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/study/assess/harm.h"
-#include "sim/study/sample.h"
+#include "sim/study/meter/measure.h"
 
 #include <inttypes.h>
 #include <math.h>
 
 static double time_without_spare_copy(const struct verify_space *space)
 {
-    const struct sim_measure_options run = {
-        .scenario = &space->base.scenario, .engine = "heap", .seed = space->judge.seed};
-    union {
-        struct result result;
-        char message[SIM_SENTENCE_MAX];
-    } row;
-    return sim_measure_run(&run, &row) ? measure_of(MEASURE_NO_SPARE_COPY, &row.result) : NAN;
+    const struct sim_run_options options = {.scenario = &space->base.scenario,
+                                            .engine = "heap",
+                                            .seed = space->judge.seed,
+                                            .quiet = true};
+    CAU_OWNED char *why = NULL;
+    SIM_MEASUREMENT run;
+    return sim_measure_run(&run, options, &why) ? measure_of(MEASURE_NO_SPARE_COPY, &run.result)
+                                                : NAN;
 }
 
 /* Weights the kinds of bad update by their rates, as a forecast does. */
-static void set_harm(struct sim_variant *row, uint64_t seed)
+static void set_harm(struct choice_row *row, const struct sim_estimate_options *options)
 {
-    const double *rates = row->scenario->bad_updates.rates;
-    double harmed = 0, rate = 0;
-    if (scenario_bad_rate(row->scenario) > 0) {
-        const struct sim_harm harm = sim_harm_measure(row->scenario, seed);
-        for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
-            harmed += isnan(harm.mean[kind]) ? 0 : rates[kind] * harm.mean[kind];
-            rate += isnan(harm.mean[kind]) ? 0 : rates[kind];
-        }
-    }
-    row->row.means[MEASURE_HARMED] = harmed;
-    row->row.figures[MEASURE_HARMED] = rate > 0 ? harmed / rate : NAN;
+    double rate = scenario_bad_rate(options->scenario);
+    row->figures[MEASURE_HARMED] = rate > 0 ? sim_harm_measure(options).overall : NAN;
+    row->means[MEASURE_HARMED] = rate > 0 ? rate * row->figures[MEASURE_HARMED] : NAN;
+    row->errors[MEASURE_HARMED] = SIM_HARM_ERROR;
 }
 
+/* A measure that is not set here stays unknown. */
 static void set_figures(struct sim_variant *row, const struct verify_costs *costs,
                         const struct verify_space *space)
 {
     const struct verify_measures *planned = &space->judge.planned;
     double *figures = row->row.figures;
+    double lost = 0, unpatched = 0, aborted = 0;
     sim_nsec longest = 0;
     row->worst = CAU_NO_NODE;
+    row->row.worst = sim_worst_of(costs);
     for (uint32_t i = 0; i < costs->count; i++) {
         const struct verify_fault_cost *cost = &costs->list[i];
-        figures[MEASURE_QUORUM_LOST] += cost->quorum_lost;
-        figures[MEASURE_SERVICE_LOST] += cost->service_lost;
-        figures[MEASURE_NODES_LOST] += cost->out;
-        figures[MEASURE_UNPATCHED] += cost->unpatched;
-        figures[MEASURE_ABORTED] += cost->tried > 0 ? (double)cost->aborted / cost->tried : 0;
+        lost += cost->lost;
+        unpatched += cost->unpatched;
+        aborted += cost->tried > 0 ? (double)cost->aborted / cost->tried : 0;
         if (cost->down > longest) {
             longest = cost->down;
             row->worst = cost->service;
         }
     }
-    for (enum measure i = 0; i < MEASURES; i++) {
-        figures[i] /= costs->count;
+    for (size_t i = 0; i < CHOICE_CRITERIA; i++) {
+        figures[i] = NAN;
     }
-    bool finishes = !verify_is_aborted(planned);
+    figures[MEASURE_QUORUM_LOST] = (double)row->row.worst.quorum_lost / costs->count;
+    figures[MEASURE_SERVICE_LOST] = (double)row->row.worst.service_lost / costs->count;
+    figures[MEASURE_NODES_LOST] = lost / costs->count;
+    figures[MEASURE_UNPATCHED] = unpatched / costs->count;
+    figures[MEASURE_ABORTED] = aborted / costs->count;
     figures[MEASURE_DOWNTIME] = (double)longest / 1e6;
     figures[MEASURE_NO_SPARE_COPY] = time_without_spare_copy(space);
-    figures[MEASURE_TOTAL_DOWNTIME] = figures[MEASURE_NO_SPARE_VOTE] = figures[MEASURE_OVERRUN] =
-        NAN;
-    figures[MEASURE_DURATION] = finishes ? (double)planned->length / 1e6 : INFINITY;
-    figures[MEASURE_DAYS] = NAN;
-    row->row.worst = sim_worst_of(costs);
+    figures[MEASURE_DURATION] = planned->aborted ? INFINITY : (double)planned->length / 1e6;
     memcpy(row->row.means, figures, sizeof row->row.means);
-    set_harm(row, space->judge.seed);
 }
 
 static int search_row(struct vary_table *table, uint32_t index, struct verify_search search,
@@ -95,14 +89,15 @@ static int search_row(struct vary_table *table, uint32_t index, struct verify_se
         cau_say("verify", "a bug in Caucus was found; to see it, replace --vary by %s", flags.data);
         code = CAU_EXIT_INTERNAL;
     }
+    sample.scenario = row->scenario;
+    sample.engine = table->engines[index];
     if (code == 0) {
-        sample.scenario = row->scenario;
-        sample.engine = table->engines[index];
         sample.again.scenario = NULL; /* the command would lack the row's values */
         sim_assess_findings(&row->assessment, &sample, &worst);
         code = required_sample(&row->assessment, &row->estimate, sample, "verify");
     }
     set_figures(row, &costs, worst.timings.search.space);
+    set_harm(&row->row, &sample);
     *ret_faults = costs.count;
     free(costs.list);
     verify_worst_done(&worst);

@@ -4,7 +4,7 @@
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
-#include "sim/study/rare.h"
+#include "sim/study/stats/measures.h"
 #include "sim/study/timing.h"
 
 #include <inttypes.h>
@@ -51,10 +51,10 @@ int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why)
     int rc = sim_estimate_make(&seen, &pilot, reterr_why);
     for (uint32_t i = 0; rc == 0 && i < options->requirement_count; i++) {
         const struct sim_requirement *one = &options->requirements[i];
-        uint32_t hits = seen.required[i].hits;
-        double runs =
-            runs_to_decide(hits > 0 ? (double)hits / pilot.runs : one->below / 10, one->below);
-        if (runs > COUNTED_MAX && hits == 0 && fast && one->event != SIM_EVENT_DOWN) {
+        double p = seen.required[i].probability;
+        double runs = runs_to_decide(p > 0 ? p : one->below / 10, one->below);
+        if (runs > COUNTED_MAX && seen.required[i].hits == 0 && p < one->below && fast &&
+            one->event != SIM_EVENT_DOWN) {
             options->rare |= 1u << i;
         } else {
             double most = fmax(fast ? COUNTED_MAX : COUNTED_MAX / 100, sim_runs_needed(one, 1, 0));
@@ -63,6 +63,26 @@ int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why)
     }
     sim_estimate_done(&seen);
     return rc;
+}
+
+/* Splitting draws bad updates at their own rates, so it can miss a rare one that causes the event.
+ * If the strata of bad updates show more than it has found, their share is added to its bound. */
+void sim_assess_add_split(struct sim_estimate *estimate, uint32_t index,
+                          const struct sim_rare *rare)
+{
+    struct sim_count *count = &estimate->required[index], split = sim_rare_count(rare);
+    struct stats_strata bad = estimate->strata.stats;
+    for (uint32_t i = 0; i < STATS_STRATA_MAX; i++) {
+        bool counts = i != BAD_KINDS && count->by_stratum[i] > 0 && bad.weights[i] < 1;
+        bad.weights[i] = counts ? bad.weights[i] : 0;
+    }
+    struct stats_interval seen = stats_stratified_share(count->by_stratum, &bad, SIM_CONFIDENCE);
+    if (seen.low > split.probability) {
+        split.probability = seen.value;
+        split.low = seen.low;
+        split.high = fmin(1, split.high + seen.high);
+    }
+    *count = split;
 }
 
 static int split_rare(const struct sim_estimate_options *options, struct sim_estimate *estimate,
@@ -82,7 +102,7 @@ static int split_rare(const struct sim_estimate_options *options, struct sim_est
                                                  .until_decided = true};
             struct sim_rare rare;
             rc = sim_rare_run(&how, &rare, reterr_why);
-            estimate->required[i] = sim_rare_count(&rare);
+            sim_assess_add_split(estimate, i, &rare);
         }
     }
     return rc;
@@ -94,6 +114,11 @@ double sim_round_bound(double bound, double (*outwards)(double))
     return outwards(bound / unit) * unit;
 }
 
+static double known_probability(const struct sim_count *count)
+{
+    return measure_round(MEASURE_QUORUM_LOST, count->probability, sim_count_error(count));
+}
+
 static void describe_count(struct cau_text *text, const struct sim_requirement *requirement,
                            const struct sim_count *count, const struct sim_estimate *estimate,
                            bool with_bounds)
@@ -103,16 +128,25 @@ static void describe_count(struct cau_text *text, const struct sim_requirement *
     double scale = *unit != '\0' ? 100 : 1;
     double low = scale * sim_round_bound(count->low, floor);
     double high = scale * sim_round_bound(count->high, ceil);
+    uint32_t hits = sim_count_total(count), aborted = sim_count_total(&estimate->aborted);
+    bool weighted = estimate->strata.total > estimate->runs && hits > 0;
     if (count->roots > 0) {
         cau_text_printf(text, "about %.2g%s by importance splitting from %" PRIu32 " runs",
-                        scale * count->split, unit, count->roots);
+                        scale * count->probability, unit, count->roots);
+    } else if (weighted) {
+        cau_text_printf(text, "about %g%s of the runs", scale * known_probability(count), unit);
     } else {
-        cau_text_printf(text, "%" PRIu32 " of %" PRIu32 " runs", count->hits, estimate->runs);
+        cau_text_printf(text, "%" PRIu32 " of %" PRIu32 " runs", hits, estimate->strata.total);
     }
     if (count->roots == 0 && requirement->event == SIM_EVENT_LONGER) {
         cau_text_say(text, " do not finish in time");
-        cau_text_printf(text, estimate->aborted > 0 ? " (%" PRIu32 " %s aborted)" : "",
-                        estimate->aborted, estimate->aborted == 1 ? "is" : "are");
+        if (weighted && aborted > 0) {
+            cau_text_printf(text, " (%g%s are aborted)",
+                            scale * known_probability(&estimate->aborted), unit);
+        } else if (aborted > 0) {
+            cau_text_printf(text, " (%" PRIu32 " %s aborted)", aborted,
+                            aborted == 1 ? "is" : "are");
+        }
     }
     if (verdict == SIM_FAIL) {
         cau_text_printf(text, ", so more than %g%s", low, unit);
@@ -120,6 +154,12 @@ static void describe_count(struct cau_text *text, const struct sim_requirement *
         cau_text_printf(text, ", so less than %g%s", high, unit);
     } else if (with_bounds) {
         cau_text_printf(text, ", so between %g%s and %g%s", low, unit, high, unit);
+    }
+    bool is_harm =
+        requirement->event == CAMPAIGN_QUORUM_LOST || requirement->event == SIM_EVENT_DOWN;
+    if (is_harm && estimate->no_quorum_before.probability > 0) {
+        cau_text_printf(text, "; apart from that, %g%s of the runs begin without quorum",
+                        scale * known_probability(&estimate->no_quorum_before), unit);
     }
 }
 

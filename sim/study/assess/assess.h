@@ -3,7 +3,7 @@
 #ifndef SIM_ASSESS_H
 #define SIM_ASSESS_H
 
-#include "sim/study/estimate.h"
+#include "sim/study/rare.h"
 #include "sim/study/verify/worst.h"
 
 /* The requirements of one command. The `index` of each is its place in `texts`. */
@@ -30,6 +30,10 @@ int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why);
  * timeouts. */
 int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estimate_options *options,
                       struct sim_estimate *estimate, char **reterr_why);
+
+/* Replaces the count of a requirement by the result of importance splitting. */
+void sim_assess_add_split(struct sim_estimate *estimate, uint32_t index,
+                          const struct sim_rare *rare);
 
 /* Adds the judgements of a finished fault search. */
 void sim_assess_findings(struct sim_assessment *assessment,

@@ -12,21 +12,27 @@ struct collector {
     int64_t *down; /* by service: in the runs in which it was the worst */
 };
 
-static void collect(void *ctx, uint32_t run, const struct sim_run_figures *figures)
+static void collect(void *ctx, uint32_t index, const struct sim_run_figures *figures)
 {
     struct collector *collector = ctx;
     const struct result *result = &figures->result;
+    const struct sim_strata *strata = &collector->variant->estimate.strata;
     for (enum measure i = 0; i < MEASURES; i++) {
-        collector->variant->row.values[i][run] = (float)measure_of(i, result);
+        float **values = &collector->variant->row.values[i];
+        *values = *values != NULL ? *values : xcalloc(strata->total, sizeof **values);
+        (*values)[index] = (float)measure_of(i, result);
     }
-    collector->down[result->worst_service] += result->of[RESULT_WORST_DOWN];
+    if (index < strata->plain && result->of[RESULT_SERVICES_LOST] == 0) {
+        collector->down[result->worst_service] += result->of[RESULT_WORST_DOWN];
+    }
 }
 
 static void summarize(struct sim_variant *variant, const int64_t *down)
 {
     sim_nsec duration = sim_estimate_length(&variant->estimate, MEASURE_DURATION_QUANTILE);
     int64_t most = 0;
-    variant->row.runs = variant->estimate.runs;
+    variant->row.runs = variant->estimate.strata.total;
+    variant->row.strata = &variant->estimate.strata.stats;
     choice_average(&variant->row);
     variant->row.figures[MEASURE_DURATION] =
         duration == SIM_NEVER ? INFINITY : (double)duration / 1e6;
@@ -47,9 +53,6 @@ int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options opt
 {
     CAU_OWNED int64_t *down = xcalloc(variant->scenario->service_count + 1, sizeof *down);
     struct collector collector = {variant, down};
-    for (enum measure i = 0; i < MEASURES; i++) {
-        variant->row.values[i] = xcalloc(options.runs, sizeof *variant->row.values[i]);
-    }
     options.scenario = variant->scenario;
     options.each = collect;
     options.ctx = &collector;

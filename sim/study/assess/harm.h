@@ -3,20 +3,25 @@
 #ifndef SIM_HARM_H
 #define SIM_HARM_H
 
-#include "scenarios/format/scenario.h"
+#include "sim/study/estimate.h"
 
 /* The runs differ in their durations and in the update that is bad. A random delay needs more. */
-#define SIM_HARM_KIND_RUNS    16u
+#define SIM_HARM_KIND_RUNS    64u
 #define SIM_HARM_DELAYED_RUNS 256u
 #define SIM_HARM_RUNS         (SIM_HARM_DELAYED_RUNS + (BAD_KINDS - 1) * SIM_HARM_KIND_RUNS)
+#define SIM_HARM_ERROR        0.1 /* nodes: these runs give one decimal */
 
 struct sim_harm {
     double mean[BAD_KINDS]; /* NAN: the scenario cannot have that kind */
     uint32_t most[BAD_KINDS];
     uint32_t delayed[SIM_HARM_DELAYED_RUNS]; /* in each run of BAD_CRASHES */
+    uint32_t delayed_quorum_losses;          /* the number of those runs that lose quorum */
+    double overall; /* of all kinds: weighted by their rates, or equally if they have none */
 };
 
-struct sim_harm sim_harm_measure(const struct scenario *scenario, uint64_t seed);
+/* Uses the scenario, engine, seed and jobs of the options. A run that cannot be simulated counts as
+ * harming every node. */
+struct sim_harm sim_harm_measure(const struct sim_estimate_options *options);
 
 /* Describes how far an update gets that crashes its node later, for a search that leaves this kind
  * out (malloc'd). Returns NULL if the scenario cannot have such an update. */
@@ -27,8 +32,12 @@ char *sim_harm_describe_delayed(const struct scenario *scenario, uint64_t seed);
 enum scenario_bad_kind sim_harm_find_worse(const struct sim_harm *harm, const struct sim_harm *than,
                                            uint32_t allowed);
 
-/* Describes that kind, as in "an update that does not boot harms 5 nodes instead of 2" (malloc'd).
- * Returns NULL if there is none. */
+/* Does an update that crashes its node later cost quorum noticeably more often under `harm`?
+ * Returns a description (malloc'd), or NULL. */
+char *sim_harm_describe_quorum(const struct sim_harm *harm, const struct sim_harm *than);
+
+/* Describes the kind that sim_harm_find_worse returns, as in "an update that does not boot harms 5
+ * nodes instead of 2" (malloc'd). Returns NULL if there is none. */
 char *sim_harm_describe_worse(const struct sim_harm *harm, const struct sim_harm *than,
                               uint32_t allowed);
 

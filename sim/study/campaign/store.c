@@ -220,6 +220,21 @@ int store_pick(struct store *store, uint32_t cell, uint64_t *ret_run, char **ret
 
 /* ---- the whole ---- */
 
+int store_has_runs(struct store *store, bool with_aftermath, char **reterr_why)
+{
+    sqlite3_stmt *select = NULL;
+    CAU_OWNED char *sql = xasprintf("SELECT 1 FROM runs WHERE %s IS %s LIMIT 1",
+                                    result_columns[RESULT_FIRST_WITH_AFTERMATH].name,
+                                    with_aftermath ? "NOT NULL" : "NULL");
+    int rc = prepare(store, sql, &select, reterr_why);
+    if (rc == 0) {
+        int step = sqlite3_step(select);
+        rc = step == SQLITE_ROW ? 1 : step == SQLITE_DONE ? 0 : fail(store, reterr_why);
+    }
+    sqlite3_finalize(select);
+    return rc;
+}
+
 /* The columns of both, or a file of another version is taken for one of this. */
 static int same_rows(struct store *store, const char *path, char **reterr_why)
 {

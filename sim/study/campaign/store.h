@@ -5,7 +5,7 @@
 #ifndef CAMPAIGN_STORE_H
 #define CAMPAIGN_STORE_H
 
-#include "sim/study/measure.h"
+#include "sim/study/meter/measure.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -40,6 +40,10 @@ int store_get(struct store *store, uint32_t cell, uint64_t run, struct result *r
 int store_pick(struct store *store, uint32_t cell, uint64_t *ret_run, char **reterr_why);
 
 /* A word that belongs to the whole, like which shard it is; "" when it was never set. */
+/* Returns 1 if the store has a run that was measured with its aftermath (or, for false, without),
+ * 0 if it has none, or < 0 with a message. */
+int store_has_runs(struct store *store, bool with_aftermath, char **reterr_why);
+
 int store_set(struct store *store, const char *name, const char *value, char **reterr_why);
 char *store_word(struct store *store, const char *name); /* malloc'd; NULL: cannot be read */
 

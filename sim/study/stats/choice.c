@@ -2,32 +2,18 @@
 #include "sim/study/stats/choice.h"
 
 #include "core/util/owned.h"
-#include "sim/study/stats/stats.h"
 
-#include <inttypes.h>
 #include <math.h>
+#include <string.h>
 
 #define CONFIDENCE 0.99 /* two-sided, of one comparison: a table has dozens */
-#define PRICES_MAX 2u
 
 /* ---- criteria ---- */
-
-/* The criteria in the order in which they decide. */
-static size_t criterion_at(size_t rank)
-{
-    return (CHOICE_VIOLATIONS + rank) % CHOICE_CRITERIA;
-}
 
 /* The measure whose unit and thresholds a criterion has. */
 static enum measure measure_for(size_t criterion)
 {
     return criterion < MEASURES ? (enum measure)criterion : MEASURE_QUORUM_LOST;
-}
-
-/* Does it count harm, which aborting a run may prevent, rather than work or its cost? */
-static bool is_harm(size_t criterion)
-{
-    return criterion < MEASURE_UNPATCHED || criterion == CHOICE_RISK;
 }
 
 const struct measure_info *choice_info(const struct choice *choice, size_t criterion)
@@ -43,31 +29,83 @@ const struct measure_info *choice_info(const struct choice *choice, size_t crite
     return criterion == CHOICE_RISK ? &choice->risk : &violations;
 }
 
-const char *choice_format(size_t criterion, double value, char buf[MEASURE_TEXT_MAX])
+const char *choice_format(const struct choice *choice, size_t criterion, double value,
+                          char buf[MEASURE_TEXT_MAX])
 {
-    return measure_format(measure_for(criterion), value, buf);
+    return measure_format_estimate(measure_for(criterion), value, choice->errors[criterion], buf);
+}
+
+static double printed(const struct choice *choice, const struct choice_row *row, size_t criterion)
+{
+    return measure_round(measure_for(criterion), row->figures[criterion],
+                         choice->errors[criterion]);
 }
 
 void choice_average(struct choice_row *row)
 {
     for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
-        double sum = 0, count = 0;
-        for (size_t i = 0; row->values[c] != NULL && i < row->runs; i++) {
-            if (isfinite(row->values[c][i])) {
-                sum += row->values[c][i];
-                count++;
-            }
-        }
-        row->figures[c] = row->means[c] = count > 0 ? sum / count : NAN;
+        struct stats_estimate estimate = stats_stratified_mean(
+            row->values[c], row->values[c] != NULL ? row->runs : 0, row->strata);
+        row->figures[c] = row->means[c] = estimate.mean;
+        row->errors[c] = c != MEASURE_DURATION ? estimate.error : 0; /* it shows a percentile */
         if (c == MEASURE_HARMED && row->runs > 0) {
-            row->means[c] = sum / (double)row->runs;
+            row->means[c] = estimate.share > 0 ? estimate.mean * estimate.share : 0;
         }
     }
 }
 
+static struct stats_interval share_interval(const struct choice_row *row, size_t criterion,
+                                            double confidence)
+{
+    const struct stats_strata plain = {.weights = {1}, .sizes = {(uint32_t)row->runs}};
+    uint32_t hits[STATS_STRATA_MAX] = {0};
+    for (size_t i = 0; i < row->runs; i++) {
+        hits[row->strata != NULL ? row->strata->of[i] : 0] += row->values[criterion][i] > 0;
+    }
+    return stats_stratified_share(hits, row->strata != NULL ? row->strata : &plain, confidence);
+}
+
+/* Runs that all have the same count of nodes do not show that it never differs. The error therefore
+ * allows for one further run, of the highest weight, that differs by a node. */
+static struct stats_interval nodes_interval(const struct choice_row *row, size_t criterion,
+                                            double confidence)
+{
+    struct stats_estimate estimate =
+        stats_stratified_mean(row->values[criterion], row->runs, row->strata);
+    struct stats_interval interval = stats_interval_of(estimate, confidence);
+    double heaviest = 0;
+    for (size_t i = 0; i < row->runs; i++) {
+        uint8_t k = row->strata != NULL ? row->strata->of[i] : 0;
+        double weight = row->strata != NULL ? row->strata->weights[k] / row->strata->sizes[k]
+                                            : 1 / (double)row->runs;
+        heaviest = isfinite(row->values[criterion][i]) ? fmax(heaviest, weight) : heaviest;
+    }
+    double unseen = -log((1 - confidence) / 2) * heaviest / estimate.share;
+    double half = hypot(interval.high - interval.value, unseen);
+    return (struct stats_interval){interval.value, fmax(0, interval.value - half),
+                                   interval.value + half};
+}
+
+struct stats_interval choice_interval(const struct choice_row *row, size_t criterion,
+                                      double confidence)
+{
+    enum measure_unit unit = measures[measure_for(criterion)].unit;
+    bool sampled =
+        row->runs > 1 && row->values[criterion] != NULL && !isnan(row->figures[criterion]);
+    if (sampled && unit == MEASURE_SHARE) {
+        return share_interval(row, criterion, confidence);
+    }
+    if (sampled && unit == MEASURE_NODES) {
+        return nodes_interval(row, criterion, confidence);
+    }
+    return (struct stats_interval){NAN, NAN, NAN};
+}
+
 void choice_show_columns(struct choice *choice, const struct choice_row *row)
 {
+    choice->errors[CHOICE_RISK] = fmax(choice->errors[CHOICE_RISK], row->errors[CHOICE_RISK]);
     for (size_t c = 0; c < CHOICE_RISK; c++) {
+        choice->errors[c] = fmax(choice->errors[c], row->errors[c]);
         double figure = row->figures[c];
         bool hide_zero =
             c == CHOICE_VIOLATIONS || c == MEASURE_SERVICE_LOST || c == MEASURE_NO_SPARE_COPY;
@@ -104,73 +142,89 @@ static const struct choice_row *case_of(const struct choice_row *row, size_t ind
     return row->cases != NULL ? row->cases[index] : row;
 }
 
-/* Estimates the mean of a - b. Runs with the same number have the same random conditions in all
- * cases, so their differences are averaged over the cases and count as one observation. */
-static struct stats_interval difference(const struct choice_row *a, const struct choice_row *b,
-                                        size_t criterion)
+/* Runs with the same number have the same random conditions in all cases, so their differences are
+ * averaged over the cases and count as one observation. A pair in which a run has no such figure
+ * makes no difference. */
+struct stats_interval choice_difference(const struct choice_row *a, const struct choice_row *b,
+                                        size_t criterion, double confidence)
 {
     size_t cases = a->cases != NULL ? smaller(a->case_count, b->case_count) : 1;
-    size_t runs = case_of(a, 0)->runs;
+    size_t runs = case_of(a, 0)->values[criterion] != NULL ? case_of(a, 0)->runs : 0;
     for (size_t k = 0; k < cases; k++) {
         runs = smaller(runs, smaller(case_of(a, k)->runs, case_of(b, k)->runs));
     }
-    CAU_OWNED double *differences = xcalloc(runs, sizeof *differences);
+    CAU_OWNED float *differences = xcalloc(runs + 1, sizeof *differences);
     for (size_t k = 0; k < cases; k++) {
         for (size_t i = 0; i < runs; i++) {
-            double more = case_of(a, k)->values[criterion][i] - case_of(b, k)->values[criterion][i];
-            differences[i] += isfinite(more) ? more / (double)cases : 0; /* else it was aborted */
+            float more = case_of(a, k)->values[criterion][i] - case_of(b, k)->values[criterion][i];
+            differences[i] += isfinite(more) ? more / (float)cases : 0;
         }
     }
     if (runs > 1) {
-        return stats_mean(differences, runs, CONFIDENCE);
+        return stats_interval_of(stats_stratified_mean(differences, runs, a->strata), confidence);
     }
     /* One run for each case is a sweep, not a sample. */
     double exact = runs == 1 ? differences[0] : a->means[criterion] - b->means[criterion];
     return (struct stats_interval){exact, exact, exact};
 }
 
+static bool is_comparable(const struct choice *choice, const struct choice_row *a,
+                          const struct choice_row *b, size_t criterion)
+{
+    return choice->shown[criterion] && !isnan(a->figures[criterion]) &&
+           !isnan(b->figures[criterion]);
+}
+
 bool choice_is_worse(const struct choice *choice, const struct choice_row *a,
                      const struct choice_row *b, size_t criterion)
 {
-    if (!choice->shown[criterion] || isnan(a->figures[criterion]) || isnan(b->figures[criterion])) {
+    if (!is_comparable(choice, a, b, criterion)) {
         return false;
     }
     if (criterion == CHOICE_VIOLATIONS) {
         return a->means[criterion] > 0 && b->means[criterion] == 0;
     }
-    struct stats_interval more = difference(a, b, criterion);
+    struct stats_interval more = choice_difference(a, b, criterion, CONFIDENCE);
     return more.low > 0 && measure_matters(measure_for(criterion), more.value, b->means[criterion]);
 }
 
-static bool beats(const struct choice *choice, const struct choice_row *a,
-                  const struct choice_row *b, size_t c)
+static bool is_slightly_worse(const struct choice *choice, const struct choice_row *a,
+                              const struct choice_row *b, size_t criterion)
 {
-    if (is_harm(c) && measure_owed_to_aborts(measure_for(c), a->means[c], a->means[MEASURE_ABORTED],
-                                             b->means[c], b->means[MEASURE_ABORTED])) {
+    return is_comparable(choice, a, b, criterion) &&
+           printed(choice, a, criterion) > printed(choice, b, criterion) &&
+           choice_difference(a, b, criterion, CONFIDENCE).low > 0;
+}
+
+bool choice_beats(const struct choice *choice, const struct choice_row *a,
+                  const struct choice_row *b, size_t c, bool narrowly)
+{
+    if (choice_is_harm(c) &&
+        measure_owed_to_aborts(measure_for(c), a->means[c], a->means[MEASURE_ABORTED], b->means[c],
+                               b->means[MEASURE_ABORTED])) {
         return false;
     }
-    return a->means[c] < b->means[c] && choice_is_worse(choice, b, a, c);
+    return a->means[c] < b->means[c] &&
+           (narrowly ? is_slightly_worse : choice_is_worse)(choice, b, a, c);
 }
 
-static bool remains(const struct choice_row *row)
-{
-    return !row->excluded && row->beaten_in == CHOICE_CRITERIA;
-}
-
-static void rule_out(const struct choice *choice, size_t criterion)
+/* A row that this step rules out still takes part in it, so the order of the rows has no effect. */
+static void rule_out(const struct choice *choice, size_t criterion, bool narrowly)
 {
     struct choice_row **rows = choice->rows;
     for (size_t i = 0; i < choice->count; i++) {
-        for (size_t k = 0; k < choice->count && remains(rows[i]); k++) {
-            if ((remains(rows[k]) || rows[k]->beaten_in == criterion) &&
-                beats(choice, rows[k], rows[i], criterion)) {
+        for (size_t k = 0; k < choice->count && choice_remains(rows[i]); k++) {
+            bool takes_part = choice_remains(rows[k]) ||
+                              (rows[k]->beaten_in == criterion && rows[k]->narrowly == narrowly);
+            if (takes_part && choice_beats(choice, rows[k], rows[i], criterion, narrowly)) {
                 rows[i]->beaten_in = criterion;
+                rows[i]->narrowly = narrowly;
             }
         }
     }
 }
 
-static const struct choice_row *find_current(const struct choice *choice)
+const struct choice_row *choice_current(const struct choice *choice)
 {
     for (size_t i = 0; i < choice->count; i++) {
         if (choice->rows[i]->preferred) {
@@ -180,7 +234,7 @@ static const struct choice_row *find_current(const struct choice *choice)
     return NULL;
 }
 
-static size_t count_changes(const struct choice *choice, const struct choice_row *a,
+size_t choice_count_changes(const struct choice *choice, const struct choice_row *a,
                             const struct choice_row *b)
 {
     size_t changes = 0;
@@ -190,29 +244,90 @@ static size_t count_changes(const struct choice *choice, const struct choice_row
     return changes;
 }
 
-static bool is_closer(const struct choice *choice, const struct choice_row *row,
-                      const struct choice_row *than)
+/* Returns -1 if `a` has the better printed figure, 1 if `b` has, and otherwise 0. */
+static int compare_printed(const struct choice *choice, const struct choice_row *a,
+                           const struct choice_row *b, size_t criterion)
 {
-    const struct choice_row *current = find_current(choice);
-    return row == current || (current != NULL && count_changes(choice, row, current) <
-                                                     count_changes(choice, than, current));
+    if (!is_comparable(choice, a, b, criterion)) {
+        return 0;
+    }
+    double x = printed(choice, a, criterion), y = printed(choice, b, criterion);
+    return (x > y) - (x < y);
+}
+
+/* Orders rows that tie: by their distance from the current policy, by their figures, and at last by
+ * their values. */
+static int compare_tied(const struct choice *choice, const struct choice_row *a,
+                        const struct choice_row *b)
+{
+    const struct choice_row *current = choice_current(choice);
+    int order = (int)b->preferred - (int)a->preferred;
+    if (order == 0 && current != NULL) {
+        order = (int)choice_count_changes(choice, a, current) -
+                (int)choice_count_changes(choice, b, current);
+    }
+    for (size_t rank = 0; order == 0 && rank < CHOICE_CRITERIA; rank++) {
+        order = compare_printed(choice, a, b, choice_criterion_at(rank));
+    }
+    for (size_t k = 0; order == 0 && k < choice->option_count; k++) {
+        order = strverscmp(a->settings[k], b->settings[k]);
+    }
+    return order;
+}
+
+/* Is `a` as good as `b` in every printed figure, and better in one? */
+static bool dominates(const struct choice *choice, const struct choice_row *a,
+                      const struct choice_row *b)
+{
+    bool better = false;
+    for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
+        int order = compare_printed(choice, a, b, c);
+        if (order > 0) {
+            return false;
+        }
+        better |= order < 0;
+    }
+    return better;
+}
+
+/* Returns the first in the order of ties of those rows that dominate `rival`, or if that is NULL,
+ * of those that remain. Returns choice->count if there is none. */
+static size_t find_first(const struct choice *choice, const struct choice_row *rival)
+{
+    size_t first = choice->count;
+    for (size_t i = 0; i < choice->count; i++) {
+        const struct choice_row *row = choice->rows[i];
+        bool qualifies =
+            rival == NULL ? choice_remains(row) : !row->excluded && dominates(choice, row, rival);
+        if (qualifies &&
+            (first == choice->count || compare_tied(choice, row, choice->rows[first]) < 0)) {
+            first = i;
+        }
+    }
+    return first;
 }
 
 size_t choice_make(const struct choice *choice)
 {
     struct choice_row **rows = choice->rows;
-    size_t best = 0;
+    if (choice->count == 0) {
+        return 0;
+    }
     for (size_t i = 0; i < choice->count; i++) {
         rows[i]->beaten_in = CHOICE_CRITERIA;
     }
-    for (size_t rank = 0; rank < CHOICE_CRITERIA; rank++) {
-        rule_out(choice, criterion_at(rank));
+    for (size_t step = 0; step < (size_t)2 * CHOICE_CRITERIA; step++) {
+        rule_out(choice, choice_criterion_at(step), step >= CHOICE_CRITERIA);
     }
-    for (size_t i = 0; i < choice->count; i++) {
-        if (remains(rows[i]) && (!remains(rows[best]) || is_closer(choice, rows[i], rows[best]))) {
-            best = i;
+    size_t best = find_first(choice, NULL);
+    /* Unknown figures can make dominance circular, so the steps are limited. */
+    for (size_t step = 0, next; step < choice->count; step++, best = next) {
+        next = find_first(choice, rows[best]);
+        if (next == choice->count) {
+            break;
         }
     }
+    rows[best]->beaten_in = CHOICE_CRITERIA;
     for (size_t i = 0; i < choice->count; i++) {
         rows[i]->best = rows[best];
     }
@@ -223,7 +338,7 @@ size_t choice_remaining(const struct choice *choice)
 {
     size_t count = 0;
     for (size_t i = 0; i < choice->count; i++) {
-        count += remains(choice->rows[i]);
+        count += choice_remains(choice->rows[i]);
     }
     return count;
 }
@@ -237,205 +352,23 @@ bool choice_all_abort(const struct choice *choice)
     return all;
 }
 
-/* ---- the explanation ---- */
-
-/* Appends " (2.5 % against 6 %)". Durations are compared by their means, so those are quoted unless
- * the percentiles in the table show the difference too. */
-static void append_figures(struct cau_text *text, const struct choice_row *better,
-                           const struct choice_row *worse, size_t c)
-{
-    char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
-    double gap = worse->figures[c] - better->figures[c];
-    bool by_means = c == MEASURE_DURATION &&
-                    !(isfinite(gap) && measure_matters(MEASURE_DURATION, gap, better->figures[c]));
-    cau_text_printf(text, " (%s against %s%s)",
-                    choice_format(c, (by_means ? better->means : better->figures)[c], one),
-                    choice_format(c, (by_means ? worse->means : worse->figures)[c], other),
-                    by_means ? ", on average over the runs that finish" : "");
-}
-
-/* Finds the first criterion in which each rival is worse than the choice. Of these, it appends the
- * most important one and the last, which decided against the runner-up. */
-static void append_reasons(struct cau_text *text, const struct choice *choice, size_t given)
-{
-    const struct choice_row *chosen = choice->rows[0]->best, *closest[CHOICE_CRITERIA] = {NULL};
-    size_t last = 0;
-    for (size_t i = 0; i < choice->count; i++) {
-        const struct choice_row *row = choice->rows[i];
-        bool is_rival = row->beaten_in != CHOICE_CRITERIA && row->beaten_in != CHOICE_VIOLATIONS;
-        for (size_t rank = 0; is_rival && rank < CHOICE_CRITERIA; rank++) {
-            size_t c = criterion_at(rank);
-            if (beats(choice, chosen, row, c)) {
-                closest[c] =
-                    closest[c] == NULL || row->means[c] < closest[c]->means[c] ? row : closest[c];
-                last = rank > last ? rank : last;
-                break;
-            }
-        }
-    }
-    for (size_t rank = 0; rank <= last; rank++) {
-        size_t c = criterion_at(rank);
-        if (closest[c] != NULL && (given == 0 || rank == last)) {
-            cau_text_printf(text, "%s%s than with %s", given++ > 0 ? ", and " : ": ",
-                            choice_info(choice, c)->better, closest[c]->name);
-            append_figures(text, chosen, closest[c], c);
-        }
-    }
-}
-
-/* Is an advantage of this row worth mentioning? Not if it is unsafe. A row that is aborted more
- * often does less work, so only the harm that it avoids counts. */
-static bool is_alternative(const struct choice *choice, const struct choice_row *row, size_t c)
-{
-    return row->beaten_in != CHOICE_VIOLATIONS &&
-           (is_harm(c) || !choice_is_worse(choice, row, row->best, MEASURE_ABORTED));
-}
-
-/* Appends the first criteria in which another row is better than the choice. */
-static void append_price(struct cau_text *text, const struct choice *choice)
-{
-    const struct choice_row *chosen = choice->rows[0]->best, *last = chosen;
-    for (size_t rank = 0, given = 0; rank < CHOICE_CRITERIA && given < PRICES_MAX; rank++) {
-        const struct choice_row *best = chosen;
-        size_t c = criterion_at(rank);
-        for (size_t i = 0; i < choice->count; i++) {
-            const struct choice_row *row = choice->rows[i];
-            if (row->means[c] < best->means[c] && is_alternative(choice, row, c) &&
-                choice_is_worse(choice, chosen, row, c)) {
-                best = row;
-            }
-        }
-        if (best != chosen) {
-            cau_text_say(text, given++ > 0 ? ", and " : " But ");
-            cau_text_printf(text, best != last ? "with %s, " : "", best->name);
-            cau_text_say(text, choice_info(choice, c)->better);
-            append_figures(text, best, chosen, c);
-            last = best;
-        }
-    }
-    cau_text_say(text, last != chosen ? "." : "");
-}
-
-void choice_append_explanation(struct cau_text *text, const struct choice *choice,
-                               const char *first_reason)
-{
-    size_t others = choice_remaining(choice) - 1;
-    cau_text_say(text, choice->rows[0]->best->name);
-    if (first_reason != NULL) {
-        cau_text_printf(text, ": %s", first_reason);
-    }
-    append_reasons(text, choice, first_reason != NULL);
-    if (others > 0) {
-        cau_text_printf(text, "; %zu other row%s as good", others, others == 1 ? " is" : "s are");
-    }
-    cau_text_say(text, ".");
-    append_price(text, choice);
-}
-
-/* Finds the row that differs from the choice only in having this value of option `k`. */
-static const struct choice_row *find_neighbour(const struct choice *choice, size_t k,
-                                               const char *value)
-{
-    for (size_t i = 0; i < choice->count; i++) {
-        const struct choice_row *row = choice->rows[i];
-        if (streq(row->settings[k], value) && count_changes(choice, row, row->best) == 1) {
-            return row;
-        }
-    }
-    return NULL;
-}
-
-static void append_gain(struct cau_text *text, const struct choice *choice,
-                        const struct choice_row *without)
-{
-    if (without == NULL || without->excluded) {
-        cau_text_say(text,
-                     without == NULL ? "the other change needs it" : "the requirements need it");
-        return;
-    }
-    for (size_t rank = 0; rank < CHOICE_CRITERIA; rank++) {
-        size_t c = criterion_at(rank);
-        if (beats(choice, without->best, without, c)) {
-            cau_text_say(text, choice_info(choice, c)->better);
-            append_figures(text, without->best, without, c);
-            return;
-        }
-    }
-    cau_text_say(text, "no clear gain by itself");
-}
-
-void choice_append_gains(struct cau_text *text, const struct choice *choice)
-{
-    const struct choice_row *current = find_current(choice), *chosen = choice->rows[0]->best;
-    const struct choice_row *from = current != NULL ? current : choice->rows[0];
-    for (size_t k = 0; k < choice->option_count; k++) {
-        if (!streq(chosen->settings[k], from->settings[k])) {
-            cau_text_printf(text, "%s=%s instead of %s: ", choice->options[k], chosen->settings[k],
-                            from->settings[k]);
-            append_gain(text, choice, find_neighbour(choice, k, from->settings[k]));
-            cau_text_say(text, ".\n");
-        }
-    }
-}
-
 const struct sim_rate_scale sim_rate_scales[SIM_RATE_SCALES] = {
-    {0.1, "a tenth of", "HoldsAtTenthOfRates", "tenth-of-rates"},
-    {10, "ten times", "HoldsAtTenTimesRates", "ten-times-rates"}};
+    {0.1, "a tenth of", "tenth-of-rates", "HoldsAtTenthOfRates", "TiesAtTenthOfRates"},
+    {10, "ten times", "ten-times-rates", "HoldsAtTenTimesRates", "TiesAtTenTimesRates"}};
 
-void choice_append_strength(struct cau_text *text, const char *const better[SIM_RATE_SCALES])
+struct choice_strength choice_strength_of(const struct choice *scaled, size_t original)
 {
-    if (better[0] == NULL && better[1] == NULL) {
-        cau_text_item(text, " ", "The choice holds from a tenth to ten times the assumed rates.");
-        return;
-    }
-    for (size_t i = 0; i < SIM_RATE_SCALES; i++) {
-        const char *scale = sim_rate_scales[i].name;
-        if (better[i] == NULL) {
-            cau_text_item(text, " ", "The choice holds at %s the assumed rates.", scale);
-        } else {
-            cau_text_item(text, " ", "At %s the assumed rates, %s is better.", scale, better[i]);
+    struct choice_strength ret = {.rival = original, .outcome = CHOICE_HOLDS};
+    for (size_t i = 0; i < scaled->count; i++) {
+        const struct choice_row *row = scaled->rows[i];
+        ret.chosen = row == row->best ? i : ret.chosen;
+        if (i != original && choice_remains(row) &&
+            (ret.rival == original || row == row->best ||
+             (scaled->rows[ret.rival] != row->best &&
+              compare_tied(scaled, row, scaled->rows[ret.rival]) < 0))) {
+            ret.rival = i;
+            ret.outcome = choice_remains(scaled->rows[original]) ? CHOICE_TIES : CHOICE_LOSES;
         }
     }
-}
-
-/* Describes how worst case `a` is worse than `b` in one measure (malloc'd), or returns NULL. */
-static char *compare_worst(const struct choice_worst *a, const struct choice_worst *b,
-                           enum measure measure)
-{
-    if (measure == MEASURE_DOWNTIME) {
-        char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
-        if (a->downtime <= 1.5 * b->downtime + RESULT_MINUTE || a->service_lost < b->service_lost) {
-            return NULL;
-        }
-        return xasprintf("a service is down for up to %s, against %s",
-                         measure_format(measure, a->downtime, one),
-                         measure_format(measure, b->downtime, other));
-    }
-    bool quorum = measure == MEASURE_QUORUM_LOST;
-    uint32_t more = quorum ? a->quorum_lost : a->service_lost;
-    uint32_t fewer = quorum ? b->quorum_lost : b->service_lost;
-    if (more <= fewer) {
-        return NULL;
-    }
-    return xasprintf("%s after %" PRIu32 " of the single faults, against %" PRIu32,
-                     quorum ? "quorum is lost" : "a service is still down at the end", more, fewer);
-}
-
-bool choice_append_worst_case(struct cau_text *text, const struct choice *choice)
-{
-    static const enum measure harms[] = {MEASURE_QUORUM_LOST, MEASURE_SERVICE_LOST,
-                                         MEASURE_DOWNTIME};
-    const struct choice_row *chosen = choice->rows[0]->best;
-    for (size_t h = 0; h < ARRAY_SIZE(harms); h++) {
-        for (size_t i = 0; i < choice->count; i++) {
-            const struct choice_row *row = choice->rows[i];
-            CAU_OWNED char *how = compare_worst(&chosen->worst, &row->worst, harms[h]);
-            if (how != NULL && row->worst.known && is_alternative(choice, row, harms[h])) {
-                cau_text_printf(text, " The worst case is worse with %s than with %s: %s.",
-                                chosen->name, row->name, how);
-                return true;
-            }
-        }
-    }
-    return false;
+    return ret;
 }

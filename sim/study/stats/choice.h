@@ -1,12 +1,15 @@
-/* Chooses one of several policies and explains why, for --vary and for campaigns.
+/* Chooses one of several policies, for --vary and for campaigns.
  *
  * The caller rules out rows by its requirements. Then each criterion in turn rules out the rows
- * that are worse than another remaining row, by enough to matter and not by chance. */
+ * that are worse than another remaining row, by enough to matter and not by chance. A second round
+ * does the same for smaller differences, as long as the printed figures show them. The rows that
+ * remain tie. Nothing depends on the order of the rows. */
 #ifndef STATS_CHOICE_H
 #define STATS_CHOICE_H
 
 #include "core/util/text.h"
 #include "sim/study/stats/measures.h"
+#include "sim/study/stats/stats.h"
 
 /* A criterion is an enum measure or one of these two, which only campaigns have. They decide first.
  */
@@ -24,27 +27,30 @@ struct choice_row {
     const char *const *settings;     /* its value of each of the choice's `options` */
     double means[CHOICE_CRITERIA];   /* of the duration: over the runs that finish */
     double figures[CHOICE_CRITERIA]; /* as they are shown; NAN: not measured */
+    double errors[CHOICE_CRITERIA];  /* the standard errors of the means, by choice_average */
     float *values[CHOICE_CRITERIA];  /* by run; runs with the same number are compared as a pair */
     size_t runs;                     /* 0: the means are exact, or those of `cases` */
-    struct choice_row **cases;       /* the rows that this one averages, or NULL */
+    const struct stats_strata *strata; /* of the runs, the same in all rows; NULL: a plain sample */
+    struct choice_row **cases;         /* the rows that this one averages, or NULL */
     size_t case_count;
     struct choice_worst worst;
     bool excluded;  /* another row has a better verdict on the requirements */
-    bool preferred; /* the current policy: among equals, the row closest to it wins, else the first
-                     */
+    bool preferred; /* the current policy: of the rows that tie, the one closest to it wins */
 
     /* Set by choice_make. */
     const struct choice_row *best;
     size_t beaten_in; /* the criterion that ruled it out, or CHOICE_CRITERIA */
+    bool narrowly;    /* in the second round */
 };
 
 struct choice {
     struct choice_row **rows;
     size_t count;
-    const char *const *options;  /* the names of what the rows vary */
-    size_t option_count;         /* may be 0 */
-    bool shown[CHOICE_CRITERIA]; /* the criteria that have a column; no other one decides */
-    struct measure_info risk;    /* describes CHOICE_RISK */
+    const char *const *options;     /* the names of what the rows vary */
+    size_t option_count;            /* may be 0 */
+    bool shown[CHOICE_CRITERIA];    /* the criteria that have a column; no other one decides */
+    double errors[CHOICE_CRITERIA]; /* the largest in each column, which limits its digits */
+    struct measure_info risk;       /* describes CHOICE_RISK */
 };
 
 /* Sets the means and figures of a row from those `values` that it has. The figure of MEASURE_HARMED
@@ -57,40 +63,73 @@ void choice_show_columns(struct choice *choice, const struct choice_row *row);
 size_t choice_columns(const struct choice *choice, size_t ret[CHOICE_CRITERIA]);
 const struct measure_info *choice_info(const struct choice *choice, size_t criterion);
 /* May return `buf`. */
-const char *choice_format(size_t criterion, double value, char buf[MEASURE_TEXT_MAX]);
+const char *choice_format(const struct choice *choice, size_t criterion, double value,
+                          char buf[MEASURE_TEXT_MAX]);
+
+/* The criteria in the order in which they decide. */
+static inline size_t choice_criterion_at(size_t rank)
+{
+    return (CHOICE_VIOLATIONS + rank) % CHOICE_CRITERIA;
+}
+
+/* Does it count harm, which aborting a run may prevent, rather than work or its cost? */
+static inline bool choice_is_harm(size_t criterion)
+{
+    return criterion < MEASURE_UNPATCHED || criterion == CHOICE_RISK;
+}
+
+/* The confidence interval of a figure that is a share of the runs or a number of nodes. It is NAN
+ * for other figures, and for a row that is no sample. */
+struct stats_interval choice_interval(const struct choice_row *row, size_t criterion,
+                                      double confidence);
+
+/* The difference of the means, a - b, from paired runs. */
+struct stats_interval choice_difference(const struct choice_row *a, const struct choice_row *b,
+                                        size_t criterion, double confidence);
 
 /* Is `a` worse than `b` by enough to matter, and with 99.5 % confidence? */
 bool choice_is_worse(const struct choice *choice, const struct choice_row *a,
                      const struct choice_row *b, size_t criterion);
 
-/* Returns the index of the chosen row. */
+/* Would `a` rule out `b` by this criterion, in the first round or else `narrowly`? */
+bool choice_beats(const struct choice *choice, const struct choice_row *a,
+                  const struct choice_row *b, size_t criterion, bool narrowly);
+
+/* The number of options in which two rows differ. */
+size_t choice_count_changes(const struct choice *choice, const struct choice_row *a,
+                            const struct choice_row *b);
+/* The row of the current policy, or NULL. */
+const struct choice_row *choice_current(const struct choice *choice);
+
+/* Returns the index of the chosen row. No other row is as good in all printed figures and better
+ * in one. */
 size_t choice_make(const struct choice *choice);
+
+static inline bool choice_remains(const struct choice_row *row)
+{
+    return !row->excluded && row->beaten_in == CHOICE_CRITERIA;
+}
 
 /* The number of rows that nothing has ruled out. */
 size_t choice_remaining(const struct choice *choice);
 bool choice_all_abort(const struct choice *choice);
 
-/* Appends "NAME: REASONS. But PRICE." `first_reason` is the caller's own, or NULL. */
-void choice_append_explanation(struct cau_text *text, const struct choice *choice,
-                               const char *first_reason);
-
-/* Appends a sentence and returns true if another row has a better worst case than the chosen one.
- */
-bool choice_append_worst_case(struct cau_text *text, const struct choice *choice);
-
-/* Appends a line for each option in which the choice differs from the current policy, or from the
- * first row if none is current: what is gained by that change alone. */
-void choice_append_gains(struct cau_text *text, const struct choice *choice);
-
 /* The multiples of the assumed rates at which a recommendation is tried again. */
 #define SIM_RATE_SCALES 2u
 extern const struct sim_rate_scale {
     double factor;
-    const char *name, *key, *folder; /* in a sentence, in JSON, and in a campaign's directory */
+    const char *name, *folder; /* in a sentence, and in a campaign's directory */
+    const char *key, *tie_key; /* in JSON */
 } sim_rate_scales[SIM_RATE_SCALES];
 
-/* Appends whether the choice holds. `better` names the row that wins at each scale, or has NULL if
- * that is still the chosen one. */
-void choice_append_strength(struct cau_text *text, const char *const better[SIM_RATE_SCALES]);
+/* What becomes of a choice at other rates. The members are indexes of rows. */
+struct choice_strength {
+    size_t chosen; /* at those rates */
+    size_t rival;  /* one that is better than the original choice, or ties with it */
+    enum { CHOICE_HOLDS, CHOICE_TIES, CHOICE_LOSES } outcome;
+};
+
+/* `scaled` has been made at other rates, and `original` is the index of the row chosen before. */
+struct choice_strength choice_strength_of(const struct choice *scaled, size_t original);
 
 #endif

@@ -1,7 +1,12 @@
 /* See measures.h. */
 #include "sim/study/stats/measures.h"
 
+#include "core/util/alloc.h"
+
 #include <math.h>
+#include <sys/param.h>
+
+#define DECIMALS_MAX 9
 
 const struct measure_info measures[MEASURES] = {
 #define MEASURE(id, value, ...) {__VA_ARGS__},
@@ -11,6 +16,13 @@ const struct measure_info measures[MEASURES] = {
 static double known(const struct result *result, enum result_column column)
 {
     return result->of[column] == RESULT_NONE ? NAN : (double)result->of[column];
+}
+
+/* An outage that does not end has no length. If it counted until the end of the simulation, the
+ * policy that gives up first would seem to have the least downtime. */
+static double known_if_recovered(const struct result *result, enum result_column column)
+{
+    return result->of[RESULT_SERVICES_LOST] > 0 ? NAN : known(result, column);
 }
 
 static double at_most_one(double value)
@@ -51,27 +63,82 @@ bool measure_owed_to_aborts(enum measure measure, double harm, double aborted, d
             harm * (1 - other_aborted) >= other_harm * (1 - aborted));
 }
 
+/* The decimals that the first digit of a positive number needs. */
+static int first_decimal(double value)
+{
+    return (int)fmin(ceil(-log10(value) - 1e-9), DECIMALS_MAX);
+}
+
+/* Lowers `most` until the last decimal is worth at least the standard error. A number other than 0
+ * keeps one digit. */
+static int known_decimals(double value, double error, int most)
+{
+    int known = error > 0 ? (int)floor(-log10(error) + 1e-9) : most;
+    return MIN(most, MAX(MAX(known, 0), value > 0 ? first_decimal(value) : 0));
+}
+
+static int percent_decimals(double share, double error)
+{
+    double rest = 100 * fmin(share, 1 - share);
+    int most = rest <= 0 || rest >= 10 ? 0 : MAX(1, first_decimal(rest));
+    return known_decimals(rest, 100 * error, most);
+}
+
+static double round_to(double value, double unit)
+{
+    return round(value / unit) * unit;
+}
+
+static double round_time(double ms, double error)
+{
+    static const double units[] = {RESULT_SECOND, 10 * RESULT_SECOND, RESULT_MINUTE,
+                                   10 * RESULT_MINUTE, 60 * RESULT_MINUTE};
+    size_t i = 0;
+    while (i + 1 < ARRAY_SIZE(units) && units[i] < error && units[i + 1] <= ms) {
+        i++;
+    }
+    return (double)cau_round_estimate((int64_t)(i > 0 ? round_to(ms, units[i]) : ms));
+}
+
+double measure_round(enum measure measure, double value, double error)
+{
+    if (!isfinite(value)) {
+        return value;
+    }
+    if (measures[measure].unit == MEASURE_SHARE) {
+        return round_to(value, pow(10, -2 - percent_decimals(value, error)));
+    }
+    return measures[measure].unit == MEASURE_MS
+               ? round_time(value, error)
+               : round_to(value, pow(10, -known_decimals(value, error, 2)));
+}
+
 const char *measure_percent(double share, char buf[MEASURE_TEXT_MAX])
 {
-    double percent = 100 * share, rest = fmin(percent, 100 - percent);
-    int digits = rest <= 0 || rest >= 10 ? 0 : (int)fmax(1, ceil(-log10(rest) - 1e-9));
-    snprintf(buf, MEASURE_TEXT_MAX, "%.*f %%", digits < 9 ? digits : 9, percent);
-    return buf;
+    return measure_format(MEASURE_QUORUM_LOST, share, buf);
 }
 
 const char *measure_format(enum measure measure, double value, char buf[MEASURE_TEXT_MAX])
 {
+    return measure_format_estimate(measure, value, 0, buf);
+}
+
+const char *measure_format_estimate(enum measure measure, double value, double error,
+                                    char buf[MEASURE_TEXT_MAX])
+{
     if (!isfinite(value)) {
         return isnan(value) ? "-" : "never";
     }
+    double rounded = measure_round(measure, value, error);
     if (measures[measure].unit == MEASURE_SHARE) {
-        return measure_percent(measures[measure].inverted ? 1 - value : value, buf);
+        snprintf(buf, MEASURE_TEXT_MAX, "%.*f %%", percent_decimals(rounded, error),
+                 100 * (measures[measure].inverted ? 1 - rounded : rounded));
+    } else if (measures[measure].unit != MEASURE_MS) {
+        snprintf(buf, MEASURE_TEXT_MAX, "%.*f", known_decimals(rounded, error, 2), rounded);
+    } else {
+        cau_duration_write((int64_t)rounded * 1000000, buf);
     }
-    if (measures[measure].unit != MEASURE_MS) {
-        snprintf(buf, MEASURE_TEXT_MAX, "%.2f", value);
-        return buf;
-    }
-    return cau_duration_write(cau_round_estimate((int64_t)value) * 1000000, buf);
+    return buf;
 }
 
 void measures_put_json(struct json_writer *json, const double figures[MEASURES])

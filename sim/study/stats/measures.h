@@ -56,6 +56,12 @@ bool measure_owed_to_aborts(enum measure measure, double harm, double aborted, d
 #define MEASURE_TEXT_MAX CAU_UNIT_MAX
 const char *measure_format(enum measure measure, double value, char buf[MEASURE_TEXT_MAX]);
 
+/* The same for an estimate with this standard error, which gets only the digits that are known. */
+const char *measure_format_estimate(enum measure measure, double value, double error,
+                                    char buf[MEASURE_TEXT_MAX]);
+/* The number that it prints. */
+double measure_round(enum measure measure, double value, double error);
+
 /* A probability as a percentage. Neither it nor its opposite is ever rounded to 0. */
 const char *measure_percent(double share, char buf[MEASURE_TEXT_MAX]);
 

@@ -76,3 +76,20 @@ bool result_read(enum result_column column, const char *text, int64_t *ret)
     *ret = type == RESULT_HASH ? (int64_t)strtoull(text, &end, 16) : strtoll(text, &end, 10);
     return errno == 0 && *end == '\0';
 }
+
+void result_put_json(struct json_writer *json, const char *key, const struct result *result)
+{
+    json_begin_object(json, key);
+    for (size_t i = 0; i < RESULT_COLUMNS; i++) {
+        const struct result_column_info *column = &result_columns[i];
+        int64_t value = result->of[i];
+        if (column->type == RESULT_WORD) {
+            json_put_string(json, column->name, result_outcome_words[value]);
+        } else if (column->type == RESULT_HASH) {
+            json_put_raw(json, column->name, "\"%016" PRIx64 "\"", (uint64_t)value);
+        } else {
+            json_put_raw(json, column->name, value == RESULT_NONE ? "null" : "%" PRId64, value);
+        }
+    }
+    json_end(json);
+}

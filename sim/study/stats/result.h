@@ -1,11 +1,12 @@
 /* What became of one run, in whole numbers: a row of a campaign, and all that is ever said of one.
  *
- * A new column is a row at the end of this list, and its number in sim/study/measure.c; what is
+ * A new column is a row at the end of this list, and its number in sim/study/meter/; what is
  * stored, written, read, summed up and explained follows from the list. What may happen in a run
  * (enum campaign_event) stands where plans ask for it. */
 #ifndef RESULT_H
 #define RESULT_H
 
+#include "core/util/json_write.h"
 #include "scenarios/format/campaign.h"
 
 #include <stdbool.h>
@@ -27,7 +28,7 @@
       "duration, from the start of the first coordinator to the end of the last; empty for "       \
       "NotEnded")                                                                                  \
     X(NODES_FAILED, "nodes_failed", "nodes", NUMBER, NULL, 1,                                      \
-      "nodes that ended as Failed or PartiallyFailed")                                             \
+      "nodes that ended as Failed or PartiallyFailed, or that their update killed after the run")  \
     X(RESTARTS, "restarts", "", NUMBER, "restarts", 1, "node restarts ordered by the run")         \
     X(SUSPENDED, "suspended_ms", "ms", NUMBER, "suspended_min", RESULT_MINUTE,                     \
       "time that the run kept nodes out of service, summed over the nodes")                        \
@@ -60,13 +61,13 @@
     X(SERVICE_DOWN, "service_down_ms", "ms", NUMBER, "service_down_s", RESULT_SECOND,              \
       "time without a running instance, or without a promoted one, summed over the services")      \
     X(SERVICES_LOST, "services_lost", "services", NUMBER, "services_lost", 1,                      \
-      "services that were up at some time and are down at the end")                                \
+      "services that were up at some time and are still down an hour after the run or its harm")   \
     X(WORST_DOWN, "worst_service_down_ms", "ms", NUMBER, "worst_service_down_s", RESULT_SECOND,    \
       "downtime of the service that was down longest")                                             \
     X(UNPATCHED, "nodes_unpatched", "nodes", NUMBER, "nodes_unpatched", 1,                         \
-      "nodes that were not excluded and did not succeed")                                          \
+      "nodes that were not excluded and did not succeed, or that their update killed later")       \
     X(NODES_LOST, "nodes_lost", "nodes", NUMBER, "nodes_lost", 1,                                  \
-      "nodes that the run took out of service and did not bring back")                           \
+      "nodes that the run took out of service and did not bring back, or that its update killed")  \
     X(NO_SPARE_COPY, "no_spare_copy_ms", "ms", NUMBER, "no_spare_copy_s", RESULT_SECOND,           \
       "time that a replicated service ran on its last copy; the longest of any service")          \
     X(UNTRIED, "nodes_untried", "nodes", NUMBER, NULL, 1,                                          \
@@ -76,7 +77,11 @@
       "nodes that installed a bad update, or tried to; empty if no update is bad")                 \
     X(UNPATCHED_TIME, "unpatched_ms", "ms", NUMBER, "unpatched_days", RESULT_DAY,                  \
       "time from the start until a node is updated, as the mean of the nodes; one that is left "   \
-      "or harmed waits for the next run")
+      "or harmed waits for the next run")                                                          \
+    X(DOWN_BEFORE, "nodes_down_before", "nodes", NUMBER, NULL, 1,                                  \
+      "nodes that a fault had taken down before the run began")                                    \
+    X(NO_QUORUM_BEFORE, "no_quorum_before", "", NUMBER, NULL, 1,                                   \
+      "1 if such faults alone cost quorum; that loss and its outages count in no other column")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,
@@ -86,6 +91,10 @@ enum result_column { RESULT_LIST(RESULT_ID) RESULT_COLUMNS };
 /* From this column on, a run has RESULT_NONE where the version that stored it had no such column.
  */
 #define RESULT_FIRST_OPTIONAL RESULT_SERVICE_DOWN
+
+/* A run that lacks this column was stored by a version that stopped measuring when the coordinator
+ * ended, so its harm is not comparable. */
+#define RESULT_FIRST_WITH_AFTERMATH RESULT_DOWN_BEFORE
 
 /* A plan may be older than a column and have a factor of its name. The factor keeps the name in
  * the CSV files, and the column's name gets this suffix. */
@@ -135,5 +144,8 @@ double result_through(const struct result *result);
 /* A number as results.csv has it, and back; false: no run gives such a text. */
 void result_print(FILE *file, enum result_column column, int64_t value);
 bool result_read(enum result_column column, const char *text, int64_t *ret);
+
+/* Writes an object with a member for each column, which is null where results.csv is empty. */
+void result_put_json(struct json_writer *json, const char *key, const struct result *result);
 
 #endif

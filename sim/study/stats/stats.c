@@ -49,6 +49,102 @@ struct stats_interval stats_clopper_pearson(uint64_t hits, uint64_t runs, double
                                    hits == runs ? 1 : solve(a, false, k + 1, n - k)};
 }
 
+/* How far one bound of a stratum's probability lies from its estimate, given the hits and misses
+ * that the bound assumes. */
+static double margin_of(double hits, double misses, double estimate, double confidence, bool upper)
+{
+    if (hits <= 0 || misses <= 0) {
+        return 0;
+    }
+    return fabs(solve(tail(confidence), !upper, hits, misses) - estimate);
+}
+
+/* Clopper and Pearson's bound assumes one more observation on its side. Here that observation goes
+ * to the stratum in which it widens the interval most, as in Fay and Feuer's interval for weighted
+ * rates. The margins of the strata add up as independent errors do. */
+static double stratified_margin(const uint32_t *hits, const struct stats_strata *strata,
+                                double confidence, bool upper)
+{
+    double squares = 0, widening = 0, unobserved = 0;
+    for (uint32_t i = 0; i < STATS_STRATA_MAX; i++) {
+        double size = strata->sizes[i], weight = strata->weights[i];
+        if (size <= 0) {
+            unobserved += upper ? weight : 0;
+            continue;
+        }
+        double yes = hits[i], no = size - yes;
+        double plain = weight * margin_of(yes, no, yes / size, confidence, upper);
+        double wider = weight * margin_of(yes + upper, no + !upper, yes / size, confidence, upper);
+        squares += plain * plain;
+        widening = fmax(widening, wider * wider - plain * plain);
+    }
+    return sqrt(squares + widening) + unobserved;
+}
+
+struct stats_interval stats_stratified_share(const uint32_t hits[STATS_STRATA_MAX],
+                                             const struct stats_strata *strata, double confidence)
+{
+    double share = 0;
+    for (uint32_t i = 0; i < STATS_STRATA_MAX; i++) {
+        if (strata->weights[i] >= 1) {
+            return stats_clopper_pearson(hits[i], strata->sizes[i], confidence);
+        }
+        share += hits[i] > 0 ? strata->weights[i] * hits[i] / strata->sizes[i] : 0;
+    }
+    share = fmin(share, 1);
+    return (struct stats_interval){
+        share, fmax(0, share - stratified_margin(hits, strata, confidence, false)),
+        fmin(1, share + stratified_margin(hits, strata, confidence, true))};
+}
+
+/* The mean is a ratio of two weighted sums, so its error follows from the deviations of the values
+ * from it, which are 0 for an observation without a value. The degrees of freedom are
+ * Satterthwaite's. */
+struct stats_estimate stats_stratified_mean(const float *values, size_t count,
+                                            const struct stats_strata *strata)
+{
+    double sizes[STATS_STRATA_MAX] = {0}, found[STATS_STRATA_MAX] = {0};
+    double means[STATS_STRATA_MAX] = {0}, squares[STATS_STRATA_MAX] = {0};
+    double weights[STATS_STRATA_MAX] = {1}, sum = 0, variance = 0, spread = 0;
+    struct stats_estimate ret = {.freedom = 1};
+    if (strata != NULL) {
+        memcpy(weights, strata->weights, sizeof weights);
+    }
+    for (size_t i = 0; i < count; i++) {
+        uint8_t k = strata != NULL ? strata->of[i] : 0;
+        sizes[k]++;
+        if (isfinite(values[i])) {
+            double off = values[i] - means[k];
+            means[k] += off / ++found[k];
+            squares[k] += off * (values[i] - means[k]);
+        }
+    }
+    for (uint32_t k = 0; k < STATS_STRATA_MAX; k++) {
+        double share = found[k] > 0 ? weights[k] * found[k] / sizes[k] : 0;
+        ret.share += share;
+        sum += share * means[k];
+    }
+    ret.mean = ret.share > 0 ? sum / ret.share : NAN;
+    for (uint32_t k = 0; ret.share > 0 && k < STATS_STRATA_MAX; k++) {
+        if (sizes[k] > 1) {
+            double between = pow(means[k] - ret.mean, 2) * found[k] * (1 - found[k] / sizes[k]);
+            double part =
+                pow(weights[k] / ret.share, 2) * (squares[k] + between) / (sizes[k] - 1) / sizes[k];
+            variance += part;
+            spread += part * part / fmax(found[k] - 1, 1);
+        }
+    }
+    ret.error = sqrt(variance);
+    ret.freedom = spread > 0 ? variance * variance / spread : 1;
+    return ret;
+}
+
+struct stats_interval stats_interval_of(struct stats_estimate estimate, double confidence)
+{
+    double half = estimate.error * gsl_cdf_tdist_Qinv(tail(confidence), estimate.freedom);
+    return (struct stats_interval){estimate.mean, estimate.mean - half, estimate.mean + half};
+}
+
 /* P(at most k of n), each with probability q. */
 static double at_most(int64_t k, uint64_t n, double q)
 {

@@ -20,6 +20,34 @@ struct stats_interval {
 struct stats_interval stats_wilson(uint64_t hits, uint64_t runs, double confidence);
 struct stats_interval stats_clopper_pearson(uint64_t hits, uint64_t runs, double confidence);
 
+#define STATS_STRATA_MAX 5u
+
+/* A sample that was drawn separately from each part (stratum) of a population. */
+struct stats_strata {
+    double weights[STATS_STRATA_MAX]; /* the true share of each stratum; they add up to 1 */
+    uint32_t sizes[STATS_STRATA_MAX]; /* its number of observations */
+    uint8_t *of;                      /* by observation: its stratum */
+};
+
+/* The probability of something that happened hits[i] times in stratum i. With one stratum, this is
+ * Clopper and Pearson's interval. */
+struct stats_interval stats_stratified_share(const uint32_t hits[STATS_STRATA_MAX],
+                                             const struct stats_strata *strata, double confidence);
+
+struct stats_estimate {
+    double mean;    /* NAN: there is no value */
+    double error;   /* its standard error */
+    double freedom; /* the degrees of freedom of that */
+    double share;   /* the weight of the observations that have a value */
+};
+
+/* The weighted mean of the finite ones of `count` values. `strata` is NULL for a plain sample. */
+struct stats_estimate stats_stratified_mean(const float *values, size_t count,
+                                            const struct stats_strata *strata);
+
+/* Its interval, by Student's t. */
+struct stats_interval stats_interval_of(struct stats_estimate estimate, double confidence);
+
 /* Which of `count` values in rising order estimates the quantile `q` in (0, 1), and which bound it:
  * ranks from 1 on, by the binomial distribution of how many are below. A rank of 0 or count + 1:
  * there are too few for a bound on that side. */

@@ -107,11 +107,13 @@ static double sum_of(const struct tune_limit *limit, struct tune_sample sample)
 
 double tune_mean(const struct tune_limit *limit, struct tune_sample sample)
 {
-    double sum = 0;
+    double sum = 0, count = 0;
     for (uint32_t i = 0; i < sample.runs; i++) {
-        sum += measured(limit, &sample.rows[i]);
+        double value = measured(limit, &sample.rows[i]);
+        sum += isnan(value) ? 0 : value;
+        count += !isnan(value);
     }
-    return sum / sample.runs;
+    return count > 0 ? sum / count : NAN;
 }
 
 struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sample a,
@@ -122,6 +124,7 @@ struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sa
     uint64_t only_a = 0, only_b = 0;
     for (uint32_t i = 0; i < runs; i++) {
         excess[i] = value_of(limit, &a.rows[i]) - factor * value_of(limit, &b.rows[i]);
+        excess[i] = isnan(excess[i]) ? 0 : excess[i]; /* one of the runs has no such figure */
         only_a += excess[i] > 0;
         only_b += excess[i] < 0;
     }
@@ -150,10 +153,11 @@ enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample
     if (excess.low > 0) {
         return SIM_FAIL;
     }
+    bool is_more = limit->measure < MEASURES
+                       ? excess.value > 0
+                       : sum > sum_of(limit, tune_first(present, sample.runs));
     bool passes = limit->rule == TUNE_WITHIN_MARGIN ? excess.high <= TUNE_MARGIN
-                  : limit->rule == TUNE_NOT_MORE
-                      ? sum <= factor * sum_of(limit, tune_first(present, sample.runs))
-                      : true;
+                                                    : limit->rule != TUNE_NOT_MORE || !is_more;
     return passes ? SIM_PASS : SIM_INCONCLUSIVE;
 }
 

@@ -230,13 +230,16 @@ static bool measure_harm(struct tune *tune, uint32_t index)
         tune->rc = -EINVAL;
         return false;
     }
-    trial->harm = sim_harm_measure(scenario, tune->again.seed);
+    trial->harm = sim_harm_measure(&(struct sim_estimate_options){.scenario = scenario,
+                                                                  .engine = tune->again.engine,
+                                                                  .seed = tune->again.seed,
+                                                                  .jobs = tune->jobs});
     scenario_free(scenario);
     count_runs(tune, SIM_HARM_RUNS);
     return true;
 }
 
-/* Rejects it if a bad update harms more nodes than with the present policy. */
+/* Rejects it if a bad update does more harm than with the present policy. */
 static bool check_harm(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
@@ -245,6 +248,9 @@ static bool check_harm(struct tune *tune, uint32_t index)
     }
     trial->rejected =
         sim_harm_describe_worse(&trial->harm, &tune->trials[0].harm, tune->max_harmed);
+    if (trial->rejected == NULL && tune->max_harmed == 0) {
+        trial->rejected = sim_harm_describe_quorum(&trial->harm, &tune->trials[0].harm);
+    }
     trial->by_harm = trial->by_fault = trial->rejected != NULL;
     return trial->rejected == NULL;
 }
@@ -273,8 +279,10 @@ static void assess(struct tune *tune, uint32_t index, bool quick)
     trial->by_fault = index != 0 && trial->assessment.verdict == SIM_FAIL;
     if (tune->rc == 0 && !quick && options.requirement_count > 0) {
         CAU_AT_END(sim_estimate_done) struct sim_estimate estimate;
-        sim_estimate_from(&estimate, &options, trial->samples[TUNE_TEST].rows);
-        tune->rc = sim_assess_sample(&trial->assessment, &options, &estimate, &tune->why);
+        tune->rc = sim_estimate_make(&estimate, &options, &tune->why);
+        if (tune->rc == 0) {
+            tune->rc = sim_assess_sample(&trial->assessment, &options, &estimate, &tune->why);
+        }
     }
     tune->rc = tune->stop != NULL && *tune->stop != 0 ? 1 : tune->rc;
     scenario_free(scenario);
@@ -616,7 +624,7 @@ int tune_run(struct tune *tune)
         !simulate(tune, 0, TUNE_TEST, tune->test_runs)) {
         return tune->rc;
     }
-    tune->trials[0].harm = sim_harm_measure(tune->space->base, tune->again.seed);
+    measure_harm(tune, 0);
     assess(tune, 0, false);
     if (tune_present_fails(tune)) {
         tune_limits_relax(&tune->limits);

@@ -48,6 +48,6 @@ void verify_costs_add(void *ctx, const struct verify_row *row, uint64_t done, ui
         cost->down = row->longest;
         cost->service = row->longest_service;
     }
-    cost->out = result->with_run.out > cost->out ? result->with_run.out : cost->out;
+    cost->lost = row->lost > cost->lost ? row->lost : cost->lost;
     cost->unpatched = row->unpatched > cost->unpatched ? row->unpatched : cost->unpatched;
 }

@@ -12,7 +12,7 @@ struct verify_fault_cost {
     bool service_lost; /* one stays down */
     sim_nsec down;     /* the longest downtime of a service that comes back */
     uint32_t service;  /* which one that is */
-    uint32_t out, unpatched;
+    uint32_t lost, unpatched;
 };
 
 struct verify_costs {

@@ -66,27 +66,27 @@ void verify_reuse_clear(struct verify_reuse *reuse)
 
 static sim_nsec world_time(const struct verify_trial *trial)
 {
-    return sim_world_now(sim_play_world(trial->play));
+    return sim_world_now(sim_play_world(trial->run.play));
 }
 
 bool verify_trial_digest(const struct verify_trial *trial, struct sim_digest *ret)
 {
     const struct scenario *scenario = trial->scenario;
+    const struct sim_meter *meter = &trial->run.meter;
     sim_nsec now = world_time(trial);
     *ret = (struct sim_digest){0};
-    if (MAX(now, now + trial->shift) > LATEST || trial->no_quorum_since != SIM_NEVER ||
-        !sim_checker_is_calm(trial->checker, sim_play_world(trial->play)) ||
-        !sim_play_digest(trial->play, ret)) {
+    if (MAX(now, now + trial->shift) > LATEST || meter->quorum.since != SIM_NEVER ||
+        !sim_checker_is_calm(trial->run.checker, sim_play_world(trial->run.play)) ||
+        !sim_play_digest(trial->run.play, ret)) {
         return false;
     }
-    sim_checker_digest(trial->checker, sim_play_world(trial->play), ret);
-    const int64_t fields[] = {trial->untried,       trial->guessed,
-                              trial->guessed_out,   now - trial->moments.last,
-                              trial->moments.minor, trial->untried};
+    sim_checker_digest(trial->run.checker, sim_play_world(trial->run.play), ret);
+    const int64_t fields[] = {meter->guessed, meter->guessed_out, now - trial->moments.last,
+                              trial->moments.minor};
     sim_digest_add(ret, fields, sizeof fields);
-    sim_digest_add(ret, trial->patched, scenario->node_count * sizeof *trial->patched);
+    sim_digest_add(ret, meter->nodes.nodes, scenario->node_count * sizeof *meter->nodes.nodes);
     for (uint32_t i = 0; i < scenario->service_count; i++) {
-        const struct service_downtime *service = &trial->meter.services[i];
+        const struct service_downtime *service = &trial->run.meter.services[i];
         if (service->down || !service->was_up) {
             sim_digest_add_number(ret, 2 * (int64_t)i + service->down);
         }
@@ -105,10 +105,10 @@ static void read_totals(const struct verify_trial *trial, int64_t *ret)
 {
     sim_nsec now = world_time(trial);
     ret[TIME] = now + trial->shift;
-    ret[NO_QUORUM] = trial->no_quorum;
+    ret[NO_QUORUM] = trial->run.meter.quorum.total;
     ret[MOMENTS] = trial->moments.count;
     for (uint32_t i = 0; i < trial->scenario->service_count; i++) {
-        const struct service_downtime *service = &trial->meter.services[i];
+        const struct service_downtime *service = &trial->run.meter.services[i];
         ret[DOWN + i] = service->total + (service->down ? now - service->since : 0);
     }
 }
@@ -117,10 +117,10 @@ static void write_totals(struct verify_trial *trial, const int64_t *totals)
 {
     sim_nsec now = world_time(trial);
     trial->shift = totals[TIME] - now;
-    trial->no_quorum = totals[NO_QUORUM];
+    trial->run.meter.quorum.total = totals[NO_QUORUM];
     trial->moments.count = (uint32_t)totals[MOMENTS];
     for (uint32_t i = 0; i < trial->scenario->service_count; i++) {
-        struct service_downtime *service = &trial->meter.services[i];
+        struct service_downtime *service = &trial->run.meter.services[i];
         service->total = totals[DOWN + i] - (service->down ? now - service->since : 0);
     }
 }
@@ -140,7 +140,7 @@ static struct verify_remainder *begin_remainder(const struct verify_trial *trial
 {
     struct verify_remainder *remainder = xmalloc(sizeof *remainder + totals_size(trial));
     remainder->digest = digest;
-    remainder->look_backs = sim_checker_look_backs(trial->checker);
+    remainder->look_backs = sim_checker_look_backs(trial->run.checker);
     read_totals(trial, remainder->totals);
     return remainder;
 }
@@ -203,7 +203,7 @@ static void jump(struct verify_trial *trial, const struct verify_stop *stop, con
     verify_trial_copy(trial, &stop->trial);
     write_totals(trial, totals);
     trial->jumped = true;
-    trial->look_backs_at_jump = sim_checker_look_backs(trial->checker);
+    trial->look_backs_at_jump = sim_checker_look_backs(trial->run.checker);
 }
 
 void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial,
@@ -218,7 +218,7 @@ void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial
     free(reuse->last_stop);
     reuse->last_stop = NULL;
     while (verify_trial_next_turn(trial, until)) {
-        uint32_t looked = sim_checker_look_backs(trial->checker);
+        uint32_t looked = sim_checker_look_backs(trial->run.checker);
         sim_nsec now = world_time(trial) + trial->shift, turn = now - turn_began;
         turn_began = now;
         /* Other trials join a path at its start, and leave it at about the same turn. */
@@ -238,7 +238,7 @@ void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial
         previous = follow(reuse, here, until, totals);
         if (previous != here) {
             jump(trial, previous, totals);
-            verify_variant_extend(variant, sim_play_world(trial->play), fault, trial->shift);
+            verify_variant_extend(variant, sim_play_world(trial->run.play), fault, trial->shift);
             reuse->jumps++;
         }
         free(reuse->last_stop);
@@ -285,7 +285,7 @@ static bool finish_early(struct verify_reuse *reuse, const struct verify_remaind
     ret->no_quorum = totals[NO_QUORUM];
     ret->down = xmemdup(&totals[DOWN], trial->scenario->service_count, sizeof *ret->down);
     trial->moments.count = (uint32_t)totals[MOMENTS];
-    trial->look_backs = sim_checker_look_backs(trial->checker);
+    trial->look_backs = sim_checker_look_backs(trial->run.checker);
     verify_trial_drop(trial);
     reuse->ended_early++;
     return true;

@@ -64,7 +64,8 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
     verify_judge(&space->judge, &placement, &measures, idle, &row->result);
     row->guessed_out = measures.guessed_out;
     row->unpatched = measures.unpatched;
-    row->aborted = verify_is_aborted(&measures);
+    row->aborted = measures.aborted;
+    row->lost = measures.lost;
     row->longest_service = verify_longest_down(scenario, &measures);
     row->longest = scenario->service_count > 0 ? measures.down[row->longest_service] : 0;
     for (uint32_t i = 0; i < search->requirement_count; i++) {

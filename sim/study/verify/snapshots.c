@@ -41,12 +41,12 @@ static void advance(struct verify_snapshot *snapshot, const struct verify_base *
         if (!verify_trial_begin(&snapshot->trial, &snapshot->variant.scenario, seed, &why)) {
             abort(); /* the same options have been accepted for the run without faults */
         }
-        sim_play_skip_journals(snapshot->trial.play);
+        sim_play_skip_journals(snapshot->trial.run.play);
         snapshot->exists = true;
         snapshot->at = 0;
     }
     if (snapshot->at < at) {
-        sim_play_until(snapshot->trial.play, at - 1);
+        sim_play_until(snapshot->trial.run.play, at - 1);
         snapshot->at = at;
     }
 }
@@ -68,12 +68,13 @@ struct verify_trial *verify_snapshots_branch(struct verify_snapshots *snapshots,
     struct verify_snapshot *snapshot = &snapshots->by_successor[verify_successor_of(fault)];
     struct verify_trial *trunk = &snapshots->trunk;
     if (continues_trunk(snapshots, fault)) {
-        verify_variant_extend(&snapshot->variant, sim_play_world(trunk->play), fault, trunk->shift);
+        verify_variant_extend(&snapshot->variant, sim_play_world(trunk->run.play), fault,
+                              trunk->shift);
     } else {
         drop_trunk(snapshots);
         advance(snapshot, base, seed, placement);
         verify_trial_copy(trunk, &snapshot->trial);
-        verify_variant_inject(&snapshot->variant, sim_play_world(trunk->play), fault);
+        verify_variant_inject(&snapshot->variant, sim_play_world(trunk->run.play), fault);
         verify_moments_restart(&trunk->moments, fault->when.at);
     }
     /* The faults with a detail have a single duration. */

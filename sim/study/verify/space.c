@@ -56,7 +56,7 @@ static void run_whole(const struct verify_space *space, const struct verify_plac
         verify_moments_keep(&trial.moments, variant.scenario.node_count);
     }
     if (from > 0) {
-        sim_play_until(trial.play, from - 1);
+        sim_play_until(trial.run.play, from - 1);
         verify_moments_restart(&trial.moments, from);
     }
     verify_trial_finish(&trial, ret);

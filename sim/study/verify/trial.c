@@ -3,13 +3,10 @@
 
 #include "core/util/alloc.h"
 #include "sim/run/expect.h"
-#include "sim/study/measure.h"
 
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
-
-#define HOUR   (3600 * VERIFY_SECOND)
-#define SETTLE HOUR /* after the run and the faults have ended */
 
 static uint32_t count_absent(const struct scenario *scenario, const struct sim_world *world)
 {
@@ -26,25 +23,11 @@ static uint32_t count_absent(const struct scenario *scenario, const struct sim_w
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
 {
     struct verify_trial *trial = ctx;
-    service_meter_event(&trial->meter, world, event);
     if (trial->moments.nodes != NULL) {
         trial->moments.absent = count_absent(trial->scenario, world);
     }
-    if (event->kind == SIM_QUORUM_LOST && trial->no_quorum_since == SIM_NEVER) {
-        trial->no_quorum_since = event->at;
-    } else if (event->kind == SIM_QUORUM_BACK && trial->no_quorum_since != SIM_NEVER) {
-        trial->no_quorum += event->at - trial->no_quorum_since;
-        trial->no_quorum_since = SIM_NEVER;
-    } else if (event->kind == SIM_PLACEMENT_GUESSED) {
-        trial->guessed = true;
-        trial->guessed_out = event->value > trial->guessed_out ? event->value : trial->guessed_out;
-    } else if (event->kind == SIM_COORDINATOR_ENDED || event->kind == SIM_COORDINATOR_DIED) {
-        trial->halt = trial->coordinator_left = true;
-    }
-    trial->halt |= trial->turn_ended && !trial->over;
     if (!trial->over) {
-        const struct sim_watch *checker = sim_checker_watch(trial->checker);
-        checker->event(checker->ctx, world, event);
+        trial->halt |= trial->turn_ended;
         verify_moments_event(&trial->moments, event);
     }
 }
@@ -52,9 +35,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
 static void on_operation(void *ctx, const struct sim_world *world, const struct sim_operation *op)
 {
     struct verify_trial *trial = ctx;
+    (void)world;
     if (!trial->over) {
-        const struct sim_watch *checker = sim_checker_watch(trial->checker);
-        checker->operation(checker->ctx, world, op);
         verify_moments_operation(&trial->moments, op);
     }
 }
@@ -62,43 +44,35 @@ static void on_operation(void *ctx, const struct sim_world *world, const struct 
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
     struct verify_trial *trial = ctx;
+    (void)coordinator;
     if (!trial->over) {
-        const struct sim_watch *checker = sim_checker_watch(trial->checker);
-        checker->record(checker->ctx, coordinator, record);
         trial->turn_ended |= record->type == CAU_REC_NODE_RESULT;
-        if (sim_record_is_patched(record)) {
-            trial->patched[record->node] = true;
-        } else if (record->type == CAU_REC_NODE_RESULT) {
-            trial->untried |= record->suspended_at == CAU_NEVER &&
-                              record->succeeded + record->failed == 0 && !record->details_missing &&
-                              !record->revised;
-        }
-        verify_moments_record(&trial->moments, sim_world_now(sim_play_world(trial->play)), record);
+        verify_moments_record(&trial->moments, sim_world_now(sim_play_world(trial->run.play)),
+                              record);
     }
 }
 
 bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
                         char **reterr_why)
 {
-    const struct scenario_coordinator *first = &scenario->coordinators[0];
     const struct sim_run_options options = {
         .scenario = scenario, .seed = seed, .engine = "heap", .watch = &ret->watch, .quiet = true};
-    bool has_run = first->start != SIM_NEVER;
-    *ret = (struct verify_trial){.watch = {ret, on_event, on_record, &ret->halt, on_operation},
+    bool has_run = scenario->coordinators[0].start != SIM_NEVER;
+    *ret = (struct verify_trial){.watch = {.ctx = ret,
+                                           .event = on_event,
+                                           .record = on_record,
+                                           .halt = &ret->halt,
+                                           .operation = on_operation},
                                  .scenario = scenario,
-                                 .checker = has_run ? sim_checker_new(scenario) : NULL,
-                                 .patched = xcalloc(scenario->node_count, sizeof(bool)),
-                                 .no_quorum_since = SIM_NEVER,
-
                                  .over = !has_run};
     ret->moments.lead = scenario->detection / 2 / 1000000 * 1000000;
-    service_meter_init(&ret->meter, scenario);
-    ret->play = sim_play_begin(&options, reterr_why);
-    if (ret->play == NULL) {
+    if (!sim_measure_begin(&ret->run, options,
+                           SIM_WITHOUT_COSTS | (has_run ? 0 : SIM_WITHOUT_CHECKER), reterr_why)) {
         verify_trial_drop(ret);
         return false;
     }
-    service_meter_start(&ret->meter, sim_play_world(ret->play));
+    /* The search tells what a fault does anyway by comparing with a cluster without a run. */
+    sim_meter_begin(&ret->run.meter, sim_play_world(ret->run.play));
     return true;
 }
 
@@ -106,31 +80,21 @@ void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from
 {
     *ret = *from;
     ret->watch.ctx = ret;
-    ret->halt = ret->coordinator_left;
+    ret->halt = false;
     ret->turn_ended &= !from->halt;
     ret->watch.halt = &ret->halt;
-    ret->patched = xmemdup(from->patched, from->scenario->node_count, sizeof(bool));
-    ret->checker = sim_checker_copy(from->checker);
-    service_meter_copy(&ret->meter, &from->meter);
-    ret->play = sim_play_copy(from->play, &ret->watch);
+    sim_measure_copy(&ret->run, &from->run, &ret->watch);
 }
 
 void verify_trial_drop(struct verify_trial *trial)
 {
-    if (trial->play != NULL) {
-        sim_play_end(trial->play, NULL);
-    }
-    if (trial->checker != NULL) {
-        sim_checker_free(trial->checker);
-    }
-    service_meter_clear(&trial->meter);
-    free(trial->patched);
+    sim_measure_clear(&trial->run);
 }
 
 sim_nsec verify_trial_end_of_faults(const struct verify_trial *trial)
 {
     const struct scenario *scenario = trial->scenario;
-    sim_nsec now = sim_world_now(sim_play_world(trial->play)), last = now;
+    sim_nsec now = sim_world_now(sim_play_world(trial->run.play)), last = now;
     for (uint32_t i = 0; i < scenario->fault_count; i++) {
         const struct scenario_fault *fault = &scenario->faults[i];
         sim_nsec lasts = fault->lasts.a != SIM_NEVER ? fault->lasts.a : fault->repair.a;
@@ -139,21 +103,6 @@ sim_nsec verify_trial_end_of_faults(const struct verify_trial *trial)
         last = end > last ? end : last;
     }
     return last;
-}
-
-static void measure_nodes(const struct verify_trial *trial, struct verify_measures *ret)
-{
-    ret->untried = trial->untried;
-    for (uint32_t node = 0; node < trial->scenario->node_count; node++) {
-        struct sim_node_truth truth;
-        sim_world_node(sim_play_world(trial->play), node, &truth);
-        ret->unpatched += !trial->patched[node];
-        bool in_standby = truth.standby == CAU_STANDBY_OURS;
-        if (in_standby || (!truth.running && trial->scenario->nodes[node].online &&
-                           trial->scenario->nodes[node].kind == CAU_KIND_MEMBER)) {
-            ret->out_node = ret->out++ == 0 || in_standby ? node : ret->out_node;
-        }
-    }
 }
 
 /* Any death of a coordinator outside the cluster is one. */
@@ -171,12 +120,11 @@ static bool is_killed_by_fault(const struct scenario *scenario, uint32_t coordin
 bool verify_trial_next_turn(struct verify_trial *trial, sim_nsec until)
 {
     until = until != SIM_NEVER ? until - trial->shift : SIM_NEVER;
-    while (!trial->over && sim_world_now(sim_play_world(trial->play)) < until) {
-        trial->over = sim_play_on_until(trial->play, until);
+    while (!trial->over && sim_world_now(sim_play_world(trial->run.play)) < until) {
+        trial->over = sim_play_on_until(trial->run.play, until);
         bool at_turn_end = trial->halt && trial->turn_ended && !trial->over;
         trial->turn_ended &= !trial->halt;
-        trial->coordinator_left &= trial->over;
-        trial->halt = trial->coordinator_left;
+        trial->halt = false;
         if (at_turn_end) {
             return true;
         }
@@ -190,48 +138,46 @@ void verify_trial_advance(struct verify_trial *trial, sim_nsec until)
     }
 }
 
+static void read_run(const struct sim_measurement *run, struct verify_measures *ret)
+{
+    uint32_t principal = sim_principal(&run->outcome);
+    const struct sim_outcome_coordinator *last = &run->outcome.coordinators[principal];
+    sim_nsec start = run->outcome.coordinators[0].started_at;
+    if (sim_checker_violations(run->checker) > 0) {
+        snprintf(ret->violation, sizeof ret->violation, "%s", sim_checker_first(run->checker));
+    }
+    ret->length = start < ret->end ? ret->end - start : 0;
+    ret->orphaned = last->died && !is_killed_by_fault(run->scenario, principal);
+    ret->status = last->ended ? last->status.status : CAU_STATUS_NONE;
+    ret->why = last->ended ? last->status.why : CAU_WHY_NONE;
+}
+
 void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret)
 {
-    const struct scenario *scenario = trial->scenario;
-    struct sim_outcome outcome;
+    const struct sim_meter *meter = &trial->run.meter;
+    const struct result *result = &trial->run.result;
     verify_trial_advance(trial, SIM_NEVER);
-    bool ended = trial->checker == NULL || trial->halt;
-    sim_nsec end = sim_world_now(sim_play_world(trial->play));
+    sim_nsec end = sim_world_now(sim_play_world(trial->run.play));
     verify_moments_end(&trial->moments, end);
-    if (ended) {
-        sim_play_until(trial->play, verify_trial_end_of_faults(trial) + SETTLE);
-    }
-    end += trial->shift;
-
+    sim_measure_finish(&trial->run, verify_trial_end_of_faults(trial));
     *ret = (struct verify_measures){
-        .no_quorum = trial->no_quorum_since == SIM_NEVER ? trial->no_quorum : SIM_NEVER,
-        .down = xcalloc(scenario->service_count, sizeof *ret->down),
-        .end = end,
-        .guessed = trial->guessed,
-        .guessed_out = trial->guessed_out};
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        const struct service_downtime *service = &trial->meter.services[i];
-        ret->down[i] = service->down ? SIM_NEVER : service->total;
+        .no_quorum = meter->quorum.since == SIM_NEVER ? meter->quorum.total : SIM_NEVER,
+        .down = xcalloc(trial->scenario->service_count, sizeof *ret->down),
+        .end = end + trial->shift,
+        .out = meter->nodes.out,
+        .out_node = meter->nodes.out_node,
+        .unpatched = (uint32_t)result->of[RESULT_UNPATCHED],
+        .lost = (uint32_t)result->of[RESULT_NODES_LOST],
+        .aborted = isinf(result_through(result)),
+        .took_node_out = result->took_node_out,
+        .guessed = meter->guessed,
+        .guessed_out = meter->guessed_out};
+    for (uint32_t i = 0; i < trial->scenario->service_count; i++) {
+        ret->down[i] = meter->services[i].down ? SIM_NEVER : meter->services[i].total;
     }
-    measure_nodes(trial, ret);
-    if (trial->checker != NULL) {
-        sim_play_end(trial->play, &outcome);
-        trial->play = NULL;
-        sim_checker_end(trial->checker, &outcome);
-        trial->look_backs = sim_checker_look_backs(trial->checker);
-        if (sim_checker_violations(trial->checker) > 0) {
-            snprintf(ret->violation, sizeof ret->violation, "%s",
-                     sim_checker_first(trial->checker));
-        }
-        const struct sim_outcome_coordinator *last = &outcome.coordinators[sim_principal(&outcome)];
-        sim_nsec start = outcome.coordinators[0].started_at;
-        ret->length = start < end ? end - start : 0;
-        ret->orphaned = last->died && !is_killed_by_fault(scenario, sim_principal(&outcome));
-        ret->took_node_out = outcome.suspend_count > 0 || outcome.restart_count > 0;
-        ret->status = last->ended ? last->status.status : CAU_STATUS_NONE;
-        ret->why = last->ended ? last->status.why : CAU_WHY_NONE;
-        ret->untried |= ret->unpatched > 0 && !sim_is_limit_exceeded(ret->why);
-        sim_outcome_done(&outcome);
+    if (trial->run.checker != NULL) {
+        trial->look_backs = sim_checker_look_backs(trial->run.checker);
+        read_run(&trial->run, ret);
     }
     verify_trial_drop(trial);
 }

@@ -2,14 +2,13 @@
 #ifndef VERIFY_TRIAL_H
 #define VERIFY_TRIAL_H
 
-#include "sim/checker/checker.h"
-#include "sim/study/service_meter.h"
+#include "sim/study/meter/measure.h"
 #include "sim/study/verify/moments.h"
 
 #define VERIFY_VIOLATION_MAX 256
 
-/* Durations are totals from the start of the run until the cluster has settled after its end and
- * after the end of the faults. SIM_NEVER: it has not recovered by then. */
+/* The figures of the meter that the search uses. Durations are totals up to the end of the
+ * aftermath, which begins only when the faults have ended. SIM_NEVER: no recovery by then. */
 struct verify_measures {
     sim_nsec no_quorum;
     sim_nsec *down;       /* by service; malloc'd */
@@ -17,10 +16,11 @@ struct verify_measures {
     sim_nsec length;      /* of the run, without the wait for its first window */
     uint32_t out;         /* nodes that are off, outside the cluster or in our standby at last */
     uint32_t out_node;    /* one of them, if possible one in standby */
-    uint32_t unpatched;   /* nodes that are not excluded and have not succeeded */
+    uint32_t unpatched;   /* RESULT_UNPATCHED */
+    uint32_t lost;        /* RESULT_NODES_LOST */
     uint8_t status;       /* enum cau_status; NONE: the last coordinator died, or waits */
     uint8_t why;          /* enum cau_reason */
-    bool untried;         /* the run gave up a node without touching it, or was cut short */
+    bool aborted;         /* as in MEASURE_ABORTED */
     bool orphaned;        /* the last coordinator died with its node */
     bool took_node_out;   /* the run drained or restarted one */
     bool guessed;         /* the scenario does not know where roles go in a state that it reached */
@@ -32,31 +32,16 @@ struct verify_measures {
 struct verify_trial {
     struct sim_watch watch;
     const struct scenario *scenario;
-    struct sim_play *play;
-    struct sim_checker *checker; /* NULL: there is no run */
-    struct service_meter meter;
+    struct sim_measurement run; /* without a checker if no coordinator starts */
     struct verify_moments moments;
-    bool untried;  /* as in the measures */
-    bool *patched; /* by node */
-    sim_nsec no_quorum, no_quorum_since;
-    uint32_t guessed_out;
     sim_nsec shift;      /* the run's time minus the world's; see reuse.h */
     uint32_t look_backs; /* of the checker, once the trial is finished */
     uint32_t look_backs_at_jump;
     bool jumped; /* it continues from another trial's snapshot */
-    bool guessed, over;
-    bool coordinator_left; /* it has just ended or died */
-    bool turn_ended;       /* a node has got its result, and no event has followed yet */
-    bool halt;             /* after either of these; at the end, so that transfers stay under way */
+    bool over;
+    bool turn_ended; /* a node has got its result, and no event has followed yet */
+    bool halt;       /* after that event */
 };
-
-/* A run that fails only after it has tried every node has finished too. */
-static inline bool verify_is_aborted(const struct verify_measures *measures)
-{
-    return measures->status != CAU_STATUS_SUCCEEDED &&
-           measures->status != CAU_STATUS_PARTIALLY_FAILED &&
-           (measures->status != CAU_STATUS_FAILED || measures->untried);
-}
 
 /* Returns false with a sentence (malloc'd) if the scenario's options do not fit it. */
 bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,

@@ -1,5 +1,6 @@
 /* sim/measure: the numbers of a run are those that its report and its truth tell. */
-#include "sim/study/measure.h"
+#include "sim/study/meter/measure.h"
+#include "tests/lib/measured.h"
 #include "tests/lib/unit.h"
 
 #include <stdio.h>
@@ -18,11 +19,8 @@ static struct scenario *read(const char *name)
 static struct result measure(const struct scenario *scenario, const char *engine, uint64_t seed,
                              uint64_t run)
 {
-    const struct sim_measure_options options = {
-        .scenario = scenario, .engine = engine, .seed = seed, .run = run};
-    struct result ret;
-    CU_ASSERT_TRUE_FATAL(sim_measure_run(&options, &ret));
-    return ret;
+    return measured_result(
+        (struct sim_run_options){.scenario = scenario, .engine = engine, .seed = seed, .run = run});
 }
 
 static struct result of(const char *name)
@@ -92,10 +90,13 @@ static void test_digest(void)
 static void test_what_cannot_be_run(void)
 {
     struct scenario *scenario = read("two-nodes-plain");
-    const struct sim_measure_options options = {.scenario = scenario, .engine = "none"};
-    struct result ret;
-    CU_ASSERT_FALSE(sim_measure_run(&options, &ret));
-    CU_ASSERT_PTR_NOT_NULL(strstr((const char *)&ret, "none"));
+    const struct sim_run_options options = {.scenario = scenario, .engine = "none"};
+    struct sim_measurement run;
+    char *why = NULL;
+    CU_ASSERT_FALSE(sim_measure_run(&run, options, &why));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "none"));
+    free(why);
+    sim_measure_clear(&run);
     scenario_free(scenario);
 }
 

@@ -1,8 +1,8 @@
 /* sim/split, sim/rare: laws of which a part is known, copies under other chances, the exact
  * binomial tail inside the interval. */
-#include "sim/study/measure.h"
 #include "sim/study/rare.h"
 #include "sim/world/chance.h"
+#include "tests/lib/measured.h"
 #include "tests/lib/unit.h"
 
 #include <inttypes.h>
@@ -62,6 +62,12 @@ static void test_beyond_in_a_list(void)
     CU_ASSERT_EQUAL(sim_chance_quantile_beyond(&list, 50, 0.9), 50);
 }
 
+static struct result measure(const struct scenario *scenario, uint64_t number)
+{
+    return measured_result((struct sim_run_options){
+        .scenario = scenario, .engine = "heap", .seed = 11, .run = number});
+}
+
 static struct sim_split root(const struct scenario *scenario, const char *what, uint32_t factor,
                              uint64_t run)
 {
@@ -87,10 +93,7 @@ static void test_a_root(void)
     double plain = 0, split = 0;
     for (uint64_t run = 0; run < 200; run++) {
         struct sim_split one = root(s, "P(node_failed)<0.1", 1, run), again, many;
-        struct result measures;
-        const struct sim_measure_options options = {
-            .scenario = s, .engine = "heap", .seed = 11, .run = run};
-        CU_ASSERT_TRUE_FATAL(sim_measure_run(&options, &measures));
+        const struct result measures = measure(s, run);
         CU_ASSERT_EQUAL(one.copies, 1);
         CU_ASSERT_EQUAL(one.weight, (double)one.hits);
         CU_ASSERT_EQUAL(one.hits, measures.of[RESULT_NODES_FAILED] > 0);
@@ -113,10 +116,8 @@ static void test_a_root(void)
 static void test_longer(void)
 {
     struct scenario *s = load("scenarios/contoso-fc1.json");
-    const struct sim_measure_options options = {.scenario = s, .engine = "heap", .seed = 11};
-    struct result measures;
+    const struct result measures = measure(s, 0);
     char at[64], before[64];
-    CU_ASSERT_TRUE_FATAL(sim_measure_run(&options, &measures));
     snprintf(at, sizeof at, "P(longer:%" PRId64 "ms)<0.5", measures.of[RESULT_LENGTH]);
     snprintf(before, sizeof before, "P(longer:%" PRId64 "ms)<0.5", measures.of[RESULT_LENGTH] - 1);
     CU_ASSERT_EQUAL(root(s, at, 1, 0).hits, 0);

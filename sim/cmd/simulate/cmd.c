@@ -11,11 +11,10 @@
 #include "core/util/owned.h"
 #include "core/util/process.h"
 #include "scenarios/format/write.h"
-#include "sim/checker/checker.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/question.h"
 #include "sim/cmd/scenario/scenario.h"
-#include "sim/run/bad_update.h"
+#include "sim/cmd/simulate/aftermath.h"
 #include "sim/run/expect.h"
 #include "sim/run/inputs.h"
 #include "sim/run/paje.h"
@@ -106,6 +105,7 @@ static void print_run_options(void)
 struct writer {
     struct cau_rundir *dir;
     const struct sim_outcome *outcome;
+    const struct result *result; /* NULL: the run is still under way */
     int error;
     char *why;
 };
@@ -122,7 +122,7 @@ static void put(struct writer *to, const char *prefix, const char *name, char *t
 
 /* malloc'd */
 static char *manifest_of(const struct request *r, const struct scenario *scenario,
-                         uint32_t principal)
+                         uint32_t principal, const struct result *result)
 {
     CAU_TEXT(text);
     struct json_writer json = {.out = &text, .layout = JSON_INDENTED};
@@ -146,6 +146,9 @@ static char *manifest_of(const struct request *r, const struct scenario *scenari
         json_end(&json);
     }
     json_end(&json);
+    if (result != NULL) {
+        result_put_json(&json, "result", result);
+    }
     json_end(&json);
     return xasprintf("%s\n", text.data);
 }
@@ -186,7 +189,7 @@ static void put_run(struct writer *to, const struct request *r, const struct sce
     const struct sim_outcome *outcome = to->outcome;
     uint32_t principal = sim_principal(outcome);
     put(to, "", "scenario.json", scenario_write_redacted(scenario));
-    put(to, "", "manifest.json", manifest_of(r, scenario, principal));
+    put(to, "", "manifest.json", manifest_of(r, scenario, principal, to->result));
     put(to, "", "cmd.sh", command_of(r));
     put(to, "", "world.ndjson", sim_outcome_text(outcome, 0, SIM_TEXT_WORLD, NULL));
     put(to, "", "votes.csv", sim_outcome_text(outcome, 0, SIM_TEXT_VOTES, NULL));
@@ -230,9 +233,11 @@ static bool render(const char *stage)
 }
 
 static int write_rundir(struct cau_rundir *dir, const struct request *r,
-                        const struct scenario *scenario, const struct sim_outcome *outcome)
+                        const struct sim_measurement *run)
 {
-    struct writer to = {.dir = dir, .outcome = outcome};
+    const struct scenario *scenario = run->scenario;
+    const struct sim_outcome *outcome = &run->outcome;
+    struct writer to = {.dir = dir, .outcome = outcome, .result = &run->result};
     put_run(&to, r, scenario);
     put(&to, "", "trace.paje", sim_paje_trace(outcome, sim_principal(outcome)));
     if (streq(r->question.engine, "simgrid")) {
@@ -253,9 +258,8 @@ static int write_rundir(struct cau_rundir *dir, const struct request *r,
 /* What `caucus serve` sees of a run with --speed and --out. */
 struct snapshots {
     const struct request *request;
-    const struct scenario *scenario;
     const struct cau_rundir *dir;
-    struct sim_play *play;
+    const struct sim_measurement *run;
     int64_t due; /* the next one, by the real clock */
 };
 
@@ -269,11 +273,11 @@ static void write_snapshot(void *ctx, sim_nsec at)
     int64_t began = cau_clock_real.now(NULL);
     char now[32];
     if (began >= s->due && cau_rundir_open_snapshot(s->dir, &snapshot, &to.why) == 0) {
-        struct sim_outcome so_far = sim_play_so_far(s->play);
+        struct sim_outcome so_far = sim_play_so_far(s->run->play);
         to.outcome = &so_far;
-        put_run(&to, s->request, s->scenario);
+        put_run(&to, s->request, s->run->scenario);
         put(&to, "", CAU_RUNDIR_NOW,
-            xstrdup(cau_word_time(s->scenario->start_ms + at / 1000000, now)));
+            xstrdup(cau_word_time(s->run->scenario->start_ms + at / 1000000, now)));
         finish(&to);
         free(so_far.coordinators);
         s->due = began + cau_msec_max(1000000000, 20 * (cau_clock_real.now(NULL) - began));
@@ -322,9 +326,10 @@ static void print_end(const struct sim_outcome *outcome, const char *records, co
     }
 }
 
-static int print_result(const struct request *r, const struct scenario *scenario,
-                        const struct sim_outcome *outcome)
+static int print_result(const struct request *r, const struct sim_measurement *run)
 {
+    const struct scenario *scenario = run->scenario;
+    const struct sim_outcome *outcome = &run->outcome;
     char *why = NULL;
     size_t size;
     uint32_t principal = sim_principal(outcome);
@@ -340,6 +345,11 @@ static int print_result(const struct request *r, const struct scenario *scenario
     cau_wrap_stream(&stdout);
     print_coordinators(scenario, outcome);
     print_end(outcome, records, report);
+    CAU_OWNED char *later = aftermath_describe(run);
+    if (later != NULL) {
+        fputs("\nLater     ", stdout);
+        cau_wrap(stdout, later, 10, 10);
+    }
     CAU_OWNED char *assumed = scenario_assumptions(scenario);
     if (assumed != NULL) {
         fputs("\nAssumed   ", stdout);
@@ -348,96 +358,96 @@ static int print_result(const struct request *r, const struct scenario *scenario
     return 0;
 }
 
-/* Runs it, watched where that is wanted; ends the process when a signal gave it up. */
-static int run(const struct request *r, struct sim_run_options *options, struct cau_rundir *dir,
-               struct sim_outcome *ret, char **reterr_why)
+/* Plays a run that has begun at the pace of --speed. Ends the process if a signal gives it up. */
+static void play_live(const struct request *r, struct sim_measurement *run, struct sim_show *show,
+                      struct cau_rundir *dir)
 {
-    struct sim_show show;
-    if (r->speed == 0) {
-        struct sim_progress progress;
-        sim_progress_begin(&progress, STDERR_FILENO);
-        sim_progress_say(&progress, "simulating");
-        options->onlooker = progress.fd >= 0 ? &progress.onlooker : NULL;
-        int result = sim_run(options, ret, reterr_why);
-        sim_progress_say(&progress, NULL);
-        return result;
-    }
-    sim_show_init(&show, options->scenario, stderr, r->speed, &cau_clock_real);
-    options->onlooker = &show.onlooker;
-    struct snapshots snapshots = {r, options->scenario, dir, sim_play_begin(options, reterr_why),
-                                  0};
-    show.on_draw = r->question.out != NULL ? write_snapshot : NULL;
-    show.on_draw_ctx = &snapshots;
-    if (snapshots.play != NULL) {
-        while (!sim_play_on(snapshots.play)) {
-        }
-        sim_play_end(snapshots.play, ret);
-    }
+    struct snapshots snapshots = {r, dir, run, 0};
+    sim_show_init(show, run->scenario, stderr, r->speed, &cau_clock_real);
+    show->on_draw = r->question.out != NULL ? write_snapshot : NULL;
+    show->on_draw_ctx = &snapshots;
+    sim_measure_finish(run, 0);
     int signal = sim_show_stopped();
-    sim_show_done(&show);
+    sim_show_done(show);
     if (signal != 0) { /* as without --speed, but for what would be left behind */
         cau_rundir_abandon(dir);
         cau_say("simulate", "interrupted; nothing was saved");
         raise(signal);
     }
-    return snapshots.play != NULL ? 0 : -EINVAL;
 }
 
-static int simulate(const struct request *r, const struct scenario *scenario)
+static bool play(const struct request *r, struct sim_measurement *run, struct cau_rundir *dir,
+                 char **reterr_why)
 {
-    struct sim_checker *checker = sim_checker_new(scenario);
-    struct sim_run_options options = {.scenario = scenario,
-                                      .seed = r->question.seed,
-                                      .run = r->run,
-                                      .engine = r->question.engine,
-                                      .context_factory = r->factory,
-                                      .decider = rival_decider_ops(&r->question.who),
-                                      .watch = sim_checker_watch(checker)};
-    struct sim_outcome outcome;
+    struct sim_show show = {0};
+    struct sim_progress progress;
+    sim_progress_begin(&progress, STDERR_FILENO);
+    const struct sim_run_options options = {.scenario = r->question.scenario,
+                                            .seed = r->question.seed,
+                                            .run = r->run,
+                                            .engine = r->question.engine,
+                                            .context_factory = r->factory,
+                                            .decider = rival_decider_ops(&r->question.who),
+                                            .onlooker = r->speed > 0       ? &show.onlooker
+                                                        : progress.fd >= 0 ? &progress.onlooker
+                                                                           : NULL};
+    if (!sim_measure_begin(run, options, SIM_MEASURE_ALL, reterr_why)) {
+        return false;
+    }
+    CAU_OWNED char *bad_update = sim_drawn_describe(&run->drawn);
+    if (bad_update != NULL) {
+        cau_say("simulate", "note: by the chance in bad_updates, %s in this run", bad_update);
+    }
+    if (r->speed > 0) {
+        play_live(r, run, &show, dir);
+    } else {
+        sim_progress_say(&progress, "simulating");
+        sim_measure_finish(run, 0);
+        sim_progress_say(&progress, NULL);
+    }
+    return true;
+}
+
+static int simulate(const struct request *r)
+{
+    SIM_MEASUREMENT run = {0};
     struct cau_rundir dir = {0};
     char *why = NULL;
-    if (r->question.who.rival != NULL) {
-        sim_checker_set_rival(checker);
-    }
     if (r->question.out != NULL && cau_rundir_open(&dir, r->question.out, r->force, &why) != 0) {
-        sim_checker_free(checker);
         return cau_say_why("simulate", why, CAU_EXIT_INPUT);
     }
-    if (run(r, &options, &dir, &outcome, &why) != 0) {
+    if (!play(r, &run, &dir, &why)) {
         cau_rundir_abandon(&dir);
-        sim_checker_free(checker);
         return cau_say_why("simulate", why, CAU_EXIT_INPUT);
     }
-    sim_checker_end(checker, &outcome);
-    const struct sim_outcome_coordinator *o = &outcome.coordinators[sim_principal(&outcome)];
-    int code = sim_paused(&outcome) ? CAU_EXIT_FAILED : o->exit;
+    const struct sim_outcome *outcome = &run.outcome;
+    const struct sim_outcome_coordinator *o = &outcome->coordinators[sim_principal(outcome)];
+    int code = sim_paused(outcome) ? CAU_EXIT_FAILED : o->exit;
     if (r->question.out != NULL) {
         signal(SIGPIPE, SIG_IGN); /* a reader that goes away must not cost the run */
     }
     if (r->progress) {
         CAU_OWNED char *trace =
-            sim_outcome_text(&outcome, sim_principal(&outcome), SIM_TEXT_TRACE, NULL);
+            sim_outcome_text(outcome, sim_principal(outcome), SIM_TEXT_TRACE, NULL);
         fputs(trace, cau_unwrapped(stderr));
     }
     if (o->error != NULL) {
         cau_say("simulate", "%s", o->error);
     }
-    int result = print_result(r, scenario, &outcome);
-    note_unused_faults(&r->question.faults, scenario, &outcome);
+    int result = print_result(r, &run);
+    note_unused_faults(&r->question.faults, run.scenario, outcome);
     if (result == 0 && r->question.out != NULL) {
-        result = write_rundir(&dir, r, scenario, &outcome);
+        result = write_rundir(&dir, r, &run);
     }
-    if (sim_checker_violations(checker) > 0 && r->question.who.rival != NULL) {
+    if (sim_checker_violations(run.checker) > 0 && r->question.who.rival != NULL) {
         cau_say("simulate", "%s violated an invariant: %s", r->question.who.rival->name,
-                sim_checker_first(checker));
-    } else if (sim_checker_violations(checker) > 0) {
+                sim_checker_first(run.checker));
+    } else if (sim_checker_violations(run.checker) > 0) {
         cau_say("simulate",
                 "an invariant was violated, which is a bug in Caucus; please report it: %s",
-                sim_checker_first(checker));
+                sim_checker_first(run.checker));
         result = CAU_EXIT_INTERNAL;
     }
-    sim_outcome_done(&outcome);
-    sim_checker_free(checker);
     return result != 0 ? result : code;
 }
 
@@ -475,13 +485,7 @@ static int execute(void *request)
     for (uint32_t i = 0; i < notes.count; i++) {
         cau_say("simulate", "note: %s", notes.list[i]);
     }
-    SIM_DRAWN drawn = {0};
-    const struct scenario *of_run = sim_draw_bad_update(&drawn, scenario, scenario->seed, r->run);
-    CAU_OWNED char *bad_update = sim_drawn_describe(&drawn);
-    if (bad_update != NULL) {
-        cau_say("simulate", "note: by the chance in bad_updates, %s in this run", bad_update);
-    }
-    return simulate(r, of_run);
+    return simulate(r);
 }
 
 static const struct cau_command command = {

@@ -1,0 +1,10 @@
+/* What happens after a simulated run, which the run's own report cannot know. */
+#ifndef SIM_CMD_SIMULATE_AFTERMATH_H
+#define SIM_CMD_SIMULATE_AFTERMATH_H
+
+#include "sim/study/meter/measure.h"
+
+/* Describes the aftermath of a finished run (malloc'd), or returns NULL if it changes nothing. */
+char *aftermath_describe(const struct sim_measurement *run);
+
+#endif
