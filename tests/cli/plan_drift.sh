@@ -103,7 +103,9 @@ echo 'app 2' >"$paper/repo"
 echo "a service has moved, and a requirement fails"
 cluster_with_repo 3
 move_web n3
-make_plan 0 --nodes n1,n2 --node-order n1,n2 --assume typical --require 'P(down:web>1s)<20%' --runs 100
+# Any outage must break the requirement: the successor may measure the move below, which takes milliseconds here, and
+# then forecasts with that duration instead of the assumed one.
+make_plan 0 --nodes n1,n2 --node-order n1,n2 --assume typical --require 'P(down:web>0s)<20%' --runs 100
 interrupt_here && move_web n2
 coordinate root@n2 --take-over --force
 stops 'requirements no longer pass'
