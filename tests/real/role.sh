@@ -106,7 +106,9 @@ others -v on
 strand
 "$caucus" stop testbed
 until_true 120 "a run that cannot move ignores stop" role_is '.LastExitCode == 3'
-! "$caucus" status testbed | grep Stop || fail "the request outlives its run, and would cancel a later one"
+"$caucus" status testbed --format json >"$work/status"
+jq -e '.Request == "None" and .Stopping == false' "$work/status" >/dev/null ||
+    fail "the request outlives its run, and would cancel a later one: $(cat "$work/status")"
 strand
 disable
 "$caucus" recover testbed --force >/dev/null
