@@ -76,6 +76,9 @@ finds receivers - --notify command=no-such-pager
 fault duplicates node2 'for set in one two; do
         crm_attribute -N node2 -s $set -i $set-standby -n standby -v off
     done' 'cibadmin --delete-all --force --xpath "//node/instance_attributes[@id=\"one\" or @id=\"two\"]"'
+stored_marks='crm_attribute --set-name caucus-lock --id caucus-lock-marks --name caucus-marks'
+marked=$(echo '{"version": 1, "marks": [{"node": "node2", "reason": "KernelFailed", "unknown": true}]}' | base64 -w0)
+fault marks - "$stored_marks --update $marked" "cibadmin --delete --xml-text '<cluster_property_set id=\"caucus-lock\"/>'"
 # White space makes the CIB large without giving the cluster work.
 everywhere 'cat >/usr/local/sbin/cibadmin <<"END"
 #!/bin/sh
@@ -215,8 +218,10 @@ at node2 'cd /var/lib/caucus/runs/*; truncate -s 99 report.json'
 at node3 'rm -rf /var/lib/caucus/runs'
 "$caucus" report export testbed --out "$work/audit" 2>"$work/said"
 cmp "$work"/audit/*/records.ndjson "$work/one/run/records.ndjson"
-# No copy of the report is whole, so it is made again from the records, which do not hold the services' downtime.
-diff <(jq 'del(.ClusterResult.Services)' "$work"/audit/*/report.json) <(jq 'del(.ClusterResult.Services)' "$work/one/run/report.json")
+# No copy of the report is whole, so it is made again from the records, which hold neither the services' downtime nor
+# what only the coordinator knew (core/driver/report/findings.h).
+diff <(jq 'del(.ClusterResult.Services)' "$work"/audit/*/report.json) \
+    <(jq '.ClusterResult |= del(.Services, .Observed, .ExitCode, .ClusterArgument, .Command)' "$work/one/run/report.json")
 grep -q 'report.json is damaged on node2' "$work/said" || fail "the damage is not named: $(cat "$work/said")"
 
 at node3 'crm_attribute -N node3 -n standby -v on; crm_attribute -N node3 -n caucus-by -v earlier'
