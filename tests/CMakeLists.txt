@@ -12,6 +12,9 @@
 #   CAUCUS_BUILD         the build directory
 #   CAUCUS_WITH_SIMGRID  1 or 0
 #   CAUCUS_LONG          1 where the long form is asked for (tests/run.sh --long LABEL)
+#   NM                   the build's nm
+#
+# Any other script needs a call of caucus_test_long below, or a line in tidy/scripts.txt if it is run by hand.
 #
 # Exit code 77 means "cannot run here". A program that needs SimGrid is left out of a build without it.
 
@@ -20,7 +23,8 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/tests")
 # the marks are mapped anew for each run, and little is used again, that takes longer than the runs.
 set(asan_options "clear_shadow_mmap_threshold=1000000000:quarantine_size_mb=16")
 # COLUMNS: tests match whole sentences, except cli.answers, which checks the wrapping.
-set(test_environment "CAUCUS_BUILD=${CMAKE_BINARY_DIR}" "CAUCUS_WITH_SIMGRID=$<BOOL:${have_simgrid}>"
+set(test_environment "CAUCUS=$<TARGET_FILE:caucus>" "CAUCUS_BUILD=${CMAKE_BINARY_DIR}"
+    "CAUCUS_WITH_SIMGRID=$<BOOL:${have_simgrid}>" "NM=${CMAKE_NM}"
     "COLUMNS=2000" "UBSAN_OPTIONS=print_stacktrace=1" "ASAN_OPTIONS=${asan_options}")
 
 # Most tests take longer to optimize than to run. These labels and tests compute in their own code.
@@ -109,7 +113,6 @@ function(caucus_test_script label source)
     set(name "${label}.${stem}")
     add_test(NAME ${name} COMMAND "${source}")
     caucus_test_properties(${name} ${label})
-    set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
 endfunction()
 
 # What tests share.
@@ -119,6 +122,10 @@ target_link_libraries(caucus_lib PUBLIC caucus_all PkgConfig::CUNIT)
 if(have_simgrid)
     file(CREATE_LINK ../bin/caucus-simgrid.so "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/caucus-simgrid.so" SYMBOLIC)
 endif()
+
+# The loop below removes the files that it registers from this list.
+file(GLOB_RECURSE unregistered CONFIGURE_DEPENDS test_*.c test_*.sh)
+list(FILTER unregistered EXCLUDE REGEX "/tests/tidy/bad/")
 
 foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine plugin real released cli verify manual bench)
     add_custom_target(tests_${label})
@@ -150,7 +157,12 @@ foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine 
     foreach(script IN LISTS scripts)
         caucus_test_script(${label} "${script}")
     endforeach()
+    list(REMOVE_ITEM unregistered "" ${tests} ${scripts})
 endforeach()
+if(unregistered)
+    list(JOIN unregistered "\n " files)
+    message(FATAL_ERROR "These tests are in folders that tests/CMakeLists.txt does not search:\n ${files}")
+endif()
 
 if(TARGET rr)
     target_link_libraries(rr PRIVATE PkgConfig::SIMGRID)
@@ -172,7 +184,6 @@ foreach(option IN LISTS options)
     string(REGEX REPLACE "^--" "" name "${option}")
     add_test(NAME option.${name} COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/options/show.sh" ${option})
     caucus_test_properties(option.${name} options)
-    set_property(TEST option.${name} APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
 endforeach()
 
 # What tests/run.sh --sanitizers runs (CMakePresets.json, test preset debug).
@@ -184,54 +195,51 @@ include(fuzz/targets.cmake)
 # What takes minutes and root, lives by the wall clock, and needs packages that nobody wants installed
 # in passing: only on request, by tests/run.sh --long testbed, quorum, real or report. A further label, long,
 # keeps them out of the everyday run.
-function(caucus_test_long name label)
-    list(GET ARGN 0 script)
-    if(EXISTS "${script}")
-        add_test(NAME ${name} COMMAND ${ARGN})
-        caucus_test_properties(${name} "${label};long")
-        set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
+#
+# caucus_test_long(NAME LABEL COMMAND [ARGUMENT...]): COMMAND is a program's target, or a script's path below tests/.
+function(caucus_test_long name label command)
+    if(NOT TARGET "${command}")
+        get_filename_component(command "${command}" ABSOLUTE)
+        if(NOT EXISTS "${command}" OR IS_DIRECTORY "${command}")
+            message(FATAL_ERROR "The test ${name} cannot be registered: ${command} is neither a target nor a file")
+        endif()
     endif()
+    add_test(NAME ${name} COMMAND "${command}" ${ARGN})
+    caucus_test_properties(${name} "${label};long")
+    set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
 endfunction()
-caucus_test_long(testbed.check testbed "${CMAKE_CURRENT_SOURCE_DIR}/testbed/check" 5)
-caucus_test_long(testbed.orders testbed "${CMAKE_CURRENT_SOURCE_DIR}/testbed/orders")
-caucus_test_long(testbed.leftovers testbed "${CMAKE_CURRENT_SOURCE_DIR}/testbed/leftovers" 10)
-caucus_test_long(quorum.corosync quorum "${CMAKE_CURRENT_SOURCE_DIR}/quorum/run.sh"
-                 --sequences 1000)
-caucus_test_long(report.accessibility report
-                 "${CMAKE_CURRENT_SOURCE_DIR}/report/accessibility.sh")
-caucus_test_long(report.plan report "${CMAKE_CURRENT_SOURCE_DIR}/report/plan.sh")
-caucus_test_long(report.patch_night report "${CMAKE_CURRENT_SOURCE_DIR}/report/patch_night.sh")
-caucus_test_long(report.site report "${CMAKE_CURRENT_SOURCE_DIR}/report/site.sh")
-caucus_test_long(report.serve report "${CMAKE_CURRENT_SOURCE_DIR}/report/serve.sh")
+caucus_test_long(testbed.check testbed testbed/check 5)
+caucus_test_long(testbed.orders testbed testbed/orders)
+caucus_test_long(testbed.leftovers testbed testbed/leftovers 10)
+caucus_test_long(quorum.corosync quorum quorum/run.sh --sequences 1000)
+caucus_test_long(report.accessibility report report/accessibility.sh)
+caucus_test_long(report.plan report report/plan.sh)
+caucus_test_long(report.patch_night report report/patch_night.sh)
+caucus_test_long(report.site report report/site.sh)
+caucus_test_long(report.serve report report/serve.sh)
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
                         architectures packages undo upgrade role windows receivers check stack postgres services
                         tools minor_release large_cib verify margin questions databases outages crowded bad_update
                         rehearsal life_cycle archive from_windows)
-    caucus_test_long(real.${script} real "${CMAKE_CURRENT_SOURCE_DIR}/real/${script}.sh")
+    caucus_test_long(real.${script} real real/${script}.sh)
 endforeach()
-caucus_test_long(tune.bad_updates verify "${CMAKE_CURRENT_SOURCE_DIR}/tune/bad_updates.sh")
-set_property(TEST tune.bad_updates APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-caucus_test_long(verify.audit verify $<TARGET_FILE:audit>)
-add_test(NAME verify.shortcuts COMMAND swarm.shortcuts 1 200 0)
-caucus_test_properties(verify.shortcuts "verify;long")
-caucus_test_long(verify.scenarios verify "${CMAKE_CURRENT_SOURCE_DIR}/verify/scenarios.sh")
-set_property(TEST verify.scenarios APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
+caucus_test_long(tune.bad_updates verify tune/bad_updates.sh)
+caucus_test_long(tune.reference verify tune/reference.sh)
+caucus_test_long(verify.audit verify audit)
+caucus_test_long(verify.shortcuts verify swarm.shortcuts 1 200 0)
+caucus_test_long(verify.scenarios verify verify/scenarios.sh)
 foreach(name IN ITEMS undo_dnf undo_zypper)
-    caucus_test_long(plugin.${name} plugin "${CMAKE_CURRENT_SOURCE_DIR}/plugin/${name}.sh")
+    caucus_test_long(plugin.${name} plugin plugin/${name}.sh)
 endforeach()
-caucus_test_long(plugin.kernel_histories plugin "${CMAKE_CURRENT_SOURCE_DIR}/plugin/kernels.sh" 0..29)
-caucus_test_long(plugin.plan_rpm plugin "${CMAKE_CURRENT_SOURCE_DIR}/plugin/plan_rpm.sh")
-caucus_test_long(cli.reach_verdicts cli "${CMAKE_CURRENT_SOURCE_DIR}/cli/reach_verdicts.sh")
-set_property(TEST cli.reach_verdicts APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-caucus_test_long(cli.etcd cli "${CMAKE_CURRENT_SOURCE_DIR}/cli/etcd.sh")
-caucus_test_long(cli.equivalent_cibs_all cli "${CMAKE_CURRENT_SOURCE_DIR}/cli/equivalent_cibs.sh")
-set_property(TEST cli.equivalent_cibs_all APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-caucus_test_long(cli.plan_drift cli "${CMAKE_CURRENT_SOURCE_DIR}/cli/plan_drift.sh")
-set_property(TEST cli.plan_drift APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-caucus_test_long(cli.archetypes cli "${CMAKE_CURRENT_SOURCE_DIR}/cli/archetypes.sh")
-set_property(TEST cli.archetypes APPEND PROPERTY ENVIRONMENT "CAUCUS=$<TARGET_FILE:caucus>")
-caucus_test_long(vm.machines vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/machines.sh")
-caucus_test_long(vm.sbd vm "${CMAKE_CURRENT_SOURCE_DIR}/vm/sbd.sh")
+caucus_test_long(plugin.kernel_histories plugin plugin/kernels.sh 0..29)
+caucus_test_long(plugin.plan_rpm plugin plugin/plan_rpm.sh)
+caucus_test_long(cli.reach_verdicts cli cli/reach_verdicts.sh)
+caucus_test_long(cli.etcd cli cli/etcd.sh)
+caucus_test_long(cli.equivalent_cibs_all cli cli/equivalent_cibs.sh)
+caucus_test_long(cli.plan_drift cli cli/plan_drift.sh)
+caucus_test_long(cli.archetypes cli cli/archetypes.sh)
+caucus_test_long(vm.machines vm vm/machines.sh)
+caucus_test_long(vm.sbd vm vm/sbd.sh)
 # Tests that take more than about 20 seconds are not for everybody who changes something. .ci/run runs them (test
 # preset minutes), the longest first so that none keeps a lone processor busy at the end.
 set(cost 100)
@@ -276,7 +284,6 @@ if(NOT CAUCUS_SANITIZE)
     endforeach()
     foreach(name IN ITEMS tidy.symbols tidy.symbols.bad tidy.circles tidy.circles.bad)
         caucus_test_properties(${name} tidy)
-        set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT "NM=${CMAKE_NM}")
     endforeach()
 endif()
 
@@ -291,4 +298,11 @@ if(NOT CAUCUS_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     endif()
     add_test(NAME tidy.hardened COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/tidy/hardened.sh" ${programs})
     caucus_test_properties(tidy.hardened tidy)
+
+    # Only these builds register every script, so only they can tell which scripts nothing runs.
+    add_test(NAME tidy.scripts COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tidy/scripts.py"
+                                       "${CMAKE_CURRENT_BINARY_DIR}/CTestTestfile.cmake")
+    add_test(NAME tidy.scripts.bad COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/tidy/scripts_bad.sh")
+    caucus_test_properties(tidy.scripts tidy)
+    caucus_test_properties(tidy.scripts.bad tidy)
 endif()
