@@ -14,7 +14,7 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     23u /* rises when equal inputs may give other decisions */
+#define CAU_CORE_VERSION     24u /* rises when equal inputs may give other decisions */
 #define CAU_PROGRESS_VERSION 2u  /* this and the one before can be read */
 
 struct cau_core;
@@ -39,13 +39,14 @@ struct cau_status_run {
         rests_until; /* it has let go of the cluster; CAU_NEVER: for another coordinator; 0: not */
     uint64_t epoch;
     uint32_t nodes_done, nodes_failed;
-    uint32_t notes;       /* enum cau_note, also what came after the ClusterResult record */
-    uint8_t state;        /* enum cau_run_state */
-    uint8_t status;       /* enum cau_status, once ENDED */
-    uint8_t why;          /* enum cau_reason */
-    uint8_t rests_for;    /* enum cau_reason: WindowClosed, HandOver, GateClosed or NotNow */
-    uint8_t windows_lost; /* in a row, to the last two of these */
-    bool touched;         /* the lock was taken: something in the cluster was changed */
+    uint32_t canary_count; /* with CAU_CANARY_AUTO: 0 until the first scans are over */
+    uint32_t notes;        /* enum cau_note, also what came after the ClusterResult record */
+    uint8_t state;         /* enum cau_run_state */
+    uint8_t status;        /* enum cau_status, once ENDED */
+    uint8_t why;           /* enum cau_reason */
+    uint8_t rests_for;     /* enum cau_reason: WindowClosed, HandOver, GateClosed or NotNow */
+    uint8_t windows_lost;  /* in a row, to the last two of these */
+    bool touched;          /* the lock was taken: something in the cluster was changed */
 };
 
 /* Checks a plan. Returns NULL, or one static sentence that says what is wrong. */

@@ -13,12 +13,14 @@ static const char *check_policy(const struct cau_plan *plan)
     if (policy->max_parallel_nodes == 0 || policy->max_parallel_nodes > plan->node_count) {
         return "max_parallel_nodes: must be between 1 and the number of nodes";
     }
+    struct cau_policy numbers = *policy;
+    numbers.canary = policy->canary == CAU_CANARY_AUTO ? 0 : policy->canary;
     const struct {
         bool invalid;
         const char *why;
     } ranges[] = {
 #define POLICY_COUNT(name, sets, help, member, journal, min, max, ...)                             \
-    {policy->member > (max), name ": is too large"},
+    {numbers.member > (max), name ": is too large"},
 #define POLICY_DURATION(name, sets, help, member, journal, min, ...)                               \
     {policy->member < (min), name ": must " LEAST_##min},
 #define LEAST_0 "not be negative"

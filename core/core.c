@@ -182,6 +182,7 @@ void cau_status_of_run(const struct cau_core *core, struct cau_status_run *ret)
     ret->epoch = core->lock.epoch;
     ret->nodes_done = core->done_count;
     ret->nodes_failed = core->failed_count;
+    ret->canary_count = cau_canary_count(core);
     ret->notes = core->notes;
     ret->state = core->state;
     ret->status = core->status;

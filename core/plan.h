@@ -19,6 +19,9 @@
 #define CAU_NO_NODE       UINT32_MAX
 #define CAU_STEP_HEADROOM 64u /* actions one node's decision can need, update records apart */
 
+/* A value of cau_policy.canary: the core chooses the number of canaries [SPEC 2.15]. */
+#define CAU_CANARY_AUTO UINT32_MAX
+
 /* 128 random bits: a RunId or an OrchestratorGuid. All zero means "nobody". */
 struct cau_guid {
     uint64_t hi, lo;

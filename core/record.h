@@ -181,11 +181,12 @@ struct cau_record {
     cau_msec run_start;    /* CLUSTER_RESULT */
     struct cau_guid run;   /* ACTIVITY_ID_MAP, CLUSTER_RESULT */
     struct cau_guid orchestrator;
-    uint64_t update;    /* UPDATE_* */
-    uint64_t epoch;     /* ACTIVITY_ID_MAP */
-    uint32_t node;      /* or CAU_NO_NODE */
-    uint32_t service;   /* the one that `why` is about, or 0 */
-    uint32_t waits_for; /* with CAU_WHY_SITE_ORDER: the node of the earlier site */
+    uint64_t update;       /* UPDATE_* */
+    uint64_t epoch;        /* ACTIVITY_ID_MAP */
+    uint32_t node;         /* or CAU_NO_NODE */
+    uint32_t service;      /* the one that `why` is about, or 0 */
+    uint32_t waits_for;    /* with CAU_WHY_SITE_ORDER: the node of the earlier site */
+    uint32_t canary_count; /* NODE_STATUS with CAU_CANARY_AUTO: as chosen so far; else 0 */
     uint32_t attempt;
     uint32_t restarts;
     uint32_t succeeded, failed; /* NODE_RESULT: updates; CLUSTER_RESULT: nodes */

@@ -129,9 +129,8 @@ struct cau_node_stored {
     uint8_t watch;        /* enum cau_watch */
     uint8_t checks_due;   /* enum cau_check_kind: those that `unchecked` stands for */
     uint8_t waited_for;   /* enum cau_reason: what held it up in earlier windows [SPEC 2.14], */
-    uint8_t reserved;
-    uint32_t waited_s;  /* and for how many seconds */
-    uint32_t trouble_s; /* when it first failed or went down: 1 + seconds into the run, or 0 */
+    uint32_t waited_s;    /* and for how many seconds */
+    uint32_t trouble_s;   /* when it first failed or went down: 1 + seconds into the run, or 0 */
 };
 
 /* For as long as this coordinator, or a replay of its journal, drives the run. */
@@ -383,6 +382,7 @@ struct cau_core {
     uint32_t doubt_count;       /* nodes with epoch.doubt */
     uint32_t closing_next;      /* the node with which the present step of the closing goes on */
     uint32_t trial_count;       /* nodes on trial; they lead the order */
+    uint16_t auto_canaries;     /* how many were chosen for CAU_CANARY_AUTO; 0: none yet */
     uint16_t rests;             /* of the run, under all its coordinators */
     uint8_t state;
     uint8_t status;
@@ -453,6 +453,11 @@ static inline uint32_t cau_index(const struct cau_core *core, const struct cau_n
 static inline bool cau_stopping(const struct cau_core *core)
 {
     return core->stop_why != CAU_WHY_NONE;
+}
+static inline uint32_t cau_canary_count(const struct cau_core *core)
+{
+    uint32_t given = core->plan.policy.canary;
+    return given == CAU_CANARY_AUTO ? core->auto_canaries : given;
 }
 /* Until when a node may be begun: from the run's start, whoever drives it now [SPEC 2.5]. */
 static inline cau_msec cau_begin_until(const struct cau_core *core)

@@ -24,6 +24,8 @@ struct cau_node_facts {
     uint64_t boot_id;        /* differs after each boot; 0 = not known */
     uint64_t lock_mark;      /* cau_lock_mark of the lock in the node's own copy of the store, as of
                               * the last OBSERVE after a claim of ours; 0 = free, or not known */
+    uint64_t services;       /* cau_service_bit() of each guarded service that is active on it;
+                              * may be 0 unless the policy has CAU_CANARY_AUTO */
     cau_msec fenced_at;      /* when the cluster last switched it off, UTC; 0 = not known to have */
     uint32_t node;           /* index in the plan */
     uint32_t roles;          /* roles active on it */
@@ -73,6 +75,13 @@ struct cau_node_facts {
     bool shut_down;       /* it is known that its latest exit from the membership was orderly */
     uint8_t zero[3];      /* in place of padding: facts are compared as bytes */
 };
+
+/* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.
+ * Only the first 64 have one [SPEC 2.15]. */
+static inline uint64_t cau_service_bit(uint32_t position)
+{
+    return position < 64 ? UINT64_C(1) << position : 0;
+}
 
 #define CAU_SCORE_INFINITY 1000000
 

@@ -9,7 +9,7 @@ struct canaries {
 static struct canaries count_canaries(const struct cau_core *core, const struct cau_node *one)
 {
     struct canaries ret = {0, 0, 0};
-    for (uint32_t i = 0; i < core->plan.node_count && ret.done < core->plan.policy.canary; i++) {
+    for (uint32_t i = 0; i < core->plan.node_count && ret.done < cau_canary_count(core); i++) {
         const struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
         bool done = cau_final(node->state), back = node->state == CAU_NODE_POST_GATE;
         if (node != one && (node->stored.begun || node->epoch.in_turn)) {
@@ -23,13 +23,13 @@ static struct canaries count_canaries(const struct cau_core *core, const struct 
 
 bool cau_canary_is(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->stored.begun && count_canaries(core, node).done < core->plan.policy.canary;
+    return node->stored.begun && count_canaries(core, node).done < cau_canary_count(core);
 }
 
 bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node)
 {
     struct canaries others = count_canaries(core, node);
-    uint32_t wanted = core->plan.policy.canary;
+    uint32_t wanted = cau_canary_count(core);
     return !node->stored.begun && others.done < wanted &&
            others.done + others.back + others.under_way >= wanted;
 }
@@ -38,6 +38,6 @@ bool cau_canary_blocks(const struct cau_core *core, const struct cau_node *node)
 bool cau_canary_is_last(const struct cau_core *core, const struct cau_node *node)
 {
     struct canaries others = count_canaries(core, node);
-    return others.done + others.back + 1 == core->plan.policy.canary &&
+    return others.done + others.back + 1 == cau_canary_count(core) &&
            core->done_count + core->turn_count < core->plan.node_count;
 }

@@ -67,6 +67,7 @@ void cau_emit_status(struct cau_core *core, struct cau_actions *ret, const struc
     record->why = why;
     record->service = cau_service_of(core, node, why);
     record->waits_for = why == CAU_WHY_SITE_ORDER ? core->site_blocker : 0;
+    record->canary_count = core->plan.policy.canary == CAU_CANARY_AUTO ? core->auto_canaries : 0;
     record->transient = transient;
     record->attempt = node->attempts;
 }

@@ -152,6 +152,16 @@ static uint32_t count_roles(const struct cau_core *core, uint32_t index)
     return roles - (roles > 0 && cau_plan_node_at(core, index)->coordinates);
 }
 
+/* Moves the node at `from` forward to `place`. The others keep their order. */
+static void move_forward(struct cau_core *core, uint32_t from, uint32_t place)
+{
+    uint32_t *order = cau_order(core), chosen = order[from];
+    for (; from > place; from--) {
+        order[from] = order[from - 1];
+    }
+    order[place] = chosen;
+}
+
 /* Moves the candidate with the most roles to that place in the order. */
 static void advance_busiest(struct cau_core *core, uint32_t place)
 {
@@ -164,11 +174,95 @@ static void advance_busiest(struct cau_core *core, uint32_t place)
             best = i;
         }
     }
-    uint32_t chosen = order[best];
-    for (; best > place; best--) {
-        order[best] = order[best - 1];
+    move_forward(core, best, place);
+}
+
+/* ---- `canary` auto [SPEC 2.15] ---- */
+
+struct selection {
+    uint64_t tried;        /* services of the nodes that come earlier */
+    uint32_t searched_end; /* the nodes before this place have nothing left to try */
+    bool is_stored;        /* the choice was made earlier in the run, and only the order is new */
+};
+
+/* Returns how many services the node would be the first to try; of a stored choice, 1 or 0. */
+static uint32_t count_untried(const struct cau_node *node, const struct selection *selection)
+{
+    if (selection->is_stored) {
+        return node->stored.tries_service;
     }
-    order[place] = chosen;
+    uint32_t count = 0;
+    for (uint64_t rest = node->facts.services & ~selection->tried; rest != 0; rest &= rest - 1) {
+        count++;
+    }
+    return count;
+}
+
+/* Moves the candidate with the most untried services to that place in the order. */
+static void advance_most_untried(struct cau_core *core, uint32_t place, struct selection *selection)
+{
+    if (place < core->trial_count || place < selection->searched_end) {
+        return;
+    }
+    const uint32_t *order = cau_order(core);
+    uint32_t best = place, most = count_untried(cau_node_at(core, order[place]), selection);
+    uint32_t end = place + 1;
+    for (; end < core->plan.node_count && may_overtake(core, order[place], order[end]); end++) {
+        const struct cau_node *node = cau_node_at(core, order[end]);
+        if (count_untried(node, selection) > most && is_candidate(core, node)) {
+            most = count_untried(node, selection);
+            best = end;
+        }
+    }
+    selection->searched_end = most == 0 ? end : 0;
+    move_forward(core, best, place);
+}
+
+/* Repeats a stored choice in an order that was made anew. The services cannot be used for that:
+ * those of a drained node run elsewhere, and would look untried. */
+static void restore_auto_order(struct cau_core *core)
+{
+    struct selection selection = {.is_stored = true};
+    for (uint32_t place = 0; place < core->plan.node_count; place++) {
+        if (is_candidate(core, cau_node_at(core, cau_order(core)[place]))) {
+            advance_most_untried(core, place, &selection);
+        }
+    }
+}
+
+/* Puts the nodes with untried services ahead, and decides how many of the first nodes are canaries.
+ * `begun` nodes were worked on already, by a coordinator with another policy. */
+static void choose_auto(struct cau_core *core, uint32_t begun)
+{
+    struct selection selection = {0};
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        node->stored.tries_service = false;
+        cau_recount(core, node);
+        selection.tried |= node->stored.begun ? node->facts.services : 0;
+    }
+    /* An update that crashes all canaries must leave a majority of the nodes. */
+    uint32_t limit = (core->plan.node_count - 1) / 2, position = begun, first_site = 0;
+    core->auto_canaries = 1;
+    for (uint32_t place = 0; place < core->plan.node_count; place++) {
+        if (!is_candidate(core, cau_node_at(core, cau_order(core)[place]))) {
+            continue;
+        }
+        advance_most_untried(core, place, &selection);
+        struct cau_node *node = cau_node_at(core, cau_order(core)[place]);
+        uint32_t site = cau_plan_node_at(core, cau_order(core)[place])->site_order;
+        if (position++ == begun) {
+            first_site = site;
+        } else if (site != first_site || node->facts.roles_promoted > 0) {
+            limit = 0;
+        }
+        node->stored.tries_service = count_untried(node, &selection) > 0;
+        cau_recount(core, node);
+        selection.tried |= node->facts.services;
+        if (node->stored.tries_service && position <= limit) {
+            core->auto_canaries = (uint16_t)position;
+        }
+    }
 }
 
 void cau_canary_choose(struct cau_core *core)
@@ -176,6 +270,14 @@ void cau_canary_choose(struct cau_core *core)
     uint32_t count = 0;
     for (uint32_t i = 0; core->plan.policy.canary > 0 && i < core->plan.node_count; i++) {
         count += cau_node_at(core, i)->stored.begun;
+    }
+    if (core->plan.policy.canary == CAU_CANARY_AUTO) {
+        if (count > 0 && core->auto_canaries > 0) {
+            restore_auto_order(core);
+        } else {
+            choose_auto(core, count);
+        }
+        return;
     }
     for (uint32_t i = 0; i < core->plan.node_count && count < core->plan.policy.canary; i++) {
         if (!is_candidate(core, cau_node_at(core, cau_order(core)[i]))) {

@@ -91,12 +91,19 @@ static int set_switch(struct cau_options *options, const struct cau_option *opti
 static int set_count(struct cau_options *options, const struct cau_option *option,
                      const struct cau_value *value, char **reterr_why)
 {
+    const char *or_auto = option->auto_value != 0 ? ", or auto" : "";
+
+    if (option->auto_value != 0 && value->kind == CAU_VALUE_TEXT &&
+        strcasecmp(value->text, "auto") == 0) {
+        *(uint32_t *)place(options, option) = option->auto_value;
+        return 0;
+    }
     if (value->kind == CAU_VALUE_TEXT && cau_is_grouped(value->text)) {
         return refuse(reterr_why, option, CAU_GROUPED ", is %s", value->text);
     }
     if (value->kind != CAU_VALUE_NUMBER || value->number != floor(value->number)) {
-        return refuse(reterr_why, option, "must be a whole number, %" PRId64 "..%" PRId64,
-                      option->min, option->max);
+        return refuse(reterr_why, option, "must be a whole number, %" PRId64 "..%" PRId64 "%s",
+                      option->min, option->max, or_auto);
     }
     if (value->number < (double)option->min || value->number > (double)option->max) {
         return refuse(reterr_why, option, "must be %" PRId64 "..%" PRId64 ", is %.15g", option->min,
@@ -422,6 +429,10 @@ struct cau_value cau_option_get(const struct cau_options *options, const struct 
         return (struct cau_value){.kind = CAU_VALUE_BOOL,
                                   .truth = *(const uint8_t *)at == option->max};
     case CAU_OPTION_COUNT:
+        if (option->auto_value != 0 && *(const uint32_t *)at == option->auto_value) {
+            value.text = "auto";
+            break;
+        }
         return (struct cau_value){.kind = CAU_VALUE_NUMBER, .number = *(const uint32_t *)at};
     case CAU_OPTION_PROBABILITY:
         return (struct cau_value){.kind = CAU_VALUE_NUMBER, .number = *(const double *)at};
@@ -451,6 +462,9 @@ bool cau_option_equal(const struct cau_options *a, const struct cau_options *b,
     char buf_a[CAU_UNIT_MAX], buf_b[CAU_UNIT_MAX];
     struct cau_value x = cau_option_get(a, option, buf_a), y = cau_option_get(b, option, buf_b);
 
+    if (x.kind != y.kind) {
+        return false;
+    }
     switch (x.kind) {
     case CAU_VALUE_BOOL:
         return x.truth == y.truth;

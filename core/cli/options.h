@@ -106,6 +106,7 @@ struct cau_option {
     char *(*check)(const char *text);
     char *(*check_item)(const char *text); /* likewise, for NAMES that commas separate */
     int64_t min, max;
+    uint32_t auto_value;         /* COUNT: what the word "auto" is kept as; 0: it is not allowed */
     size_t offset, count_offset; /* in struct cau_options */
     uint8_t type;                /* enum cau_option_type */
     uint8_t sets;                /* of enum cau_option_set */

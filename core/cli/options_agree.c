@@ -116,7 +116,7 @@ int cau_options_fit(struct cau_options *options, uint32_t node_count, char **ret
         return refuse(reterr_why,
                       xasprintf("update_cluster_functional_level: requires os_rolling_upgrade"));
     }
-    if (policy->canary >= node_count && policy->canary > 0) {
+    if (policy->canary >= node_count && policy->canary > 0 && policy->canary != CAU_CANARY_AUTO) {
         return refuse_count(reterr_why, "canary", 0, node_count, policy->canary);
     }
     if (policy->max_parallel_nodes > node_count) {

@@ -21,6 +21,9 @@ static const char *const metavars[] = {
 
 static const char *metavar_of(const struct cau_option *option)
 {
+    if (option->auto_value != 0) {
+        return "N|auto";
+    }
     if (option->check_item) {
         return "NAME=N,...";
     }
@@ -43,7 +46,8 @@ static void append_range(struct cau_text *text, const struct cau_option *option)
         cau_text_printf(text, "true or false");
         break;
     case CAU_OPTION_COUNT:
-        cau_text_printf(text, "a whole number, %" PRId64 " to %" PRId64, option->min, option->max);
+        cau_text_printf(text, "a whole number, %" PRId64 " to %" PRId64 "%s", option->min,
+                        option->max, option->auto_value != 0 ? ", or auto" : "");
         break;
     case CAU_OPTION_DURATION:
         cau_duration_write(option->min * 1000000, low);

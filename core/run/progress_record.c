@@ -4,7 +4,8 @@
  *     head   "CAUP" version u16, flags u8, tag of the latest lost window u8, RunId 2 x u64, policy
  *            digest u64, start i64, nodes u32, notes u32, stop reason u8, rests u16, windows lost
  *            u8, nodes digest u32 (the last two and the tag are 0 in older ones);
- *            idle windows u8, tag of the latest window that was counted or used u8, 6 zero bytes
+ *            idle windows u8, tag of the latest window that was counted or used u8, number of
+ *            automatic canaries u16 (0 in older ones), 4 zero bytes
  *     node   state class u8, intent u8, status u8, reason u8, error u8, attempt u8, restarts u16,
  *            flags u16, succeeded u16, failed u16, boot kind u8, soft u8, boot id u64, first
  *            suspended i64, suspended since i64, suspended for i64;
@@ -133,7 +134,8 @@ static void put_head(uint8_t *at, const struct cau_core *core)
     put(&at, core->plan.nodes_digest, 4);
     put(&at, core->idle_windows, 1);
     put(&at, core->idle_window_tag, 1);
-    put(&at, 0, 6);
+    put(&at, core->auto_canaries, 2);
+    put(&at, 0, 4);
 }
 
 size_t cau_progress_again(const struct cau_core *core, void *buf, size_t size,
@@ -253,6 +255,7 @@ static void clear_loaded(struct cau_core *core)
     core->owed_count = 0;
     core->windows_lost = 0;
     core->idle_windows = 0;
+    core->auto_canaries = 0;
 }
 
 static bool is_moment(cau_msec at)
@@ -346,6 +349,7 @@ static bool parse_record(struct cau_core *core, const void *data, size_t size)
     if (version > 1) {
         core->idle_windows = (uint8_t)get(&at, 1);
         core->idle_window_tag = (uint8_t)get(&at, 1);
+        core->auto_canaries = (uint16_t)get(&at, 2);
     }
     at = (const uint8_t *)data + head_size(version);
     core->notes |= notes;

@@ -140,6 +140,29 @@ static void count_service(const struct snapshot *snapshot, const struct service 
     }
 }
 
+/* Fills cau_node_facts.services. A group that is not cloned counts as one service, as it does in a
+ * captured scenario. Its members follow each other in the list. */
+static void record_active_services(const struct snapshot *snapshot)
+{
+    const char *previous_group = "";
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        if (!service->guarded || service->instance_count == 0) {
+            continue;
+        }
+        const char *group = service->kind == SERVICE_PLAIN ? service->group : "";
+        count += *group == '\0' || strcmp(group, previous_group) != 0;
+        previous_group = group;
+        for (uint32_t k = 0; k < service->instance_count; k++) {
+            struct snapshot_node *node = snapshot_find_node(snapshot, service->instances[k].host);
+            if (node != NULL && service->instances[k].role != SERVICE_INACTIVE) {
+                node->facts.services |= cau_service_bit(count - 1);
+            }
+        }
+    }
+}
+
 void snapshot_count_roles(struct snapshot *snapshot)
 {
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
@@ -158,6 +181,7 @@ void snapshot_count_roles(struct snapshot *snapshot)
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
         count_service(snapshot, &snapshot->services.list[i]);
     }
+    record_active_services(snapshot);
 }
 
 /* ---- the end ---- */

@@ -23,7 +23,7 @@ _caucus_words() { # PROGRAM CURRENT PREVIOUS
         grep -oE '^  --[a-z0-9-]+|^(usage:)? +(caucus |\[-).*' <<<"$help" | grep -oE -e '--[a-z][a-z0-9-]*'
         echo --help
     elif [[ $3 =~ ^--[a-z0-9-]+$ ]]; then
-        grep -oE -e "$3 [[:alnum:]]+(\|[[:alnum:]]+)+" <<<"$help" | cut -d ' ' -f 2 | tr '|' ' '
+        grep -oE -e "$3 [[:alnum:]]+(\|[[:alnum:]]+)+" <<<"$help" | cut -d ' ' -f 2 | tr '|' '\n' | grep -vx N
     elif [[ $COMP_CWORD = 2 ]]; then
         echo "$subs"
     fi

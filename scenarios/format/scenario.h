@@ -166,10 +166,11 @@ static inline bool scenario_role_replicates(const struct scenario_role *role)
 
 struct scenario_service {
     char *name;
-    uint32_t id;             /* cau_service_id() */
-    uint32_t *roles;         /* its instances, in ascending order */
-    uint32_t role_count;     /* at least 1 */
-    uint32_t promoted_count; /* at the start; more than 0: it is up only while one is promoted */
+    uint32_t id;               /* cau_service_id() */
+    uint32_t *roles;           /* its instances, in ascending order */
+    uint32_t role_count;       /* at least 1 */
+    uint32_t promoted_count;   /* at the start; more than 0: it is up only while one is promoted */
+    uint32_t guarded_position; /* how many guarded services come before it */
     bool promotable, guarded;
 };
 

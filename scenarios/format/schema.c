@@ -284,7 +284,11 @@ static void put_option(struct cau_text *to, const struct cau_option *option)
         LIST("{'type':'object','propertyNames':{'minLength':1},"
              "'additionalProperties':" EITHER(SCALAR, LIST(SCALAR, "")) "}",
              "");
-    if (option->type == CAU_OPTION_COUNT) {
+    if (option->auto_value != 0) {
+        cau_text_say(to, "{'anyOf':[");
+        put_range(to, "integer", option->min, option->max);
+        cau_text_say(to, ",{'const':'auto'}]}");
+    } else if (option->type == CAU_OPTION_COUNT) {
         put_range(to, "integer", option->min, option->max);
     } else if (option->type == CAU_OPTION_PROBABILITY) {
         cau_text_printf(to, "{'type':'number','minimum':0,'maximum':%g}", CAU_PROBABILITY_MAX);

@@ -239,6 +239,9 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
     service->promotable = first->promotable;
     /* A lone clone stands for instances that the file does not list. */
     service->guarded = first->guarded && (!first->clone || declared || service->role_count > 1);
+    if (index > 0) {
+        service->guarded_position = service[-1].guarded_position + service[-1].guarded;
+    }
 }
 
 void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *element)

@@ -105,12 +105,13 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
     const struct cau_policy *policy = policy_of(c, event->coordinator);
     const char *name = node_name(c, event->node);
     sim_nsec back_at = LONG_AGO;
-    if (policy->canary > 0 && c->run.worked == policy->canary) {
+    uint32_t canaries = canary_count(c, policy);
+    if (canaries > 0 && c->run.worked == canaries) {
         forget_unsaved_canaries(c);
     }
-    c->turns[event->node].canary = c->run.worked < policy->canary;
+    c->turns[event->node].canary = c->run.worked < canaries;
 
-    if (policy->canary == 0 || c->run.worked < policy->canary || c->run.canaries_passed) {
+    if (policy->canary == 0 || c->run.worked < canaries || c->run.canaries_passed) {
         return;
     }
     c->run.canaries_passed = true;

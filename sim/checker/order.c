@@ -1,4 +1,4 @@
-/* Rules about which node may begin its turn: S33 to S35. */
+/* Rules about which node may begin its turn: S33 to S35, S65 and S72. */
 #include "sim/checker/state.h"
 
 #include <string.h>
@@ -15,6 +15,20 @@ uint32_t checker_position(char *const *names, uint32_t count, const char *name)
     return i;
 }
 
+static uint64_t list_services(const struct sim_checker *c, const struct sim_world *world,
+                              uint32_t first_role)
+{
+    const struct scenario *s = c->scenario;
+    struct sim_role_truth role;
+    uint64_t bits = 0;
+    for (uint32_t i = first_role; i != CAU_NO_NODE; i = role.next) {
+        const struct scenario_service *service = &s->services[s->roles[i].service];
+        sim_world_role(world, i, &role);
+        bits |= service->guarded ? cau_service_bit(service->guarded_position) : 0;
+    }
+    return bits;
+}
+
 /* Ranks a node by SPEC 6.1 and 6.2 before the run has moved anything. Nodes with a replica tie,
  * because the checker does not know promotion scores. */
 void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uint32_t node)
@@ -25,6 +39,9 @@ void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uin
     bool replica = false;
     c->run.roles_may_move |=
         actual.standby != CAU_STANDBY_NO || !actual.running || actual.impaired != 0;
+    if (options->policy.canary == CAU_CANARY_AUTO) {
+        c->turns[node].services = list_services(c, world, actual.first_role);
+    }
     if (actual.standby != CAU_STANDBY_NO && actual.roles > 0) {
         return; /* its roles are just leaving */
     }
@@ -85,6 +102,79 @@ static bool may_have_overtaken(const struct sim_checker *c, uint32_t node)
     return false;
 }
 
+static int count_untried(const struct sim_checker *c, uint32_t node)
+{
+    return __builtin_popcountll(c->turns[node].services & ~c->run.tried_services);
+}
+
+/* May the turns differ from the order that the run chose after its scans? */
+static bool may_order_differ(const struct sim_checker *c, uint32_t node)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (may_be_held_up(c, n, node) || c->turns[n].had_error) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Did the run choose its canaries from the placement that the checker has recorded? */
+static bool is_placement_known(const struct sim_checker *c)
+{
+    return !c->run.roles_may_move && !c->run.roles_are_moving && !c->run.primary_moved &&
+           c->run.lockings == 1;
+}
+
+/* Checks that no node that could have overtaken this one has more untried services. */
+static void check_most_untried(struct sim_checker *c, uint32_t node, enum sim_exemption exemption)
+{
+    const struct turn_state *turn = &c->turns[node];
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct turn_state *other = &c->turns[n];
+        bool may_overtake = other->rank != 0 && other->plugins.has_updates && !other->finished &&
+                            other->site_rank == turn->site_rank && !(other->rank & RANK_PROMOTED) &&
+                            other->rank / RANK_PROMOTED == turn->rank / RANK_PROMOTED;
+        if (may_overtake &&
+            violates_unless(c, RULE_S72, count_untried(c, n) > count_untried(c, node), exemption)) {
+            checker_violation(c, c->now,
+                              "S72: %s begins before %s, which runs more untried services",
+                              node_name(c, node), node_name(c, n));
+        }
+    }
+}
+
+/* Checks the first turn of a node with updates under `canary` auto. */
+static void check_auto_canary(struct sim_checker *c, uint32_t node)
+{
+    struct turn_state *turn = &c->turns[node];
+    struct run_state *run = &c->run;
+    uint32_t limit = MAX(1, (c->scenario->node_count - 1) / 2), position = ++run->first_turns;
+    if (position == 1) {
+        run->first_canary = node;
+        run->primary_moved = c->last_switchover > run->began_at;
+    } else {
+        run->canaries_closed |= turn->rank == 0 || (turn->rank & RANK_PROMOTED) ||
+                                turn->site_rank != c->turns[run->first_canary].site_rank;
+    }
+    if (violates(c, RULE_S72, run->auto_canaries > limit)) {
+        checker_violation(c, c->now, "S72: the canaries are no minority of the nodes");
+    }
+    if (turn->rank == 0 || c->any_marked || !is_placement_known(c)) {
+        return;
+    }
+    enum sim_exemption exemption =
+        may_order_differ(c, node) ? EXEMPT_NODE_HELD_UP : exempt_if_fault_since(c, 0);
+    check_most_untried(c, node, exemption);
+    bool needed =
+        position == 1 || (count_untried(c, node) > 0 && position <= limit && !run->canaries_closed);
+    if (violates_unless(c, RULE_S72,
+                        needed ? position > run->auto_canaries : position == run->auto_canaries,
+                        exemption)) {
+        checker_violation(c, c->now, "S72: %s is %s", node_name(c, node),
+                          needed ? "no canary, although it could be" : "a needless canary");
+    }
+}
+
 /* Returns whether the node is taken for a canary. */
 static bool check_canary_choice(struct sim_checker *c, uint32_t node)
 {
@@ -92,6 +182,10 @@ static bool check_canary_choice(struct sim_checker *c, uint32_t node)
     struct run_state *run = &c->run;
     if (run_options(c)->policy.canary == 0 || !turn->plugins.has_updates) {
         return false;
+    }
+    if (run_options(c)->policy.canary == CAU_CANARY_AUTO) {
+        return count_untried(c, node) > 0 || !is_placement_known(c) ||
+               (turn->services != 0 && (c->any_marked || may_order_differ(c, node)));
     }
     bool rival = run->canary_rank != 0 && first->site_rank == turn->site_rank &&
                  !(turn->rank & RANK_PROMOTED) &&
@@ -203,7 +297,12 @@ void check_site_wait(struct sim_checker *c, const struct cau_record *record)
 void check_turn_begins(struct sim_checker *c, const struct cau_record *record)
 {
     uint32_t node = record->node;
-    const struct turn_state *turn = &c->turns[node];
+    struct turn_state *turn = &c->turns[node];
+    bool tries_services = run_options(c)->policy.canary == CAU_CANARY_AUTO && !turn->had_turn &&
+                          turn->plugins.has_updates;
+    if (tries_services) {
+        check_auto_canary(c, node);
+    }
     if (c->nodes[node].was_marked) {
         c->run.last_turn = node;
         return; /* [SPEC 10.3] */
@@ -219,6 +318,7 @@ void check_turn_begins(struct sim_checker *c, const struct cau_record *record)
         record->state < CAU_NODE_RESUMING) {
         check_step(c, node);
     }
+    c->run.tried_services |= tries_services ? turn->services : 0;
     c->run.last_turn = node;
     c->run.any_turn = true;
 }

@@ -122,7 +122,8 @@ struct plugin_state {
 struct turn_state {
     struct attempt_state attempt;
     struct plugin_state plugins;
-    uint64_t rank; /* in the order of its site; 0: not known, or it has had a turn */
+    uint64_t rank;     /* in the order of its site; 0: not known, or it has had a turn */
+    uint64_t services; /* before the run, as in cau_node_facts */
     uint32_t site_rank;
     uint32_t gate_overlap;         /* 1 + a node that was draining at gate_asked_at, or 0 */
     sim_nsec gate_asked_at;        /* before a drain */
@@ -182,9 +183,11 @@ struct run_state {
     uint32_t lockings;   /* one, and one more for each takeover or rest */
     uint32_t lost_nodes; /* at most: restarts that were overdue, and losses of changed nodes */
     uint32_t last_turn, last_drained; /* nodes */
-    uint32_t ahead;       /* the node of the highest rank that has begun in the current site, */
-    uint64_t ahead_rank;  /* and that rank */
-    uint32_t first_turns; /* of nodes with updates */
+    uint32_t ahead;          /* the node of the highest rank that has begun in the current site, */
+    uint64_t ahead_rank;     /* and that rank */
+    uint32_t first_turns;    /* of nodes with updates */
+    uint32_t auto_canaries;  /* as the run last reported it */
+    uint64_t tried_services; /* of the nodes with updates that have had a turn */
     uint32_t first_canary;
     uint64_t canary_rank; /* its rank, or 0 */
     uint32_t moved_back;  /* 1 + a role that should have stayed where it was, or 0 */
@@ -196,6 +199,7 @@ struct run_state {
     bool roles_are_moving; /* then: the run may have counted them before they arrived */
     bool primary_moved;    /* before the canaries were chosen */
 
+    bool canaries_closed; /* a primary or a later site has had a turn, so no further node is one */
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */
     bool rests;      /* the latest status was that of a rest, with no node in its turn */
@@ -319,6 +323,12 @@ static inline bool violates(struct sim_checker *c, enum sim_rule rule, bool brok
 static inline enum sim_exemption exempt_if(bool applies, enum sim_exemption exemption)
 {
     return applies ? exemption : EXEMPT_NONE;
+}
+
+/* Returns the number of canaries. With `canary` auto the run chooses it, and S72 judges that. */
+static inline uint32_t canary_count(const struct sim_checker *c, const struct cau_policy *policy)
+{
+    return policy->canary == CAU_CANARY_AUTO ? c->run.auto_canaries : policy->canary;
 }
 
 /* Counts a violation; only the first one is formatted. */

@@ -186,7 +186,7 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
     if (record->state == CAU_NODE_SCANNING) {
         turn->plugins.failed = 0;
     } else if (!turn->worked && was_restarted_by_a_fault(c, record)) {
-        turn->canary = c->run.worked++ < run_options(c)->policy.canary;
+        turn->canary = c->run.worked++ < canary_count(c, &run_options(c)->policy);
         turn->worked = true;
         turn->worked_at =
             record->state == CAU_NODE_VERIFYING ? turn->since : c->nodes[record->node].lost_at;
@@ -356,6 +356,7 @@ void checker_turns_record(struct sim_checker *c, const struct cau_record *record
         return; /* the closing account is no step of a turn */
     }
     if (record->type == CAU_REC_NODE_STATUS && record->node != CAU_NO_NODE) {
+        c->run.auto_canaries = record->canary_count;
         on_status(c, record);
         if (record->transient && record->state == CAU_NODE_POST_GATE &&
             record->why == CAU_WHY_GATE_TIMEOUT) {

@@ -104,7 +104,7 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
     for (uint32_t n = 0; rests && !due && n < c->scenario->node_count; n++) {
         due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
         behind_trial |= c->turns[n].canary && !c->turns[n].finished && !c->turns[node].canary &&
-                        c->run.worked == run_options(c)->policy.canary;
+                        c->run.worked == canary_count(c, &run_options(c)->policy);
         behind_trial |= n != node && c->nodes[n].was_marked &&
                         (!c->turns[n].finished || had_no_time_after(c, node, n)) &&
                         c->turns[n].answered != CAU_NEVER &&
@@ -145,12 +145,12 @@ static bool was_worked_on(const struct cau_record *result)
 /* Judged only where the next window is known to fit: the turn has a fixed time, the node is no
  * canary, and it is in service. */
 static bool failed_too_early(const struct window_state *state, const struct cau_options *options,
-                             const struct cau_record *record, bool is_back)
+                             uint32_t canaries, const struct cau_record *record, bool is_back)
 {
     const struct cau_policy *policy = &options->policy;
     if (cau_options_need_estimate(options) || record->left_suspended ||
         policy->begin_until_ms != CAU_NEVER || policy->stop_after_ms != CAU_NEVER ||
-        ((was_worked_on(record) || is_back) && state->worked_on < policy->canary)) {
+        ((was_worked_on(record) || is_back) && state->worked_on < canaries)) {
         return false;
     }
     struct calendar calendar = calendar_at(state, record->at);
@@ -207,7 +207,7 @@ void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct c
                      (record->why == CAU_WHY_GATE_TIMEOUT || record->why == CAU_WHY_NOT_NOW);
     if (timed_out && !c->nodes[record->node].was_marked &&
         violates(c, RULE_S20,
-                 failed_too_early(state, options, record,
+                 failed_too_early(state, options, canary_count(c, &options->policy), record,
                                   c->turns[record->node].state == CAU_NODE_POST_GATE))) {
         checker_violation(
             c, c->now,

@@ -34,6 +34,7 @@ policy validate --requi:--require --require-all-nodes-online
 testbed up --no:--no-wait --nodes
 report a --format :csv html json junit text
 run n1 --backend = l:local
+run n1 --canary :auto
 run n1 --out :
 nonsense --:
 END

@@ -58,7 +58,7 @@ static const struct setting settings[] = {
     FACT(still_behind, NULL) FACT(mark, &cau_words_reason) FACT(mark_service, NULL)
     FACT(mark_checks, NULL) FACT(suspects, &suspects_words) FACT(evidence, &evidence_words)
     FACT(evidence_service, NULL) FACT(instance_lost, NULL) FACT(old_kernel, NULL)
-    FACT(shut_down, NULL)
+    FACT(shut_down, NULL) FACT(services, NULL)
     UPDATE(id) UPDATE(plugin) UPDATE(restart) UPDATE(stack) UPDATE(fails) UPDATE(returns)
     UPDATE(after) UPDATE(brings) UPDATE(installed) UPDATE(suspect)
     PUPPET(observers_differ) PUPPET(silent) PUPPET(not_idle) PUPPET(maintenance)
@@ -135,8 +135,9 @@ bool script_set(struct script_world *world, const char *word)
         return false;
     }
     const char *text = name[size] == '=' ? name + size + 1 : "1";
-    int64_t value =
-        setting->words != NULL ? cau_word_value(setting->words, text) : script_number(text);
+    int64_t value = setting->words != NULL      ? cau_word_value(setting->words, text)
+                    : strcmp(text, "auto") == 0 ? (int64_t)CAU_CANARY_AUTO
+                                                : script_number(text);
     if (setting->words != NULL && value < 0) {
         script_fail(word, setting->words->what);
     }

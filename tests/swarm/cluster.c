@@ -174,7 +174,7 @@ static const struct row policy_rows[] = {
     {90, "turn_time", "<1-12>"},
     {15, "window_probability", "0|0.5"},
     {30, "gate", GATES},
-    {22, "canary", "1|1|#"},
+    {22, "canary", "1|1|#|'auto'|'auto'"},
     {50, "canary_soak", "<0-12>"},
     {3, "notify", "['journal']"},
     {30, "recover_limit", "<0-10>"},

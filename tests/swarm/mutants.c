@@ -153,6 +153,7 @@ BLIND_TO(roles_away)
 BLIND_TO(role_fixed)
 BLIND_TO(lacks)
 BLIND_TO(sbd_lost)
+BLIND_TO(services)
 BLIND_TO(refusal)
 BLIND_TO(service_down)
 BLIND_TO(replica_short)
@@ -411,6 +412,7 @@ const struct mutant mutants[] = {
     {"installs suspects", "S62", init_retries_suspects, step, false},
     {"rolls back with one plug-in only", "S64", init_partial_undo, step, false},
     {"takes any node as its canary", "S65", init_first_node_first, step, false},
+    {"does not see where services run", "S72", init, step_no_services, false},
     {"does not poll for lost results", "L7", init, step_never_polls, false},
     {"takes a crash for a shutdown", "S66: a node reads Succeeded", init, step_no_crash, false},
     {"blind to old kernels", "runs its old kernel", init, step_no_old_kernel, false},

@@ -474,6 +474,20 @@ static uint32_t id_of(const struct sim_world *w, uint32_t service)
     return service == NONE ? 0 : w->scenario->services[service].id;
 }
 
+/* Returns the guarded services of the roles on a node, as in cau_node_facts.services. */
+static uint64_t active_services(const struct sim_world *w, uint32_t node)
+{
+    const struct scenario *s = w->scenario;
+    uint64_t bits = 0;
+
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        const struct scenario_service *service = &s->services[s->roles[i].service];
+
+        bits |= service->guarded ? cau_service_bit(service->guarded_position) : 0;
+    }
+    return bits;
+}
+
 void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret)
 {
     const struct node *n = &nodes(w)[ret->node];
@@ -485,6 +499,9 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     }
     if (w->has_replicas) {
         ret->replica_rank = sim_replica_rank(w, ret->node);
+    }
+    if (w->scenario->coordinators[coordinator].options.policy.canary == CAU_CANARY_AUTO) {
+        ret->services = active_services(w, ret->node);
     }
     ret->sbd_lost = sim_is_impaired(w, ret->node, IMPAIRED_SBD_DISK);
     if (w->scenario->coordinators[coordinator].options.what_if && sim_eligible(w, ret->node)) {
