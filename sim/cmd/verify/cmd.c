@@ -71,7 +71,7 @@ static int add_kinds(void *into, const struct cau_flag *flag, const char *text)
             return cau_usage_error(COMMAND, "%s: \"%.*s\" must be one of %s", flag->name, (int)size,
                                    text, words.data);
         }
-        request->kinds |= 1u << kind;
+        request->kinds |= 1u << kind | VERIFY_KINDS_NAMED;
         text += size + strspn(text + size, ", ");
     } while (*text != '\0');
     return 0;

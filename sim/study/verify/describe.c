@@ -92,7 +92,8 @@ static void append_fault(struct cau_text *text, const struct scenario *scenario,
         [VERIFY_WITNESS] = "the witness fails",
         [VERIFY_COORDINATOR_DEATH] = "the coordinator dies",
         [VERIFY_COORDINATOR_CUT] = "the coordinator is cut off",
-        [VERIFY_STOP] = "the run is stopped"};
+        [VERIFY_STOP] = "the run is stopped",
+        [VERIFY_STORAGE_DEGRADED] = " has degraded storage"};
     const struct verify_kind_info *kind = &verify_kinds[fault->kind];
     if (kind->cause == VERIFY_BY_UPDATE) {
         append_update_fault(text, scenario, fault);

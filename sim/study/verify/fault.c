@@ -1,6 +1,7 @@
 /* See fault.h. */
 #include "sim/study/verify/fault.h"
 
+#include "core/cli/hooks.h"
 #include "core/util/alloc.h"
 
 #include <stdlib.h>
@@ -8,8 +9,13 @@
 
 #define MSEC   INT64_C(1000000)
 #define MINUTE (60 * VERIFY_SECOND)
+#define HOUR   (60 * MINUTE)
 
 #define SHORT (30 * VERIFY_SECOND) /* the cluster notices it, but no timeout of a run ends */
+
+/* Of all nodes together. A run that works for 30 days counts as endless, which is a defect. */
+#define STORAGE_WAITS_MAX (HOUR * 24 * 20)
+#define LONG_DEGRADATION  (6 * HOUR) /* takes the place of a permanent one beyond that */
 
 /* The search grows with the cube of the nodes, so beyond this one duration serves all timeouts. */
 #define SMALL_CLUSTER 8u
@@ -35,6 +41,8 @@ const struct verify_kind_info verify_kinds[VERIFY_KINDS] = {
     [VERIFY_STOP] = {"stop", "stop request", VERIFY_BY_COORDINATOR, false, true},
     [VERIFY_UPDATE_CRASHES] = {"update_crashes", "update that crashes nodes later",
                                VERIFY_BY_UPDATE, true, true},
+    [VERIFY_STORAGE_DEGRADED] = {"storage_degraded", "degraded storage", VERIFY_BY_NODE, false,
+                                 true},
 };
 
 uint32_t verify_kinds_without_run(void)
@@ -44,6 +52,29 @@ uint32_t verify_kinds_without_run(void)
         kinds |= (uint32_t)!verify_kinds[kind].needs_run << kind;
     }
     return kinds;
+}
+
+sim_nsec verify_longest_degradation(const struct scenario *scenario)
+{
+    const struct cau_policy *policy = &scenario->coordinators[0].options.policy;
+    cau_msec each = cau_msec_add(policy->storage_repair_timeout_ms, policy->suspend_timeout_ms);
+    return each < STORAGE_WAITS_MAX / MSEC / scenario->node_count ? SIM_NEVER : LONG_DEGRADATION;
+}
+
+bool verify_has_replicated_storage(const struct scenario *scenario)
+{
+    const struct cau_options *options = &scenario->coordinators[0].options;
+    bool found = scenario->storage_resync.law != LAW_FIXED || scenario->storage_resync.a > 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        found |= scenario->nodes[i].storage_degraded;
+    }
+    for (uint32_t i = 0; i < scenario->fault_count; i++) {
+        found |= scenario->faults[i].kind == FAULT_STORAGE_DEGRADED;
+    }
+    for (uint32_t i = 0; i < options->gate_count; i++) {
+        found |= cau_hook_of(options->gates[i]).kind == CAU_HOOK_STORAGE;
+    }
+    return found;
 }
 
 struct builder {
@@ -210,8 +241,28 @@ static void add_timed(const struct builder *builder)
     add(builder, VERIFY_STOP, 0, 0, SIM_NEVER);
 }
 
+/* Degraded storage holds up the drain of every node, wherever it is [SPEC 1.3]. So it is tried on
+ * one node only: the first that is online. */
+static void add_degraded_storage(const struct builder *builder, bool permanent)
+{
+    const struct scenario *scenario = builder->scenario;
+    struct verify_catalog *catalog = builder->catalog;
+    uint32_t node = 0;
+    if (!(builder->kinds >> VERIFY_STORAGE_DEGRADED & 1)) {
+        return;
+    }
+    while (node + 1 < scenario->node_count && !scenario->nodes[node].online) {
+        node++;
+    }
+    for (uint32_t rank = 1; !permanent && rank <= verify_storage_duration_count(scenario); rank++) {
+        add(builder, VERIFY_STORAGE_DEGRADED, node, 0, SHORT);
+        catalog->faults[catalog->count - 1].duration_rank = (uint16_t)rank;
+    }
+    add(builder, VERIFY_STORAGE_DEGRADED, node, 0, verify_longest_degradation(scenario));
+}
+
 void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scenario,
-                         uint32_t kinds, bool permanent)
+                         uint32_t kinds, bool permanent, bool has_storage)
 {
     const struct builder builder = {ret, scenario, kinds};
     *ret = (struct verify_catalog){0};
@@ -223,6 +274,9 @@ void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scen
     add_timeless(&builder);
     ret->timeless = ret->count;
     add_timed(&builder);
+    if (has_storage || kinds != VERIFY_ALL_KINDS) {
+        add_degraded_storage(&builder, permanent);
+    }
 }
 
 void verify_catalog_done(struct verify_catalog *catalog)

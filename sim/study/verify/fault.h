@@ -24,11 +24,16 @@ enum verify_kind {
     VERIFY_COORDINATOR_DEATH, /* detail: enum verify_successor; lasts: until that one starts */
     VERIFY_COORDINATOR_CUT,
     VERIFY_STOP,
-    VERIFY_UPDATE_CRASHES, /* target: an update */
+    VERIFY_UPDATE_CRASHES,   /* target: an update */
+    VERIFY_STORAGE_DEGRADED, /* target: a node */
     VERIFY_KINDS
 };
 
 #define VERIFY_ALL_KINDS ((1u << VERIFY_KINDS) - 1)
+
+/* With VERIFY_ALL_KINDS, a search leaves out the kinds that the scenario gives no reason to expect.
+ * This bit makes a set differ from that even if the user has named every kind. */
+#define VERIFY_KINDS_NAMED (1u << VERIFY_KINDS)
 
 enum verify_cause {
     VERIFY_BY_NODE,
@@ -85,8 +90,22 @@ struct verify_fault {
     struct verify_when when;
     sim_nsec lasts; /* SIM_NEVER: for ever */
     uint32_t target, detail;
-    uint8_t kind; /* enum verify_kind */
+    uint8_t kind;           /* enum verify_kind */
+    uint16_t duration_rank; /* if not 0, `lasts` is this one of verify_storage_durations, from 1 */
 };
+
+/* One for the timeout of each node, and at least one that ends at another time. */
+static inline uint32_t verify_storage_duration_count(const struct scenario *scenario)
+{
+    return scenario->node_count + 1;
+}
+
+/* The longest that storage stays degraded: SIM_NEVER, unless the policy would then wait for longer
+ * than a simulation may last. */
+sim_nsec verify_longest_degradation(const struct scenario *scenario);
+
+/* Whether the scenario shows in any way that the cluster has storage that can be degraded. */
+bool verify_has_replicated_storage(const struct scenario *scenario);
 
 static inline enum verify_successor verify_successor_of(const struct verify_fault *fault)
 {
@@ -114,9 +133,10 @@ struct verify_catalog {
     uint32_t duration_count;
 };
 
-/* `kinds` has a bit for each enum verify_kind. `permanent`: only faults that last for ever. */
+/* `kinds` has a bit for each enum verify_kind. `permanent`: only faults that last for ever.
+ * `has_storage`: verify_has_replicated_storage, of the scenario with its own faults. */
 void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scenario,
-                         uint32_t kinds, bool permanent);
+                         uint32_t kinds, bool permanent, bool has_storage);
 void verify_catalog_done(struct verify_catalog *catalog);
 
 #endif

@@ -9,9 +9,12 @@
 
 #define REPEATS_MAX 12u /* events; any more are those of a wait */
 
+#define REACTION VERIFY_SECOND /* enough for a coordinator to see a repair and request a drain */
+
 void verify_moments_keep(struct verify_moments *moments, uint32_t node_count)
 {
     moments->nodes = xcalloc(node_count, sizeof *moments->nodes);
+    moments->last_chances = xcalloc(2 * (size_t)node_count, sizeof *moments->last_chances);
     moments->node_count = node_count;
     moments->current.node = CAU_NO_NODE;
 }
@@ -22,6 +25,7 @@ void verify_moments_done(struct verify_moments *moments)
     free(moments->list);
     free(moments->steps);
     free(moments->writes);
+    free(moments->last_chances);
 }
 
 /* A moment that is like the last one. */
@@ -156,6 +160,9 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
     }
     uint8_t state = state_of(record);
     bool changed = moments->nodes != NULL && moments->nodes[record->node].state != state;
+    if (changed && moments->nodes[record->node].state == CAU_NODE_WAITING_FOR_STORAGE) {
+        moments->last_chances[record->node] = now - REACTION;
+    }
     if (changed) {
         note_state(moments, now, record->node, state);
     }
@@ -174,6 +181,11 @@ void verify_moments_record(struct verify_moments *moments, sim_nsec now,
 
 void verify_moments_operation(struct verify_moments *moments, const struct sim_operation *op)
 {
+    if (moments->nodes != NULL && op->result != NULL &&
+        (op->kind == CAU_ACT_SUSPEND || op->kind == CAU_ACT_GATE)) {
+        uint32_t index = op->node + (op->kind == CAU_ACT_GATE ? moments->node_count : 0);
+        moments->last_chances[index] = op->result->code == CAU_RC_OK ? 0 : op->sent_at - MSEC;
+    }
     if (moments->nodes == NULL || (op->kind != CAU_ACT_STAGE && op->kind != CAU_ACT_INSTALL)) {
         return;
     }

@@ -2,6 +2,7 @@
 #include "sim/study/verify/space.h"
 
 #include "core/util/alloc.h"
+#include "sim/study/verify/storage.h"
 
 #include <stdlib.h>
 
@@ -80,6 +81,12 @@ static void course_init(const struct verify_space *space, const struct verify_pl
     ret->size = size_of(space, placement, ret->moments.count);
 }
 
+static void course_clear(struct verify_course *course)
+{
+    verify_moments_done(&course->moments);
+    free(course->storage_durations);
+}
+
 /* Keeps the finest rank of moments that fits, and if none does, key moments at equal distances. */
 static void thin_out(struct verify_moments *moments, uint64_t most)
 {
@@ -139,7 +146,8 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
         return false;
     }
     verify_trial_drop(&trial);
-    verify_catalog_init(&ret->catalog, &ret->base.scenario, options->kinds, options->permanent);
+    verify_catalog_init(&ret->catalog, &ret->base.scenario, options->kinds, options->permanent,
+                        verify_has_replicated_storage(scenario));
     ret->idle = xcalloc(ret->catalog.count, sizeof *ret->idle);
     course_init(ret, &none, &ret->plain, &planned);
     ret->full_disk = xcalloc(ret->plain.moments.write_count, sizeof *ret->full_disk);
@@ -168,8 +176,8 @@ void verify_space_done(struct verify_space *space)
         free(space->full_disk[i].down);
     }
     free(space->full_disk);
-    verify_moments_done(&space->plain.moments);
-    verify_moments_done(&space->drawn.moments);
+    course_clear(&space->plain);
+    course_clear(&space->drawn);
     verify_judge_done(&space->judge);
     verify_catalog_done(&space->catalog);
     verify_base_done(&space->base);
@@ -271,8 +279,22 @@ static bool awaits_successor(const struct verify_placement *placement, sim_nsec 
     return false;
 }
 
-static bool extend(const struct verify_space *space, const struct verify_course *course,
-                   uint64_t number, struct verify_placement *ret)
+/* Sets the duration of the degraded storage that `placement` adds to `course` at that moment. */
+static void set_storage_duration(const struct verify_space *space, struct verify_course *course,
+                                 uint32_t moment, struct verify_placement *placement)
+{
+    struct verify_fault *fault = &placement->faults[placement->count - 1];
+    if (course->storage_durations == NULL || course->storage_moment != moment) {
+        free(course->storage_durations);
+        course->storage_durations =
+            verify_storage_durations(&space->base, space->judge.seed, placement);
+        course->storage_moment = moment;
+    }
+    fault->lasts = course->storage_durations[fault->duration_rank - 1];
+}
+
+static bool extend(const struct verify_space *space, struct verify_course *course, uint64_t number,
+                   struct verify_placement *ret)
 {
     uint32_t index = 0, moment = 0;
     if (number >= course->size) {
@@ -285,6 +307,9 @@ static bool extend(const struct verify_space *space, const struct verify_course 
     }
     *ret = course->placement;
     ret->faults[ret->count++] = fault;
+    if (fault.duration_rank > 0) {
+        set_storage_duration(space, course, moment, ret);
+    }
     return (fault.kind != VERIFY_COORDINATOR_DEATH && fault.kind != VERIFY_COORDINATOR_CUT) ||
            !awaits_successor(&course->placement, fault.when.at);
 }
@@ -300,7 +325,7 @@ static void draw(struct verify_space *space, uint32_t faults, uint64_t number)
     bool found = extend(space, &space->plain, first, &placement);
     while (found) {
         struct verify_measures measures;
-        verify_moments_done(&course->moments);
+        course_clear(course);
         course_init(space, &placement, course, &measures);
         free(measures.down);
         if (placement.count + 1 == faults) {

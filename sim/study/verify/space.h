@@ -33,6 +33,9 @@ struct verify_course {
     struct verify_moments moments;
     uint32_t first_timeless; /* of the catalog: those from here on may be added */
     uint64_t size;           /* how many numbers it has */
+    /* The result of verify_storage_durations for the moment that was asked for last, or NULL. */
+    sim_nsec *storage_durations;
+    uint32_t storage_moment;
 };
 
 /* Points into itself: do not move it. */
@@ -55,7 +58,8 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
                        const struct verify_space_options *options, char **reterr_why);
 void verify_space_done(struct verify_space *space);
 
-/* Finds a placement; this runs all of its faults but the last. False: the number has none. */
+/* Finds a placement; this runs all of its faults but the last, and the last too if it is degraded
+ * storage. False: the number has none. */
 bool verify_space_find(struct verify_space *space, struct verify_id id,
                        struct verify_placement *ret);
 

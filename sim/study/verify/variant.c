@@ -210,7 +210,8 @@ static void add(struct verify_variant *variant, const struct verify_fault *fault
         [VERIFY_SITE_LINK] = FAULT_PARTITION,
         [VERIFY_WITNESS] = FAULT_WITNESS_LOST,
         [VERIFY_COORDINATOR_DEATH] = FAULT_COORDINATOR_DEATH,
-        [VERIFY_COORDINATOR_CUT] = FAULT_COORDINATOR_CUT};
+        [VERIFY_COORDINATOR_CUT] = FAULT_COORDINATOR_CUT,
+        [VERIFY_STORAGE_DEGRADED] = FAULT_STORAGE_DEGRADED};
     if (verify_kinds[fault->kind].cause == VERIFY_BY_UPDATE) {
         change_update(variant, fault);
     } else if (fault->kind == VERIFY_SITE_POWER) {
