@@ -42,6 +42,8 @@ void output_item(struct output *out, const char *format, ...) OUTPUT_PRINTF(2); 
 /* "REQUIREMENT: VERDICT: REASON", in the color of PASS, FAIL or anything else. */
 void output_verdict(struct output *out, const char *requirement, const char *verdict,
                     const char *reason);
+/* The line after the verdicts that names the kinds of fault that a PASS does not cover, if any. */
+void output_not_covered(struct output *out, const struct strv *kinds);
 
 /* Paragraphs, one for each line of the text, behind a label of up to 10 columns. An empty text adds
  * nothing. A label that is empty or equals the previous one continues that field. */

@@ -121,8 +121,10 @@ uint32_t required_failing_run(const struct sim_requirements *required,
 void required_output(struct output *out, const struct sim_requirements *required,
                      const struct sim_assessment *assessment)
 {
+    const struct strv *not_covered = NULL; /* the same for every PASS of one search */
     for (uint32_t i = 0; i < required->count; i++) {
         const struct sim_judgement *judgement = &assessment->judgements[i];
+        not_covered = judgement->not_covered.count > 0 ? &judgement->not_covered : not_covered;
         if (judgement->detail != NULL) {
             CAU_TEXT(reason);
             sim_judgement_append_reason(&reason, judgement);
@@ -130,6 +132,7 @@ void required_output(struct output *out, const struct sim_requirements *required
                            reason.data);
         }
     }
+    output_not_covered(out, not_covered);
 }
 
 void required_put_count(struct json_writer *json, const struct sim_count *count)

@@ -37,6 +37,7 @@ void sim_judgement_clear(struct sim_judgement *judgement)
     free(judgement->detail);
     free(judgement->missing);
     free(judgement->command);
+    strv_clear(&judgement->not_covered);
     *judgement = (struct sim_judgement){0};
 }
 
@@ -60,5 +61,12 @@ void sim_judgement_put_json(struct json_writer *json, const struct sim_judgement
     }
     if (judgement->command != NULL) {
         json_put_string(json, "Command", judgement->command);
+    }
+    if (judgement->not_covered.count > 0) {
+        json_begin_array(json, "NotCovered");
+        for (uint32_t i = 0; i < judgement->not_covered.count; i++) {
+            json_put_string(json, NULL, judgement->not_covered.list[i]);
+        }
+        json_end(json);
     }
 }

@@ -6,6 +6,7 @@
 #define SIM_VERDICT_H
 
 #include "core/util/json_write.h"
+#include "core/util/strv.h"
 
 enum sim_verdict { SIM_PASS, SIM_INCONCLUSIVE, SIM_FAIL }; /* from best to worst */
 extern const char *const sim_verdict_words[];
@@ -16,6 +17,8 @@ struct sim_judgement {
     char *detail;  /* what the simulations found: "0 of 6000 runs, so less than 0.05 %" */
     char *missing; /* only if INCONCLUSIVE: "the failure rates of this cluster" */
     char *command; /* the shell command that supplies it, or NULL */
+
+    struct strv not_covered; /* only for a PASS of the fault search: the kinds it has not tried */
 };
 
 enum sim_verdict sim_verdict_decide(bool violated, bool shown, bool evidence_missing);
@@ -36,7 +39,8 @@ void sim_judgement_clear(struct sim_judgement *judgement);
 /* Appends "DETAIL. Missing: MISSING; run `COMMAND`". */
 void sim_judgement_append_reason(struct cau_text *text, const struct sim_judgement *judgement);
 
-/* Writes the members "Verdict" and "Detail", and "Missing" and "Command" if there are any. */
+/* Writes the members "Verdict" and "Detail", and "Missing", "Command" and "NotCovered" if there are
+ * any. */
 void sim_judgement_put_json(struct json_writer *json, const struct sim_judgement *judgement);
 
 #endif

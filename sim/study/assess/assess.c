@@ -354,6 +354,7 @@ void sim_assess_findings(struct sim_assessment *assessment,
             add_judgement(assessment, one,
                           sim_judge(found->verdict == SIM_FAIL, passed, found->detail,
                                     found->missing, found->command));
+            strv_add_all(&assessment->judgements[one->index].not_covered, &found->not_covered);
         }
     }
 }
