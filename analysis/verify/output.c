@@ -251,9 +251,16 @@ struct output *verify_report_output(const cJSON *root, const char *dir, const ch
 {
     struct output *out =
         output_new("Worst cases of cluster %s (simulated)", text_of(root, "Cluster"));
+    STRV not_covered = {0};
     JSON_FOR_EACH (one, json_get(root, "Requirements")) {
         add_verdict(out, one);
+        JSON_FOR_EACH (kind, json_get(one, "NotCovered")) {
+            if (cJSON_IsString(kind)) {
+                strv_add_once(&not_covered, kind->valuestring);
+            }
+        }
     }
+    output_not_covered(out, &not_covered);
     output_field(out, "Worst case", "%s", text_of(root, "WorstCase"));
     add_no_fault(out, json_get(root, "NoFault"));
     output_field(out, "Options", "%s", text_of(root, "Options"));

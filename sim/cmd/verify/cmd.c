@@ -86,8 +86,10 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_NUMBER(request, faults, 1, VERIFY_FAULTS_MAX)},
     {"--budget", "N", "number of pairs of faults to try, and also the number of triples [20000]",
      CAU_FLAG_NUMBER(request, budget, 1, BUDGET_MAX)},
-    {"--fault-kinds", "KIND,...", "try only these kinds of fault [all]", CAU_FLAG_CALL,
-     .take = add_kinds},
+    {"--fault-kinds", "KIND,...",
+     "try only these kinds of fault [all; update_crashes only if the scenario has bad_updates, and "
+     "storage_degraded only if it has replicated storage]",
+     CAU_FLAG_CALL, .take = add_kinds},
     REQUIRED_FLAG(offsetof(struct request, required)),
     {"--runs", "N",
      "number of random runs for P(...) [as in `caucus forecast`, which lists the events]",
@@ -433,9 +435,9 @@ static const struct cau_command command = {
              "verify SCENARIO [OPTION]... --merge DIR...\n"
              "verify report DIR",
     .about =
-        "Simulates the next run with every single fault at every moment, in several timings, and "
-        "then with a sample of "
-        "pairs of faults. It prints the worst cases, what the same faults would do without a run, "
+        "Simulates the next run with each fault of the kinds below at every moment, in several "
+        "timings, and then with a sample of pairs of faults. It prints the worst cases, what the "
+        "same faults would do without a run, "
         "and what was covered. Failure rates, and so --assume, count only for P(...). With --vary, "
         "it compares values of an "
         "option by their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP

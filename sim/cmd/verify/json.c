@@ -108,6 +108,12 @@ static void add_judgement(cJSON *list, const char *requirement,
     add_text(object, "Detail", judgement->detail);
     add_text(object, "Missing", judgement->missing);
     add_text(object, "Command", judgement->command);
+    if (judgement->not_covered.count > 0) {
+        cJSON_AddItemToObject(
+            object, "NotCovered",
+            cJSON_CreateStringArray((const char *const *)judgement->not_covered.list,
+                                    (int)judgement->not_covered.count));
+    }
 }
 
 static void add_case(cJSON *object, const struct verify_answer *answer, uint32_t index)

@@ -4,6 +4,7 @@
 #include "core/util/owned.h"
 #include "core/util/units.h"
 #include "sim/study/forecast.h"
+#include "sim/study/verify/coverage.h"
 #include "sim/study/verify/describe.h"
 
 #include <sys/param.h>
@@ -190,6 +191,9 @@ int verify_worst_conclude(struct verify_worst *worst, struct sim_subject subject
     }
     for (uint32_t i = 0; i < worst->timings.search.requirement_count; i++) {
         worst->judgements[i] = judge(worst, i, subject);
+        if (worst->judgements[i].verdict == SIM_PASS) {
+            verify_list_uncovered(worst->timings.search.space, &worst->judgements[i].not_covered);
+        }
     }
     return 0;
 }

@@ -1,0 +1,53 @@
+/* See coverage.h. */
+#include "sim/study/verify/coverage.h"
+
+/* The bits of the kinds that a search would try if the user named them all. */
+static uint32_t possible_kinds(const struct scenario *scenario)
+{
+    struct verify_catalog catalog;
+    verify_catalog_init(&catalog, scenario, VERIFY_ALL_KINDS | VERIFY_KINDS_NAMED, true, true);
+    uint32_t kinds = catalog.kinds;
+    verify_catalog_done(&catalog);
+    return kinds;
+}
+
+static bool is_searchable(enum scenario_fault_kind kind)
+{
+    for (uint32_t i = 0; i < VERIFY_KINDS; i++) {
+        if (verify_scenario_kinds[i] == kind) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A kind counts as possible unless it is known not to be, so a new one is listed by itself. */
+static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind kind)
+{
+    if (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) {
+        return scenario->site_count > 1;
+    }
+    return kind != FAULT_INELIGIBLE || scenario->role_count > 0;
+}
+
+void verify_list_uncovered(const struct verify_space *space, struct strv *names)
+{
+    const struct scenario *scenario = &space->base.scenario;
+    uint32_t possible = possible_kinds(scenario), covered = space->catalog.kinds;
+    if (verify_longest_degradation(scenario) != SIM_NEVER) {
+        covered &= ~(1u << VERIFY_STORAGE_DEGRADED); /* a longer fault does worse */
+    }
+    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
+        if ((possible & ~covered) >> kind & 1) {
+            strv_add(names, verify_kinds[kind].word);
+        }
+    }
+    if (possible >> VERIFY_UPDATE_KILLS & 1) {
+        strv_add(names, "update_falls_back");
+    }
+    for (enum scenario_fault_kind kind = 0; kind < SCENARIO_FAULT_KINDS; kind++) {
+        if (!is_searchable(kind) && can_occur(scenario, kind)) {
+            strv_add(names, cau_word(&scenario_fault_words, kind));
+        }
+    }
+}

@@ -1,0 +1,61 @@
+#!/bin/sh
+# The fault search tries degraded storage, and a PASS names the kinds of fault that it does not cover.
+. tests/golden/rig.sh
+cd "$tmp" || exit 1
+
+names() { # WHAT KIND: the line after the verdicts has it, however it is wrapped
+    want "$1 names $2: $(cat out)" sh -c "tr -s '\n ' '  ' <out | grep -q 'Not covered by the fault search: [a-z_, ]*$2'"
+}
+
+jq -n '{caucus: 1, cluster: {name: "c"}, nodes: 3, roles: [{name: "app", node: "node1"}],
+    updates: [{id: "kernel", install: "1m", restart: true}]}' >plain.json
+jq '.storage.resync = "1m"' plain.json >storage.json
+
+# Two nodes wait for 90 minutes each. The second is still updated if the repair comes in time.
+ends 1 verify ./storage.json --faults 1 --require 'duration<=150m' --format json
+is '.Requirements[0] | [.Verdict, .Case.Faults[0].Kind, has("NotCovered")]' '["FAIL","storage_degraded",false]'
+is '.Requirements[0].Case.Faults[0].LastsSeconds / 3600 | round' 3
+worst=$(jq '.Requirements[0].WorstSeconds' out)
+jq '.Requirements[0].Case.Scenario' out >case.json
+"$CAUCUS" simulate ./case.json --engine heap --out replay >/dev/null 2>&1 || true
+replayed=$(jq -s '[.[].Timestamp | strings | sub("[.].*"; "Z") | fromdate] | max - min' replay/records.ndjson)
+want "simulate reproduces $worst s, not $replayed s" [ "$(jq -n "$worst - $replayed | fabs <= 1")" = true ]
+
+ends 0 verify ./storage.json --faults 1 --fault-kinds storage_degraded --require 'duration<=4h' --format json --plain
+mv out plain-search.json
+ends 0 verify ./storage.json --faults 1 --fault-kinds storage_degraded --require 'duration<=4h' --format json
+want "the short search agrees with the plain one" cmp out plain-search.json
+is '.Requirements[0].NotCovered | [index("crash", "storage_degraded", "witness_lost", "slow_link") != null]' \
+    '[true,false,false,false]'
+ends 0 verify ./storage.json --fault-kinds storage_degraded,stop --budget 100 --format json
+is '[.Covered.Pairs.Tried > 0, .Defects]' '[true,[]]'
+
+# A repair that is awaited for ever is tried only for some hours.
+ends 0 verify ./storage.json --faults 1 --fault-kinds storage_degraded --require 'duration<=9h' \
+    --wait-for-storage-repair-timeout-minutes never
+names "an unlimited wait" storage_degraded
+
+# Without storage in the scenario, the fault is not tried, and every command says so.
+ends 0 verify ./plain.json --faults 1 --require 'duration<=150m' --require 'down<=9h' --out result
+names verify storage_degraded
+want "one line serves all requirements" [ "$(grep -c '^Not covered' out)" = 1 ]
+want "the page names it" grep -q 'Not covered by the fault search: .*storage_degraded' result/index.html
+for command in plan 'forecast --runs 10' 'verify --fault-kinds stop --vary canary=0,1'; do
+    # shellcheck disable=SC2086
+    ends 0 $command ./plain.json --require 'duration<=150m'
+    names "$command" storage_degraded
+    # shellcheck disable=SC2086
+    ends 0 $command ./plain.json --require 'duration<=150m' --format json
+    is '[.. | objects | select(.Method == "search") | .NotCovered | index("storage_degraded") != null] | unique' '[true]'
+done
+
+# In a cluster in which everything can fail, each kind of `simulate --fault` is tried or named.
+jq '.sites = [{name: "a"}, {name: "b"}] | .nodes = [{name: "node1", site: "a"}, {name: "node2", site: "b"}] |
+    .cluster.quorum.witness = {algorithm: "ffsplit"}' plain.json >sites.json
+ends 0 simulate --help
+sed -n '/^Kinds of --fault:/,/^$/s/^  \([a-z_]\+\).*/\1/p' out | grep -vx partition | sort >all # the same as site_link
+ends 0 verify ./sites.json --faults 1 --require 'out<=2' --format json
+jq -r '.Covered.Kinds[], .Requirements[0].NotCovered[]' out | grep -vx stop | sort >named # a request, not a fault
+need 20 "kinds" "$(wc -l <all)"
+want "each kind is tried or named: $(diff all named)" cmp all named
+finish "a PASS of the fault search says what it covers"
