@@ -14,9 +14,11 @@
 #define REQUIRED_FLAG(at)                                                                          \
     {                                                                                              \
         "--require", "TEXT...",                                                                    \
-            REQUIRED_PROBABILITY_HELP ". These must hold after any single fault: quorum (it is "   \
-                                      "never lost), down:SERVICE<=2m, down<=2m (each service), "   \
-                                      "out<=1 (nodes left out of service), duration<=4h",          \
+            REQUIRED_PROBABILITY_HELP                                                              \
+            ". These must hold after each single fault that the search "                           \
+            "tries, and a PASS names the kinds that it does not cover: quorum (it is "             \
+            "never lost), down:SERVICE<=2m, down<=2m (each service), "                             \
+            "out<=1 (nodes left out of service), duration<=4h",                                    \
             CAU_FLAG_CALL, .take = required_add, .offset = (at)                                    \
     }
 int required_add(void *into, const struct cau_flag *flag, const char *text);
