@@ -13,6 +13,7 @@
 #   format    clang-format would change nothing
 #   words     nothing unfinished
 #   calls     calls that are not made here, each with what to do instead (calls.txt)
+#   digests   each time in the state of a simulation is in its digest, or has a reason (digests.txt)
 #   spec      each rule cited exists in core/SPEC.md, each rule is cited by a test
 #
 # Each of these has a bad sample under bad/WHAT, which bad.sh shows to be refused.
@@ -183,6 +184,14 @@ check_calls() {
         }' "$here/calls.txt" -
 }
 
+check_digests() {
+    table=tests/tidy/digests.txt
+    {
+        files '*.h' | grep -E '^(core|scenarios|sim)/'
+        sed -n 's/^digest //p' "$table"
+    } | stripped | awk -f "$here/digests.awk" "$table" - | sort
+}
+
 check_spec() {
     if [ ! -f core/SPEC.md ]; then
         echo "core/SPEC.md:1: is missing"
@@ -226,7 +235,7 @@ symbols | circles)
     [ -s "$top" ] || { echo "check.sh: no archive $top" >&2; exit 2; }
     looked="$top"
     ;;
-arrows | headers | switches | lengths | folders | format | words | calls | reasons | spec)
+arrows | headers | switches | lengths | folders | format | words | calls | reasons | digests | spec)
     cd "$top"
     looked="$(code | wc -l) files"
     [ "$(code | wc -l)" -gt 0 ] || { echo "check.sh: no sources under $top" >&2; exit 2; }
