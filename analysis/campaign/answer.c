@@ -259,8 +259,8 @@ void report_append_findings(struct cau_text *text, const struct report *report)
     }
     if (report->without_aftermath) {
         cau_text_say(text, "An earlier version measured these runs only until each one ended, so "
-                           "later harm is missing and fast policies may look too safe. Run the "
-                           "campaign again in a new directory.\n");
+                           "later harm is missing and fast policies may look too safe. Repeat the "
+                           "campaign's command for complete figures.\n");
     }
     append_few_bad_updates(text, report);
     append_conditions(text, report);

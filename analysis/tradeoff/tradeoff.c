@@ -58,6 +58,10 @@ static void choose_panels(struct chart *chart)
         chart->mean_duration |=
             choice_quotes_means(reasons[i].rival->best, reasons[i].rival, reasons[i].criterion);
     }
+    if (choice->objective != NULL) {
+        add_panel(chart, MEASURE_HARMED);
+        add_panel(chart, MEASURE_DURATION);
+    }
     if (choice->shown[MEASURE_HARMED]) {
         add_panel(chart, MEASURE_HARMED);
         add_panel(chart, choice->shown[MEASURE_DAYS] ? MEASURE_DAYS : MEASURE_UNPATCHED);
@@ -169,6 +173,17 @@ static void print_rows(FILE *settings, const struct chart *chart, size_t count)
     }
 }
 
+static const char *duration_title(const struct chart *chart, bool sampled)
+{
+    if (chart->choice->objective != NULL) {
+        return chart->choice->objective;
+    }
+    if (!sampled) {
+        return "without faults";
+    }
+    return chart->mean_duration ? "mean" : measures[MEASURE_DURATION].title[1];
+}
+
 static void write_chart(FILE *settings, FILE *data, void *of)
 {
     static const char *const units[] = {[MEASURE_SHARE] = " (%)",
@@ -200,10 +215,8 @@ static void write_chart(FILE *settings, FILE *data, void *of)
     for (size_t p = 0; p < chart->panel_count; p++) {
         size_t c = chart->panels[p];
         const struct measure_info *info = choice_info(chart->choice, c);
-        const char *second = c != MEASURE_DURATION  ? info->title[1]
-                             : !sampled             ? "without faults"
-                             : chart->mean_duration ? "mean"
-                                                    : info->title[1];
+        const char *second =
+            c == MEASURE_DURATION ? duration_title(chart, sampled) : info->title[1];
         double mark = convert(c, figure_of(chart, first->best, c));
         fprintf(settings, "titles[%zu] = '%s %s%s'\ntops[%zu] = %.6e\nmarks[%zu] = %.6e\n", p + 1,
                 info->title[0], second, units[info->unit], p + 1, tops[p] > 0 ? 1.35 * tops[p] : 1,

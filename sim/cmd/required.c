@@ -137,11 +137,11 @@ void required_output(struct output *out, const struct sim_requirements *required
 
 void required_put_count(struct json_writer *json, const struct sim_count *count)
 {
-    json_put_raw(json, "Probability", "%.6g", count->probability);
     json_put_uint(json, "Runs", count->hits);
     json_put_raw(json, "FirstRun", count->first != SIM_NO_RUN ? "%" PRIu32 : "null", count->first);
     json_put_raw(json, "Low", "%.6g", count->low);
     json_put_raw(json, "High", "%.6g", count->high);
+    json_put_raw(json, "Probability", "%.6g", count->probability);
 }
 
 void required_put_json(struct json_writer *json, const struct sim_requirements *required,

@@ -54,7 +54,7 @@ void required_output(struct output *out, const struct sim_requirements *required
 void required_put_json(struct json_writer *json, const struct sim_requirements *required,
                        const struct sim_assessment *assessment,
                        const struct sim_estimate *estimate);
-/* The members "Probability", "Runs", "FirstRun", "Low" and "High". */
+/* The members "Runs", "FirstRun", "Low", "High" and "Probability". */
 void required_put_count(struct json_writer *json, const struct sim_count *count);
 
 /* The first run that shows why a requirement fails; UINT32_MAX: there is none. */

@@ -61,6 +61,7 @@ struct forecast {
     sim_nsec ends_after;           /* aborted or not; SIM_NEVER: it does not end */
     uint32_t *order;               /* nodes, as they are taken out of service */
     uint32_t order_count, at_once; /* at_once: so many are out together */
+    uint32_t canaries;             /* as the run has chosen them, with `canary` auto */
     uint8_t *errors;               /* by node: why it is not updated, enum cau_reason */
     bool *skipped;                 /* by node: it does not fail, the run ends before its turn */
     uint8_t why;                   /* that of the run */

@@ -113,6 +113,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     (void)coordinator;
     forecast_watch_record(&watcher->services, record);
     track_waits(watcher, record);
+    forecast->canaries = record->canary_count > 0 ? record->canary_count : forecast->canaries;
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         forecast->timeline.begins = MIN(forecast->timeline.begins, record->at);
     } else if (record->node < forecast->timeline.lane_count) {

@@ -36,6 +36,11 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .isolated = n->isolated > 0};
 }
 
+bool sim_world_is_killed(const struct sim_world *w, uint32_t node)
+{
+    return nodes(w)[node].killed && nodes(w)[node].power != SIM_ON;
+}
+
 bool sim_world_in_maintenance(const struct sim_world *w)
 {
     return w->maintenance > 0;

@@ -1,6 +1,7 @@
 #!/bin/sh
 # caucus campaign on the results of a version that did not count unpatched and lost nodes: they can
-# be verified, reported, resumed and merged, also where a factor has the name of a later column.
+# be verified, reported, resumed and merged, also where a factor has the name of a later column. They
+# were measured without the aftermath, so they are never mixed with today's.
 . tests/golden/rig.sh
 scenario=$PWD/scenarios/a-bad-night.json
 # shellcheck disable=SC2034 # rig.sh's
@@ -12,7 +13,7 @@ campaign() {
     PATH=$tmp "$CAUCUS" campaign "$@" >out 2>err || fail "campaign $*: $(cat err)"
 }
 
-# downgrade DIR [WHERE]: drops the last three columns, and the runs that WHERE selects.
+# downgrade DIR [WHERE]: drops the columns after services_lost, and the runs that WHERE selects.
 downgrade() {
     /usr/bin/python3 - "$1" "${2:-0}" <<'END'
 import sqlite3, sys
@@ -46,7 +47,7 @@ old_columns new >expected.csv
 campaign report new
 want "the summary has the factor" [ "$(column new/summary.csv nodes_lost)" = '[1][2]' ]
 want "and the mean of the column" [ "$(column new/summary.csv nodes_lost.result)" = "$(
-    awk -F, 'NR > 1 { sum[$1] += $(NF - 4) } END { printf "[%.6g][%.6g]", sum[0] / 70, sum[1] / 70 }' new/results.csv
+    awk -F, 'NR > 1 { sum[$1] += $(NF - 6) } END { printf "[%.6g][%.6g]", sum[0] / 70, sum[1] / 70 }' new/results.csv
 )" ]
 
 cp -r new old
@@ -57,22 +58,39 @@ want "what was not measured is empty" [ "$(column old/summary.csv nodes_lost.res
 # Not the duration: without nodes_untried, a run that fails at its last node counts as aborted.
 want "the rest is the same" [ "$(column old/summary.csv restarts)" = "$(column new/summary.csv restarts)" ]
 
+want "the report says that harm may be missing" grep -q 'later harm is missing' out
+campaign report new
+want "but not of today's runs" [ "$(grep -c 'later harm is missing' out)" = 0 ]
+
 cp -r new resumed
 downgrade resumed 'run >= 30'
 campaign plan.json --out resumed --jobs 1
-want "only the missing runs are made: $(cat out)" grep -q ' 80 of them new$' out
-want "resumed: the same runs" [ "$(old_columns resumed)" = "$(cat expected.csv)" ]
-want "the old runs lack the columns" [ "$(grep -c ',,,$' resumed/results.csv)" = 60 ]
+want "all runs are made again: $(cat out)" grep -q ' 140 of them new$' out
+want "resumed: today's runs" cmp new/results.csv resumed/results.csv
+want "the note names the place of the others" grep -q 'kept in resumed/earlier' err
+count() { /usr/bin/python3 -c "import sqlite3; print(*sqlite3.connect('$1').execute('select count(*) from runs').fetchone())"; }
+want "which are all kept" [ "$(count resumed/earlier/results.db)" = 60 ]
 campaign verify resumed
-campaign report resumed
-want "means are over the runs that have the column" [ "$(column resumed/summary.csv nodes_unpatched)" != '[][]' ]
+campaign verify resumed/earlier
 
-for i in 1 2; do campaign plan.json --out "part$i" --shard "$i/2" --jobs 1; done
-cp -r part1 old1
-downgrade old1
-campaign merge mixed old1 part2
-want "merged: the same runs" [ "$(old_columns mixed)" = "$(cat expected.csv)" ]
-campaign merge both part1 old1 part2
-want "an old copy of a part erases nothing" cmp new/results.csv both/results.csv
+cp -r old repeated
+campaign plan.json --out repeated --jobs 1
+want "a complete campaign is repeated too" cmp new/results.csv repeated/results.csv
+want "and its results are kept as they were" cmp old/results.csv repeated/earlier/results.csv
+campaign report repeated/earlier
+
+for i in 1 2; do
+    campaign plan.json --out "part$i" --shard "$i/2" --jobs 1
+    cp -r "part$i" "old$i"
+    downgrade "old$i"
+done
+campaign merge earlier old1 old2
+want "earlier parts are merged: the same runs" [ "$(old_columns earlier)" = "$(cat expected.csv)" ]
+ends 65 campaign merge mixed old1 part2
+want "but not with today's: $(cat err)" grep -q 'would mix' err
+ends 65 campaign merge also-mixed part1 old2
+campaign plan.json --out old1 --shard 1/2 --jobs 1
+campaign merge both old1 part2
+want "unless their command is repeated" cmp new/results.csv both/results.csv
 
 finish "campaigns of an earlier version: $checks checks"

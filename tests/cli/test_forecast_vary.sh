@@ -24,7 +24,7 @@ is '[.Rows[] | [.Finishes, .NodesUnpatched, .NodesLost, (.DurationSeconds // 0) 
     '[[0,4,0,0],[0,4,0,0],[1,2,0,20],[1,2,0,20]]'
 is .Choice 2
 ends 0 forecast "$scenarios/cases/which-max-failed-nodes.json" --vary max_failed_nodes=0..3 --max-failed-nodes 3 --runs 20
-first '^Keep max_failed_nodes=3: .*; 1 other row is as good[.] More --runs may change the choice[.]$'
+first '^Keep max_failed_nodes=3: .*; it ties with max_failed_nodes=[0-9][.] More --runs may change the choice[.]$'
 ends 0 forecast "$scenarios/shop.json" --vary max_failed_nodes=0,1 --runs 10
 first '^Keep max_failed_nodes=1: more runs finish than with max_failed_nodes=0 (100 % against 0 %)[.]'
 

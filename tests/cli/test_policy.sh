@@ -100,7 +100,7 @@ want "validate: another seed must be another weather" differs one.json out
 # ---- the bounds: 1 - 0.05^(1/1000) when it never happens, its mirror when it always does
 
 call 0 validate --on "$fc1" --require 'P(quorum_lost)<0.3%' --format json
-says "no event in a thousand runs" '"quorum_lost":{"Runs":0,"FirstRun":null,"Low":0,"High":0.00299125}'
+says "no event in a thousand runs" '"quorum_lost":{"Runs":0,"FirstRun":null,"Low":0,"High":0.00299125,"Probability":0}'
 says "the requirement" '"Text":"P(quorum_lost)<0.3%","Shown":true,'
 call 1 validate --on "$fc1" --require 'P(quorum_lost)<0.29%' --runs 1000
 says "one run in a thousand too few" '^P(quorum_lost)<0.29%: INCONCLUSIVE: 0 of 1000 runs, so between 0 % and 0.3 %[.] Missing: a larger sample; run .* --runs 4000.$'
@@ -112,7 +112,7 @@ says "what always happens" '^P(longer:1s)<0.5: FAIL: 50 of 50 runs do not finish
 says "what never happens" '^P(failed)<0.1: PASS: 0 of 50 runs, so less than 0.059; no faults were'
 
 call 0 validate --on "$scenarios/cases/two-nodes-plain.json" --runs 50 --format json
-says "what always happens, exactly" '"failed":{"Runs":50,"FirstRun":0,"Low":0.941845,"High":1}'
+says "what always happens, exactly" '"failed":{"Runs":50,"FirstRun":0,"Low":0.941845,"High":1,"Probability":1}'
 
 # ---- what no expectation of a scenario tells
 

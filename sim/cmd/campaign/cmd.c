@@ -135,9 +135,26 @@ static int check_same_meaning(struct open_campaign *c, const char *dir, bool add
     }
     return cau_fail("campaign", CAU_EXIT_INPUT,
                     "%s: would mix runs of an earlier version, which did not count harm after the "
-                    "end of a run, with runs that do; `caucus campaign report` still reads the "
-                    "earlier ones, and a new directory gets complete figures",
+                    "end of a run, with runs that do; repeat the command of each earlier part, and "
+                    "merge into a new directory",
                     dir);
+}
+
+/* A campaign with such runs starts over instead, and keeps them in a directory of their own. */
+static int set_earlier_runs_aside(const char *dir, const struct campaign *campaign)
+{
+    char *why = NULL;
+    struct store *store = folder_store(dir, &why);
+    int rc = store != NULL ? store_has_runs(store, false, &why) : -EIO;
+    store_close(store);
+    if (rc > 0 && (rc = folder_set_aside(dir, campaign, &why)) == 0) {
+        cau_say(
+            "campaign",
+            "note: an earlier version made the runs in %s, and did not count harm after the end "
+            "of a run; they are kept in %s/" FOLDER_EARLIER ", and are simulated again",
+            dir, dir);
+    }
+    return rc < 0 ? campaign_fail(why) : 0;
 }
 
 /* Opens the directory of --out, to add runs to it. It holds one part, or all of them. */
@@ -231,6 +248,7 @@ static int run(const struct request *request)
     if (code == 0 && folder_make(request->out, plan.campaign, &why) != 0) {
         code = campaign_fail(why);
     }
+    code = code == 0 ? set_earlier_runs_aside(request->out, plan.campaign) : code;
     STRV notes = {0};
     if (code == 0 && !request->parts.sharded) {
         note_platform(&notes, plan.campaign);

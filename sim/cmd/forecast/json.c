@@ -142,8 +142,8 @@ static void put_risk(struct json_writer *json, const struct forecast_answer *ans
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         json_begin_object(json, campaign_event_words.list[i]);
         json_put_uint(json, "Runs", events[i].hits);
-        json_put_raw(json, "Probability", "%.6g", events[i].probability);
         json_put_raw(json, "Below", "%.3g", events[i].high);
+        json_put_raw(json, "Probability", "%.6g", events[i].probability);
         json_end(json);
     }
     json_end(json);

@@ -117,7 +117,8 @@ static void say_order(const struct answer *answer)
 {
     const struct forecast *forecast = answer->forecast;
     const struct cau_options *options = &answer->scenario->options;
-    uint32_t canaries = options->policy.canary;
+    uint32_t canaries =
+        options->policy.canary == CAU_CANARY_AUTO ? forecast->canaries : options->policy.canary;
     struct cau_text *text = answer->text;
     char span[CAU_UNIT_MAX];
     if (forecast->order_count == 0) {
@@ -128,7 +129,10 @@ static void say_order(const struct answer *answer)
     if (forecast->at_once > 1) {
         cau_text_printf(text, "; up to %" PRIu32 " at the same time", forecast->at_once);
     }
-    if (canaries > 0 && canaries < forecast->order_count) {
+    if (canaries > 0 && canaries < forecast->order_count && options->policy.canary_soak_ms == 0) {
+        cau_text_printf(text, "; the first %s", canaries == 1 ? "is a canary" : "");
+        cau_text_printf(text, canaries > 1 ? "%" PRIu32 " are canaries" : "", canaries);
+    } else if (canaries > 0 && canaries < forecast->order_count) {
         cau_text_printf(text, "; %" PRIu32 " %s watched for %s first", canaries,
                         canaries == 1 ? "canary is" : "canaries are",
                         forecast_span(options->policy.canary_soak_ms * 1000000, span));

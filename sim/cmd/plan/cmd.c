@@ -230,6 +230,7 @@ static void make_json(struct plan *plan)
     json_set(json, "Updates", cJSON_Duplicate(plan->updates, true));
     put_forecast(plan);
     put_worst_cases(plan);
+    json_set(json, "BrokenService", plan_reach_to_json(plan));
     if (plan->check != NULL) {
         json_set(json, "Findings", cJSON_Duplicate(plan->findings, true));
         json_set_string(json, "Skip", *skip != '\0' ? skip : NULL);
@@ -375,6 +376,7 @@ static int execute(void *arguments)
         forecast_answer_sample(&plan->answer, &plan->question, &plan->required, plan->runs, true);
     sim_progress_say(&plan->progress, NULL);
     if (code == 0 && (code = plan_search(plan)) == 0) {
+        plan_measure_reach(plan);
         code = deliver(plan);
     }
     verify_worst_done(&plan->worst); /* both borrow the scenario */

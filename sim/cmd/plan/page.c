@@ -209,6 +209,7 @@ static void output_summary(struct output *out, const struct plan *plan)
     }
     forecast_output_data_risk(out, &plan->answer);
     output_no_spare(out, plan);
+    plan_output_reach(out, plan);
     forecast_output_singles(out, scenario, &plan->worst.cases);
     plan_output_coverage(out, plan);
     output_select(out, plan->captured != NULL ? OUTPUT_BOTH : OUTPUT_PAGE);

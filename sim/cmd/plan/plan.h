@@ -8,8 +8,22 @@
 #include "core/driver/report/json_tree.h"
 #include "sim/cmd/forecast/answer.h"
 #include "sim/run/progress.h"
+#include "sim/study/assess/harm.h"
 
 #define PLAN_COMMAND "plan"
+
+/* The nodes that get an update which breaks one service. */
+struct plan_spread {
+    double mean;            /* over the services */
+    uint32_t most, service; /* the worst case */
+};
+
+struct plan_reach {
+    bool known;
+    struct plan_spread now, safer;
+    const char *flags; /* of the safer policy; NULL: there is none that is much safer */
+    double longer_ms;  /* what that adds to the run */
+};
 
 struct plan {
     struct question question; /* must be first */
@@ -31,6 +45,7 @@ struct plan {
     struct forecast_answer answer;
     struct verify_worst worst; /* without passes if there was no search */
     sim_nsec *worst_down; /* by service, after one fault; -1: not measured. NULL without a search */
+    struct plan_reach reach;
     uint64_t faults_tried, fault_count;
     uint32_t hidden_faults;   /* of the scenario */
     bool removes, leaves_out; /* packages, according to the dry run */
@@ -58,6 +73,11 @@ void plan_output_updates(struct output *out, const struct plan *plan);
 /* search.c: tries single faults, and judges the worst-case requirements. */
 int plan_search(struct plan *plan);
 void plan_output_coverage(struct output *out, const struct plan *plan);
+
+/* reach.c: how far an update gets that breaks a service. */
+void plan_measure_reach(struct plan *plan);
+void plan_output_reach(struct output *out, const struct plan *plan);
+cJSON *plan_reach_to_json(const struct plan *plan);
 
 /* timeline.c: draws the typical run in its first window, or else in the later ones. */
 void plan_output_timeline(struct output *out, const struct plan *plan, bool first);

@@ -25,7 +25,8 @@ static const struct {
     {"Skipped", CHANGES},     {"Downtime", INTERRUPTED},   {"Restarts", INTERRUPTED},
     {"Quorum", INTERRUPTED},  {"Redundancy", INTERRUPTED}, {"Worst case", WORST_CASE},
     {"Searched", WORST_CASE}, {"Risk", WORST_CASE},        {"Going back", WAY_BACK},
-    {"Before", WORST_CASE},   {"Order", DETAILS},          {"Waits", DETAILS},
+    {"Before", WORST_CASE},   {"Bad update", WORST_CASE},  {"Order", DETAILS},
+    {"Waits", DETAILS},
 };
 
 static bool passed_all_checks(const struct plan *plan)

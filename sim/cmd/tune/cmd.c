@@ -4,6 +4,7 @@
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
 #include "sim/cmd/required.h"
+#include "sim/cmd/tune/figures.h"
 #include "sim/cmd/tune/report.h"
 #include "sim/cmd/vary/vary.h"
 
@@ -11,7 +12,7 @@
 #include <unistd.h>
 
 #define KNOB_FLAGS_MAX (2 * TUNE_KNOBS_MAX)
-#define SAMPLES_KEPT   4 /* the current, the best and a tested policy, and space to compare them */
+#define SAMPLES_KEPT   6 /* the policies of the chart, a tested one, and space to compare them */
 
 struct arguments {
     struct question question; /* must be first */
@@ -138,20 +139,35 @@ static int write_files(const struct tune *tune, const struct question *question,
     return code != 0 ? code : question_write(question, "report.txt", report);
 }
 
+/* Appends the flags that give a command the policy of a trial, those of the question included. */
+static void append_flags(struct cau_text *text, const struct tune *tune, uint32_t index,
+                         const struct question *question)
+{
+    struct question with_trial = *question;
+    struct sim_over *over = &with_trial.over;
+    for (size_t i = 0; i < over->count; i++) {
+        over->settings[i] = xstrdup(over->settings[i]);
+    }
+    tune_candidate_settings(tune->space, &tune->trials[index].candidate, over);
+    vary_append_flags(text, &(struct vary){0}, 0, &with_trial);
+    sim_over_done(over);
+}
+
 static int answer(const struct tune *tune, struct question *question, const char *notes)
 {
     CAU_TEXT(policy);
+    CAU_TEXT(safer);
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     OUTPUT *out = answer_begin(question);
-    tune_candidate_settings(tune->space, &tune->trials[tune->best].candidate, &question->over);
-    vary_append_flags(&policy, &(struct vary){0}, 0, question);
-    tune_output(out, tune, policy.data);
+    append_flags(&policy, tune, tune->best, question);
+    append_flags(&safer, tune, tune->safer, question);
+    tune_output(out, tune, policy.data, safer.data);
     output_field(out, "Note", "%s", notes);
     answer_begin_json(
         &json, question,
         &(struct sim_estimate_options){.runs = tune->test_runs, .engine = tune->again.engine});
-    tune_json(&json, tune, policy.data);
+    tune_json(&json, tune, policy.data, safer.data);
     if (question->out != NULL) {
         output_field(out, "Profile", "%s/profile.json", question->out);
         if (write_files(tune, question, output_text(out)) != 0) {
@@ -275,7 +291,9 @@ static const struct cau_command command = {
     .usage = "tune SCENARIO|CLUSTER [OPTION]...\ntune report DIR",
     .about =
         "Searches for the options that make runs fastest, without making them riskier. The result "
-        "is tested against the current policy in simulated runs that the search has not used.\n\n"
+        "is tested against the current policy in simulated runs that the search has not used. "
+        "It also offers a policy under which a bad update harms fewer nodes at the same speed, if "
+        "there is one, and states its price.\n\n"
         "A policy is recommended only if all of the following are true:\n\n"
         "quorum\tQuorum is lost no more often. The time without a spare vote does not grow by "
         "significantly more than 20 %.\n"
@@ -287,7 +305,8 @@ static const struct cau_command command = {
         "or "
         "the time on the last copy of a service, is noticeably worse.\n"
         "bad updates\tAn update that fails, breaks a service, does not boot or crashes its node "
-        "later harms no more nodes. A faster policy that fails this is tried again with a canary.\n"
+        "later harms no more nodes, and the last kind costs quorum no more often. A faster policy "
+        "that fails this is tried again with a canary.\n"
         "faults\tNo single fault of `caucus verify`, with the same seed, causes a loss of quorum "
         "or of a service that it does not cause now. An outage of up to two minutes more than a "
         "failover is not counted, nor is a temporary one that only shifts to another node or to a "
@@ -299,7 +318,8 @@ static const struct cau_command command = {
     CAU_FLAGS(flag_list),
     .print_flags = required_help,
     .notes = QUESTION_OPTIONS_HELP " They override the profile and are not varied.",
-    .exit_codes = "0 a better policy is recommended; 1 none was found, and profile.json contains "
+    .exit_codes = "0 a faster policy is recommended; 1 none was found, although a safer one may be "
+                  "offered, and profile.json contains "
                   "the current policy; 64 usage error; 65 invalid scenario, profile or directory; "
                   "69 cluster unreachable; 70 internal error.",
     .option = sim_over_option,

@@ -1,42 +1,18 @@
 /* See report.h. */
 #include "sim/cmd/tune/report.h"
 
-#include "analysis/tradeoff/tradeoff.h"
 #include "core/util/csv.h"
 #include "core/util/owned.h"
 #include "scenarios/format/profile.h"
 #include "sim/cmd/forecast/answer.h"
+#include "sim/cmd/tune/figures.h"
 #include "sim/run/room.h"
 
 #include <assert.h>
 #include <inttypes.h>
 #include <math.h>
 
-#define VALUE_SHOWN 24 /* bytes of a value in a list of settings */
 #define FRONT_SHOWN 8u
-
-static const char *objective_name(const struct tune *tune)
-{
-    double q = tune->quantile;
-    return q > 0.95 ? "99th percentile" : q > 0.5 ? "90th percentile" : q > 0 ? "median" : "mean";
-}
-
-/* "max_parallel_nodes=3 ...", with values cut to `most` bytes. */
-static void append_settings(struct cau_text *text, const struct tune *tune, uint32_t index,
-                            int most)
-{
-    size_t start = text->size;
-    for (uint32_t k = 0; k < tune->space->count; k++) {
-        const struct tune_knob *knob = &tune->space->knobs[k];
-        double value = tune->trials[index].candidate.values[k];
-        char buf[CAU_UNIT_MAX];
-        if (!isnan(value)) {
-            CAU_OWNED char *shown = sim_over_redact(knob->option, tune_knob_text(knob, value, buf));
-            cau_text_printf(text, "%s%s=%.*s%s", text->size > start ? " " : "", knob->option->name,
-                            most, shown, strlen(shown) > (size_t)most ? "..." : "");
-        }
-    }
-}
 
 static double mean_of(enum measure measure, struct tune_sample sample)
 {
@@ -105,7 +81,7 @@ static void add_front(struct output *out, const struct tune *tune)
         }
         costs_of(tune, i, costs);
         CAU_TEXT(settings);
-        append_settings(&settings, tune, i, VALUE_SHOWN);
+        tune_append_settings(&settings, tune, i, TUNE_VALUE_SHOWN);
         output_cell(out, "%s",
                     measure_format(MEASURE_DURATION, costs[DURATION] * RESULT_MINUTE, buf))
             ->chosen = i == tune->best;
@@ -118,53 +94,79 @@ static void add_front(struct output *out, const struct tune *tune)
 
 /* ---- the report ---- */
 
-static double figure_of(const struct tune *tune, enum measure measure, uint32_t index)
+/* Lists every measure in which a policy is significantly worse than the current one, however
+ * little. */
+static void list_worse_measures(struct strv *list, const struct tune *tune, uint32_t index)
 {
-    struct tune_sample sample = tune->trials[index].samples[TUNE_TEST];
-    return measure == MEASURE_DURATION ? tune_duration(sample, tune->quantile).value * RESULT_MINUTE
-                                       : mean_of(measure, sample);
-}
-
-static const char *format_figure(const struct tune *tune, enum measure measure, uint32_t index,
-                                 char buf[MEASURE_TEXT_MAX])
-{
-    return measure_format(measure, figure_of(tune, measure, index), buf);
-}
-
-static bool applies(const struct tune *tune, enum measure measure)
-{
-    if (measure == MEASURE_HARMED) { /* add_harm() has it for each kind */
-        return false;
-    }
-    return measure != MEASURE_OVERRUN || tune->space->base->options.window_count > 0;
-}
-
-/* Every measure in which the recommended policy is significantly worse, however little. */
-static void add_trades(struct output *out, const struct tune *tune)
-{
-    bool any = false;
     for (enum measure i = 0; i < MEASURE_DURATION; i++) {
         char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
-        if (!applies(tune, i)) {
+        if (!tune_shows(tune, i)) {
             continue;
         }
-        struct stats_interval more = tune_excess(&(struct tune_limit){.measure = i},
-                                                 tune->trials[tune->best].samples[TUNE_TEST],
-                                                 tune->trials[0].samples[TUNE_TEST], 1);
-        const char *present = format_figure(tune, i, 0, a);
-        const char *best = format_figure(tune, i, tune->best, b);
-        if (more.low > 0 && strcmp(present, best) != 0) {
-            output_field(out, "Trade-off", "with the current policy %s (%s against %s)",
-                         measures[i].better, present, best);
-            any = true;
+        struct stats_interval more =
+            tune_excess(&(struct tune_limit){.measure = i}, tune->trials[index].samples[TUNE_TEST],
+                        tune->trials[0].samples[TUNE_TEST], 1);
+        const char *present = tune_format_figure(tune, i, 0, a);
+        const char *own = tune_format_figure(tune, i, index, b);
+        if (more.low > 0 && strcmp(present, own) != 0) {
+            strv_addf(list, "%s (%s against %s)", measures[i].better, present, own);
+        } else if (more.low > 0 && measure_round(i, more.value, 0) > 0) {
+            enum measure unit = measures[i].inverted ? MEASURE_QUORUM_LOST : i;
+            strv_addf(list, "%s (by %s)", measures[i].better,
+                      measure_format_estimate(unit, more.value, more.value, a));
         }
     }
+}
+
+static void add_safer(struct output *out, const struct tune *tune, const char *flags)
+{
+    char text[4][MEASURE_TEXT_MAX];
+    STRV worse = {0};
+    if (tune->safer == 0) {
+        return;
+    }
+    const char *duration = tune_format_figure(tune, MEASURE_DURATION, tune->safer, text[0]);
+    const char *present = tune_format_figure(tune, MEASURE_DURATION, 0, text[1]);
+    CAU_OWNED char *speed = streq(duration, present)
+                                ? xstrdup("as long as now")
+                                : xasprintf("%s instead of %s", duration, present);
+    output_command(out, "Safer", flags);
+    output_field(out, "Effect", "a bad update then harms %s nodes instead of %s, and runs take %s",
+                 tune_format_figure(tune, MEASURE_HARMED, tune->safer, text[2]),
+                 tune_format_figure(tune, MEASURE_HARMED, 0, text[3]), speed);
+    list_worse_measures(&worse, tune, tune->safer);
+    CAU_OWNED char *price = strv_join(&worse, "; ");
+    if (worse.count > 0) {
+        output_field(out, "Price", "with the current policy, %s", price);
+    } else if (sim_has_failures(tune->space->base)) {
+        output_field(out, "Price", "none: it is significantly worse in no measure");
+    } else {
+        output_field(out, "Price",
+                     "not known: a node that fails by chance may stop the run, but this scenario "
+                     "has no failure rates; see --assume");
+    }
+}
+
+static void add_trades(struct output *out, const struct tune *tune)
+{
+    STRV worse = {0};
+    list_worse_measures(&worse, tune, tune->best);
+    for (uint32_t i = 0; i < worse.count; i++) {
+        output_field(out, "Trade-off", "with the current policy %s", worse.list[i]);
+    }
+    bool any = worse.count > 0;
+    CAU_OWNED char *quorum =
+        sim_harm_describe_quorum(&tune->trials[tune->best].harm, &tune->trials[0].harm);
     enum scenario_bad_kind kind =
         sim_harm_find_worse(&tune->trials[tune->best].harm, &tune->trials[0].harm, 0);
     if (kind != BAD_KINDS) {
         output_field(out, "Trade-off",
                      "an update that %s can harm more nodes, as --max-harmed-nodes allows",
                      scenario_bad_phrases[kind]);
+        any = true;
+    }
+    if (quorum != NULL) {
+        output_field(out, "Trade-off", "%s", quorum);
         any = true;
     }
     if (tune->caveat != NULL) {
@@ -198,8 +200,8 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
         best->samples[TUNE_TEST], tune->trials[0].samples[TUNE_TEST], tune->quantile);
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
     output_lead(out, OUTPUT_NEUTRAL, "Use %s: runs take %s instead of %s (%s), within all limits.",
-                flags, format_figure(tune, MEASURE_DURATION, tune->best, a),
-                format_figure(tune, MEASURE_DURATION, 0, b), objective_name(tune));
+                flags, tune_format_figure(tune, MEASURE_DURATION, tune->best, a),
+                tune_format_figure(tune, MEASURE_DURATION, 0, b), tune_objective_name(tune));
     required_output(out, tune->required, &best->assessment);
     if (tune->trials[0].assessment.verdict != SIM_PASS) {
         output_paragraph(out, "With the current policy:");
@@ -236,7 +238,7 @@ static void add_rejected(struct output *out, const struct tune *tune)
                 ? xasprintf("saves %s%.0f %%", tune->best != 0 ? "another " : "", 100 * (1 - least))
                 : xasprintf("is aborted less often");
         CAU_TEXT(settings);
-        append_settings(&settings, tune, fastest, VALUE_SHOWN);
+        tune_append_settings(&settings, tune, fastest, TUNE_VALUE_SHOWN);
         output_field(out, "Rejected", "a policy that %s, because %s:\n%s", gain,
                      tune->trials[fastest].rejected, settings.data);
     }
@@ -297,6 +299,14 @@ static const char *passed(const struct tune_limit *limit)
                                                                        : rules[limit->rule];
 }
 
+static void format_event(const struct tune *tune, const struct tune_limit *limit, uint32_t index,
+                         char buf[MEASURE_TEXT_MAX])
+{
+    measure_format_estimate(MEASURE_QUORUM_LOST,
+                            tune_mean(limit, tune->trials[index].samples[TUNE_TEST]),
+                            tune_error_of(tune, limit), buf);
+}
+
 static void add_table(struct output *out, const struct tune *tune)
 {
     const struct tune_limits *limits = &tune->limits;
@@ -309,19 +319,19 @@ static void add_table(struct output *out, const struct tune *tune)
         const char *limit = "";
         CAU_OWNED char *title =
             xasprintf("%s %s", measures[i].title[0],
-                      i == MEASURE_DURATION ? objective_name(tune) : measures[i].title[1]);
+                      i == MEASURE_DURATION ? tune_objective_name(tune) : measures[i].title[1]);
         for (uint32_t k = limits->event_count; k < limits->count; k++) {
             limit = limits->list[k].measure == i ? passed(&limits->list[k]) : limit;
         }
-        if (applies(tune, i)) {
-            add_row(out, title, format_figure(tune, i, 0, a),
-                    both ? format_figure(tune, i, tune->best, b) : NULL, limit);
+        if (tune_shows(tune, i)) {
+            add_row(out, title, tune_format_figure(tune, i, 0, a),
+                    both ? tune_format_figure(tune, i, tune->best, b) : NULL, limit);
         }
     }
     for (uint32_t i = 0; i < limits->event_count; i++) {
         const struct tune_limit *limit = &limits->list[i];
-        measure_percent(tune_mean(limit, tune->trials[0].samples[TUNE_TEST]), a);
-        measure_percent(tune_mean(limit, tune->trials[tune->best].samples[TUNE_TEST]), b);
+        format_event(tune, limit, 0, a);
+        format_event(tune, limit, tune->best, b);
         const char *title = limit->requirement.text;
         CAU_OWNED char *event =
             xasprintf("Event %s", limit->requirement.event < CAMPAIGN_EVENTS
@@ -335,25 +345,38 @@ static void add_table(struct output *out, const struct tune *tune)
 
 static void add_harm(struct output *out, const struct tune *tune)
 {
-    const struct sim_harm *present = &tune->trials[0].harm, *best = &tune->trials[tune->best].harm;
-    if (isnan(present->mean[BAD_FAILS])) {
+    const uint32_t offered[] = {0, tune->best, tune->safer};
+    char buf[MEASURE_TEXT_MAX];
+    if (isnan(tune->trials[0].harm.overall)) {
         return;
     }
-    output_table(out, "Bad updates",
-                 tune->best != 0 ? "Nodes harmed by an update that|#Current|#Recommended"
-                                 : "Nodes harmed by an update that|#Current");
-    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
-        if (!isnan(present->mean[kind])) {
-            output_cell(out, "%s", scenario_bad_phrases[kind]);
-            output_cell(out, "%.1f", present->mean[kind]);
+    CAU_OWNED char *titles =
+        xasprintf("Nodes harmed by an update that|#Current%s%s",
+                  tune->best != 0 ? "|#Recommended" : "", tune->safer != 0 ? "|#Safer" : "");
+    output_table(out, "Bad updates", titles);
+    for (enum scenario_bad_kind kind = 0; kind <= BAD_KINDS; kind++) {
+        if (kind < BAD_KINDS && isnan(tune->trials[0].harm.mean[kind])) {
+            continue;
         }
-        if (!isnan(present->mean[kind]) && tune->best != 0) {
-            output_cell(out, "%.1f", best->mean[kind]);
+        output_cell(out, "%s",
+                    kind < BAD_KINDS                           ? scenario_bad_phrases[kind]
+                    : scenario_bad_rate(tune->space->base) > 0 ? "is any of these, by their rates"
+                                                               : "is any of these, on average");
+        for (size_t i = 0; i < ARRAY_SIZE(offered); i++) {
+            if (i > 0 && offered[i] == 0) {
+                continue;
+            }
+            if (kind < BAD_KINDS) {
+                output_cell(out, "%.1f", tune->trials[offered[i]].harm.mean[kind]);
+            } else {
+                output_cell(out, "%s", tune_format_figure(tune, MEASURE_HARMED, offered[i], buf));
+            }
         }
     }
 }
 
-void tune_output(struct output *out, const struct tune *tune, const char *flags)
+void tune_output(struct output *out, const struct tune *tune, const char *flags,
+                 const char *safer_flags)
 {
     uint64_t runs = 0;
     for (uint32_t i = 0; i < tune->count; i++) {
@@ -370,9 +393,14 @@ void tune_output(struct output *out, const struct tune *tune, const char *flags)
             [SIM_FAIL] = "No recommendation: the current policy fails a requirement, and no other "
                          "was shown to meet all requirements and limits."};
         const struct sim_assessment *present = &tune->trials[0].assessment;
-        output_lead(out, OUTPUT_NEUTRAL, "%s", answers[present->verdict]);
+        output_lead(out, OUTPUT_NEUTRAL, "%s",
+                    tune->safer != 0
+                        ? "No policy was shown to be faster within the limits, but one "
+                          "is safer at the same speed."
+                        : answers[present->verdict]);
         required_output(out, tune->required, present);
     }
+    add_safer(out, tune, safer_flags);
     add_rejected(out, tune);
     output_field(out, "Based on",
                  "%" PRIu32 " candidates and %" PRIu64 " simulated runs of %s, seed "
@@ -388,58 +416,6 @@ void tune_output(struct output *out, const struct tune *tune, const char *flags)
     }
 }
 
-/* ---- the chart ---- */
-
-#define CHART_ROWS 3u
-
-/* From the runs of the search. `values` has space for each measure of each run. */
-static void init_chart_row(struct choice_row *row, float *values, const struct tune *tune,
-                           uint32_t index)
-{
-    const struct tune_trial *trial = &tune->trials[index];
-    struct tune_sample sample = trial->samples[TUNE_SEARCH];
-    *row = (struct choice_row){.runs = sample.runs, .preferred = index == 0};
-    for (enum measure i = 0; i < MEASURES; i++) {
-        row->values[i] = values + (size_t)i * sample.runs;
-        for (uint32_t run = 0; run < sample.runs; run++) {
-            row->values[i][run] = (float)measure_of(i, &sample.rows[run]);
-        }
-    }
-    choice_average(row);
-    row->figures[MEASURE_DURATION] =
-        tune_duration(sample, MEASURE_DURATION_QUANTILE).value * RESULT_MINUTE;
-    row->values[MEASURE_HARMED] = NULL; /* few of these runs have a bad update */
-    row->figures[MEASURE_HARMED] = row->means[MEASURE_HARMED] = trial->harm.overall;
-    row->errors[MEASURE_HARMED] = SIM_HARM_ERROR;
-    if (!applies(tune, MEASURE_OVERRUN)) {
-        row->figures[MEASURE_OVERRUN] = NAN;
-    }
-}
-
-void tune_output_tradeoff(struct output *out, const struct tune *tune, const char *dir)
-{
-    const uint32_t trials[CHART_ROWS] = {0, tune->best, tune->fastest_rejected};
-    CAU_TEXT(settings);
-    append_settings(&settings, tune, tune->best, VALUE_SHOWN);
-    const char *const names[CHART_ROWS] = {"no change", settings.data, "fastest rejected policy"};
-    size_t size = (size_t)MEASURES * tune->runs;
-    CAU_OWNED float *values = xcalloc(CHART_ROWS * size, sizeof *values);
-    struct choice_row rows[CHART_ROWS], *shown[CHART_ROWS];
-    struct choice choice = {.rows = shown};
-    for (uint32_t i = 0; i < CHART_ROWS; i++) {
-        if (i == 0 || trials[i] != 0) {
-            init_chart_row(&rows[i], values + i * size, tune, trials[i]);
-            rows[i].name = names[i];
-            rows[i].best = &rows[tune->best != 0];
-            choice_show_columns(&choice, &rows[i]);
-            shown[choice.count++] = &rows[i];
-        }
-    }
-    if (choice.count > 1) {
-        tradeoff_output(out, &choice, NULL, dir, "tune");
-    }
-}
-
 /* ---- JSON ---- */
 
 static void put_policy(struct json_writer *json, const char *key, const struct tune *tune,
@@ -448,7 +424,7 @@ static void put_policy(struct json_writer *json, const char *key, const struct t
     const struct sim_assessment *assessment = &tune->trials[index].assessment;
     double figures[MEASURES];
     for (enum measure i = 0; i < MEASURES; i++) {
-        figures[i] = applies(tune, i) ? figure_of(tune, i, index) : NAN;
+        figures[i] = tune_figure_of(tune, i, index);
     }
     json_begin_object(json, key);
     measures_put_json(json, figures);
@@ -472,15 +448,22 @@ static void put_policy(struct json_writer *json, const char *key, const struct t
     json_end(json);
 }
 
-void tune_json(struct json_writer *json, const struct tune *tune, const char *flags)
+void tune_json(struct json_writer *json, const struct tune *tune, const char *flags,
+               const char *safer_flags)
 {
-    json_put_string(json, "Objective", objective_name(tune));
+    json_put_string(json, "Objective", tune_objective_name(tune));
     json_put_string(json, "Flags", flags);
     put_policy(json, "Current", tune, 0);
     if (tune->best != 0) {
         put_policy(json, "Recommended", tune, tune->best);
     } else {
         json_put_raw(json, "Recommended", "null");
+    }
+    json_put_string(json, "SaferFlags", tune->safer != 0 ? safer_flags : NULL);
+    if (tune->safer != 0) {
+        put_policy(json, "Safer", tune, tune->safer);
+    } else {
+        json_put_raw(json, "Safer", "null");
     }
 }
 
@@ -516,7 +499,7 @@ static void append_candidate(struct cau_text *text, const struct tune *tune, uin
     double costs[COSTS];
     costs_of(tune, index, costs);
     CAU_TEXT(settings);
-    append_settings(&settings, tune, index, INT32_MAX);
+    tune_append_settings(&settings, tune, index, INT32_MAX);
     cau_text_printf(text, "%" PRIu32 ",\"%s", index, index == 0 ? "as it is" : "");
     for (const char *at = settings.data; *at != '\0'; at++) { /* this field is always quoted */
         cau_text_printf(text, *at == '"' ? "\"%c" : "%c", *at);
@@ -538,14 +521,16 @@ static void append_candidate(struct cau_text *text, const struct tune *tune, uin
     append_minutes(text, sample, RESULT_SERVICE_DOWN);
     cau_text_say(text, ",");
     if (index != 0 && index != tune->best) {
-        cau_csv_add(text, trial->rejected != NULL ? trial->rejected : "no better than another");
+        cau_csv_add(text, trial->rejected != NULL ? trial->rejected
+                          : index == tune->safer  ? "offered as the safer policy"
+                                                  : "no better than another");
     }
     for (enum measure i = 0; i < MEASURE_DURATION; i++) {
         if (!has_column(i)) {
             continue;
         }
         const struct measure_info *info = &measures[i];
-        double mean = applies(tune, i) ? mean_of(i, sample) : NAN;
+        double mean = tune_shows(tune, i) ? mean_of(i, sample) : NAN;
         append_number(text, info->inverted             ? 1 - mean
                             : info->unit == MEASURE_MS ? mean / RESULT_SECOND
                                                        : mean);
@@ -554,7 +539,7 @@ static void append_candidate(struct cau_text *text, const struct tune *tune, uin
                     trial->rejected == NULL ? "no"
                     : trial->by_fault       ? "fault"
                                             : "limit",
-                    objective_name(tune));
+                    tune_objective_name(tune));
 }
 
 void tune_append_candidates(struct cau_text *text, const struct tune *tune)

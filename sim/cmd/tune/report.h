@@ -5,13 +5,11 @@
 #include "analysis/output/output.h"
 #include "sim/study/tune/search.h"
 
-/* `flags` are those of the recommended policy. */
-void tune_output(struct output *out, const struct tune *tune, const char *flags);
-/* Draws DIR/tradeoff.png and .svg, if the search was `for_charts`: the present policy, the
- * recommended one and the fastest rejected one. */
-void tune_output_tradeoff(struct output *out, const struct tune *tune, const char *dir);
-
-void tune_json(struct json_writer *json, const struct tune *tune, const char *flags);
+/* `flags` are those of the recommended policy, and `safer_flags` those of the safer one. */
+void tune_output(struct output *out, const struct tune *tune, const char *flags,
+                 const char *safer_flags);
+void tune_json(struct json_writer *json, const struct tune *tune, const char *flags,
+               const char *safer_flags);
 
 /* candidates.csv */
 void tune_append_candidates(struct cau_text *text, const struct tune *tune);

@@ -25,9 +25,12 @@ static double time_without_spare_copy(const struct verify_space *space)
 static void set_harm(struct choice_row *row, const struct sim_estimate_options *options)
 {
     double rate = scenario_bad_rate(options->scenario);
-    row->figures[MEASURE_HARMED] = rate > 0 ? sim_harm_measure(options).overall : NAN;
-    row->means[MEASURE_HARMED] = rate > 0 ? rate * row->figures[MEASURE_HARMED] : NAN;
-    row->errors[MEASURE_HARMED] = SIM_HARM_ERROR;
+    if (rate > 0) {
+        const struct sim_harm harm = sim_harm_measure(options);
+        row->figures[MEASURE_HARMED] = harm.overall;
+        row->means[MEASURE_HARMED] = rate * harm.overall;
+        row->errors[MEASURE_HARMED] = harm.overall_error;
+    }
 }
 
 /* A measure that is not set here stays unknown. */

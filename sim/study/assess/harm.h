@@ -6,22 +6,28 @@
 #include "sim/study/estimate.h"
 
 /* The runs differ in their durations and in the update that is bad. A random delay needs more. */
-#define SIM_HARM_KIND_RUNS    64u
+#define SIM_HARM_KIND_RUNS    32u
 #define SIM_HARM_DELAYED_RUNS 256u
 #define SIM_HARM_RUNS         (SIM_HARM_DELAYED_RUNS + (BAD_KINDS - 1) * SIM_HARM_KIND_RUNS)
-#define SIM_HARM_ERROR        0.1 /* nodes: these runs give one decimal */
 
 struct sim_harm {
-    double mean[BAD_KINDS]; /* NAN: the scenario cannot have that kind */
+    double mean[BAD_KINDS];  /* NAN: the scenario cannot have that kind */
+    double error[BAD_KINDS]; /* the standard error of the mean */
     uint32_t most[BAD_KINDS];
+    uint32_t worst_service;                  /* whose break harms the most nodes */
     uint32_t delayed[SIM_HARM_DELAYED_RUNS]; /* in each run of BAD_CRASHES */
     uint32_t delayed_quorum_losses;          /* the number of those runs that lose quorum */
-    double overall; /* of all kinds: weighted by their rates, or equally if they have none */
+    /* Of all kinds: weighted by their rates, or equally if they have none. */
+    double overall, overall_error;
 };
 
 /* Uses the scenario, engine, seed and jobs of the options. A run that cannot be simulated counts as
  * harming every node. */
 struct sim_harm sim_harm_measure(const struct sim_estimate_options *options);
+
+/* The same for one kind that the scenario can have, with at most so many runs. */
+void sim_harm_measure_kind(struct sim_harm *ret, const struct sim_estimate_options *options,
+                           enum scenario_bad_kind kind, uint32_t runs);
 
 /* Describes how far an update gets that crashes its node later, for a search that leaves this kind
  * out (malloc'd). Returns NULL if the scenario cannot have such an update. */

@@ -6,6 +6,7 @@
 #include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
+#include "sim/study/stats/choice.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -141,6 +142,33 @@ int folder_make(const char *path, const struct campaign *campaign, char **reterr
     *reterr_why = NULL;
     int rc = gather(&inputs, campaign, reterr_why);
     return rc != 0 ? rc : (access(plan, F_OK) == 0 ? compare : create)(path, &inputs, reterr_why);
+}
+
+static int move_into(const char *from, const char *to, const char *name, char **reterr_why)
+{
+    CAU_OWNED char *source = xasprintf("%s/%s", from, name), *target = xasprintf("%s/%s", to, name);
+    if (access(source, F_OK) != 0) {
+        return 0;
+    }
+    if (access(target, F_OK) == 0 || rename(source, target) != 0) {
+        *reterr_why = xasprintf("%s: cannot be moved to %s: %s", source, target,
+                                strerror(access(target, F_OK) == 0 ? EEXIST : errno));
+        return -EIO;
+    }
+    return 0;
+}
+
+/* The store goes last, so that an interrupted move is completed by the next command. */
+int folder_set_aside(const char *path, const struct campaign *campaign, char **reterr_why)
+{
+    const char *const names[] = {sim_rate_scales[0].folder, sim_rate_scales[1].folder,
+                                 "results.csv", FOLDER_DB};
+    CAU_OWNED char *earlier = xasprintf("%s/" FOLDER_EARLIER, path);
+    int rc = folder_make(earlier, campaign, reterr_why);
+    for (size_t i = 0; rc == 0 && i < ARRAY_SIZE(names); i++) {
+        rc = move_into(path, earlier, names[i], reterr_why);
+    }
+    return rc;
 }
 
 struct campaign *folder_campaign(const char *path, char **reterr_why)

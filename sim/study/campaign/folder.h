@@ -4,7 +4,8 @@
  *     inputs/        the scenario and the profiles as they were
  *     results.db     each run that is finished; what a campaign goes on from
  *     results.csv    the same by cell and run, once all of them are
- *     FOLDER/results.csv  the same at other failure rates; see strength.h */
+ *     FOLDER/results.csv  the same at other failure rates; see strength.h
+ *     earlier/       a campaign's directory with the results of folder_set_aside */
 #ifndef CAMPAIGN_FOLDER_H
 #define CAMPAIGN_FOLDER_H
 
@@ -14,6 +15,10 @@
 /* Makes the directory of a plan, whole or not at all; one that is there must be of the same plan,
  * to the byte. Returns 0, or < 0 with a sentence (malloc'd). */
 int folder_make(const char *path, const struct campaign *campaign, char **reterr_why);
+
+/* Moves all results into the new directory FOLDER_EARLIER, from which they can still be reported.
+ * The store must be closed. Returns as folder_make does. */
+int folder_set_aside(const char *path, const struct campaign *campaign, char **reterr_why);
 
 /* The plan that a directory is of; NULL with a sentence. */
 struct campaign *folder_campaign(const char *path, char **reterr_why);
@@ -30,6 +35,7 @@ int folder_results(const char *path, const struct design *design, struct store *
 int folder_check_results(const char *path, const struct design *design, struct store *store,
                          char **reterr_why);
 
-#define FOLDER_DB "results.db"
+#define FOLDER_DB      "results.db"
+#define FOLDER_EARLIER "earlier"
 
 #endif

@@ -5,7 +5,7 @@
 #ifndef CAMPAIGN_STORE_H
 #define CAMPAIGN_STORE_H
 
-#include "sim/study/meter/measure.h"
+#include "sim/study/stats/result.h"
 
 #include <stdbool.h>
 #include <stdint.h>

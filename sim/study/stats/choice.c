@@ -188,24 +188,43 @@ bool choice_is_worse(const struct choice *choice, const struct choice_row *a,
     return more.low > 0 && measure_matters(measure_for(criterion), more.value, b->means[criterion]);
 }
 
-static bool is_slightly_worse(const struct choice *choice, const struct choice_row *a,
-                              const struct choice_row *b, size_t criterion)
+/* Returns -1 if `a` has the better printed figure, 1 if `b` has, and otherwise 0. */
+static int compare_printed(const struct choice *choice, const struct choice_row *a,
+                           const struct choice_row *b, size_t criterion)
 {
-    return is_comparable(choice, a, b, criterion) &&
-           printed(choice, a, criterion) > printed(choice, b, criterion) &&
-           choice_difference(a, b, criterion, CONFIDENCE).low > 0;
+    if (!is_comparable(choice, a, b, criterion)) {
+        return 0;
+    }
+    double x = printed(choice, a, criterion), y = printed(choice, b, criterion);
+    return (x > y) - (x < y);
+}
+
+/* Is an advantage of `a` over `b` in this criterion merely a result of aborting more runs? */
+static bool is_owed_to_aborts(const struct choice_row *a, const struct choice_row *b, size_t c)
+{
+    return choice_is_harm(c) &&
+           measure_owed_to_aborts(measure_for(c), a->means[c], a->means[MEASURE_ABORTED],
+                                  b->means[c], b->means[MEASURE_ABORTED]);
+}
+
+/* A small gain is not worth even the suspicion of a loss in a more important criterion. */
+static bool beats_narrowly(const struct choice *choice, const struct choice_row *a,
+                           const struct choice_row *b, size_t criterion)
+{
+    for (size_t rank = 0, c; (c = choice_criterion_at(rank)) != criterion; rank++) {
+        if (compare_printed(choice, b, a, c) < 0 && !is_owed_to_aborts(b, a, c)) {
+            return false;
+        }
+    }
+    return compare_printed(choice, a, b, criterion) < 0 &&
+           choice_difference(b, a, criterion, CONFIDENCE).low > 0;
 }
 
 bool choice_beats(const struct choice *choice, const struct choice_row *a,
                   const struct choice_row *b, size_t c, bool narrowly)
 {
-    if (choice_is_harm(c) &&
-        measure_owed_to_aborts(measure_for(c), a->means[c], a->means[MEASURE_ABORTED], b->means[c],
-                               b->means[MEASURE_ABORTED])) {
-        return false;
-    }
-    return a->means[c] < b->means[c] &&
-           (narrowly ? is_slightly_worse : choice_is_worse)(choice, b, a, c);
+    return a->means[c] < b->means[c] && !is_owed_to_aborts(a, b, c) &&
+           (narrowly ? beats_narrowly(choice, a, b, c) : choice_is_worse(choice, b, a, c));
 }
 
 /* A row that this step rules out still takes part in it, so the order of the rows has no effect. */
@@ -242,17 +261,6 @@ size_t choice_count_changes(const struct choice *choice, const struct choice_row
         changes += !streq(a->settings[k], b->settings[k]);
     }
     return changes;
-}
-
-/* Returns -1 if `a` has the better printed figure, 1 if `b` has, and otherwise 0. */
-static int compare_printed(const struct choice *choice, const struct choice_row *a,
-                           const struct choice_row *b, size_t criterion)
-{
-    if (!is_comparable(choice, a, b, criterion)) {
-        return 0;
-    }
-    double x = printed(choice, a, criterion), y = printed(choice, b, criterion);
-    return (x > y) - (x < y);
 }
 
 /* Orders rows that tie: by their distance from the current policy, by their figures, and at last by

@@ -50,6 +50,7 @@ struct choice {
     size_t option_count;            /* may be 0 */
     bool shown[CHOICE_CRITERIA];    /* the criteria that have a column; no other one decides */
     double errors[CHOICE_CRITERIA]; /* the largest in each column, which limits its digits */
+    const char *objective;          /* `tune` only: it has minimized this figure of the duration */
     struct measure_info risk;       /* describes CHOICE_RISK */
 };
 

@@ -8,6 +8,7 @@
 
 #include "core/util/owned.h"
 #include "sim/study/sample.h"
+#include "sim/study/tune/steps.h"
 
 #include <float.h>
 #include <gsl/gsl_qrng.h>
@@ -21,10 +22,11 @@
 #define BACK_OFF     0.04                /* of the duration, for each test that has failed */
 #define TEST_FIRST   (UINT64_C(1) << 40) /* the number of the first held-out run */
 
-/* For the estimate of the work: how many policies usually get all runs in a contest, and while the
- * winner is simplified. */
+/* For the estimate of the work: how many policies usually get all runs in a contest, while the
+ * winner is simplified, and while a safer policy is sought. */
 #define CONTENDERS 18u
 #define SIMPLER    6u
+#define SAFER      2u
 
 /* ---- progress ---- */
 
@@ -120,17 +122,16 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
     return true;
 }
 
-static bool may_continue(struct tune *tune)
+bool tune_may_continue(struct tune *tune)
 {
     tune->rc = tune->rc == 0 && tune->stop != NULL && *tune->stop != 0 ? 1 : tune->rc;
     return tune->rc == 0;
 }
 
-/* Makes the runs that are missing. False: the search has failed, or was stopped. */
-static bool simulate(struct tune *tune, uint32_t index, enum tune_phase phase, uint32_t runs)
+bool tune_simulate(struct tune *tune, uint32_t index, enum tune_phase phase, uint32_t runs)
 {
     struct tune_sample *sample = &tune->trials[index].samples[phase];
-    if (!may_continue(tune) || sample->runs >= runs) {
+    if (!tune_may_continue(tune) || sample->runs >= runs) {
         return tune->rc == 0;
     }
     struct sampler sampler = {tune, &tune->trials[index], phase, sample->runs, runs};
@@ -157,8 +158,7 @@ static struct tune_sample sample_of(const struct tune *tune, uint32_t index)
     return tune->trials[index].samples[TUNE_SEARCH];
 }
 
-/* Returns the index of the candidate, which gets its first runs if it is new. */
-static uint32_t add(struct tune *tune, const struct tune_candidate *candidate, uint32_t parent)
+uint32_t tune_add(struct tune *tune, const struct tune_candidate *candidate, uint32_t parent)
 {
     for (uint32_t i = 0; i < tune->count; i++) {
         bool same = true;
@@ -172,7 +172,7 @@ static uint32_t add(struct tune *tune, const struct tune_candidate *candidate, u
     }
     tune->trials = array_grow(tune->trials, tune->count, sizeof *tune->trials);
     tune->trials[tune->count] = (struct tune_trial){.candidate = *candidate, .parent = parent};
-    simulate(tune, tune->count, TUNE_SEARCH, FIRST_RUNS);
+    tune_simulate(tune, tune->count, TUNE_SEARCH, FIRST_RUNS);
     return tune->count++;
 }
 
@@ -207,8 +207,7 @@ static const struct tune_limit *check_limits(struct tune *tune, uint32_t index,
     return NULL;
 }
 
-/* Rejects it if a single fault costs more than with the present policy. */
-static bool check_faults(struct tune *tune, uint32_t index, enum tune_check check)
+bool tune_check_faults(struct tune *tune, uint32_t index, enum tune_check check)
 {
     struct tune_trial *trial = &tune->trials[index];
     struct scenario *scenario =
@@ -222,7 +221,7 @@ static bool check_faults(struct tune *tune, uint32_t index, enum tune_check chec
     return trial->rejected == NULL;
 }
 
-static bool measure_harm(struct tune *tune, uint32_t index)
+bool tune_measure_harm(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
     struct scenario *scenario = tune_candidate_scenario(tune->space, &trial->candidate, &tune->why);
@@ -233,7 +232,8 @@ static bool measure_harm(struct tune *tune, uint32_t index)
     trial->harm = sim_harm_measure(&(struct sim_estimate_options){.scenario = scenario,
                                                                   .engine = tune->again.engine,
                                                                   .seed = tune->again.seed,
-                                                                  .jobs = tune->jobs});
+                                                                  .jobs = tune->jobs,
+                                                                  .stop = tune->stop});
     scenario_free(scenario);
     count_runs(tune, SIM_HARM_RUNS);
     return true;
@@ -243,7 +243,7 @@ static bool measure_harm(struct tune *tune, uint32_t index)
 static bool check_harm(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
-    if (!measure_harm(tune, index)) {
+    if (!tune_measure_harm(tune, index)) {
         return false;
     }
     trial->rejected =
@@ -288,8 +288,7 @@ static void assess(struct tune *tune, uint32_t index, bool quick)
     scenario_free(scenario);
 }
 
-/* Rejects it for the first requirement that it does not pass; if `quick`, that it fails. */
-static bool check_requirements(struct tune *tune, uint32_t index, bool quick)
+bool tune_check_requirements(struct tune *tune, uint32_t index, bool quick)
 {
     struct tune_trial *trial = &tune->trials[index];
     assess(tune, index, quick);
@@ -312,15 +311,15 @@ static bool check_requirements(struct tune *tune, uint32_t index, bool quick)
 static bool challenge(struct tune *tune, uint32_t index, uint32_t other, double ratio)
 {
     for (uint32_t runs = FIRST_RUNS; tune->trials[index].rejected == NULL; runs *= 2) {
-        if (!simulate(tune, index, TUNE_SEARCH, runs < tune->runs ? runs : tune->runs)) {
+        if (!tune_simulate(tune, index, TUNE_SEARCH, runs < tune->runs ? runs : tune->runs)) {
             return false;
         }
         struct tune_sample sample = sample_of(tune, index);
         if (tune_ratio(sample, sample_of(tune, other), tune->quantile) > ratio ||
             check_limits(tune, index, TUNE_SEARCH, sample) != NULL ||
             (!tune->trials[index].screened &&
-             !(check_harm(tune, index) && check_faults(tune, index, TUNE_QUICK) &&
-               check_requirements(tune, index, true)))) {
+             !(check_harm(tune, index) && tune_check_faults(tune, index, TUNE_QUICK) &&
+               tune_check_requirements(tune, index, true)))) {
             return false;
         }
         if (sample.runs == tune->runs) {
@@ -337,12 +336,12 @@ static uint32_t challenge_with_canary(struct tune *tune, uint32_t index, uint32_
 {
     while (!challenge(tune, index, other, ratio)) {
         struct tune_candidate next = tune->trials[index].candidate;
-        if (!tune->trials[index].by_harm || !may_continue(tune) ||
+        if (!tune->trials[index].by_harm || !tune_may_continue(tune) ||
             tune_ratio(sample_of(tune, index), sample_of(tune, other), tune->quantile) > ratio ||
             !tune_candidate_protect(tune->space, &next)) {
             return other;
         }
-        index = add(tune, &next, index);
+        index = tune_add(tune, &next, index);
     }
     return index;
 }
@@ -366,8 +365,8 @@ static void reject_if_similar(struct tune *tune, uint32_t index)
 static const struct tune_limit *test(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
-    if (!may_continue(tune) || !check_faults(tune, index, TUNE_THOROUGH) ||
-        !simulate(tune, index, TUNE_TEST, tune->test_runs)) {
+    if (!tune_may_continue(tune) || !tune_check_faults(tune, index, TUNE_THOROUGH) ||
+        !tune_simulate(tune, index, TUNE_TEST, tune->test_runs)) {
         return NULL;
     }
     uint64_t tried = tune->faults.tried, placements = tune->faults.total;
@@ -382,13 +381,13 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
         trial->rejected = xasprintf("it is not significantly faster in the held-out runs");
         return NULL;
     }
-    if (!check_requirements(tune, index, false)) {
+    if (!tune_check_requirements(tune, index, false)) {
         return NULL;
     }
     /* Other timings stand in for runs that are too rare to be sampled. If the runs prove that
      * quorum is lost less often all the same, a loss of it in these timings is only a trade-off. */
     const struct tune_limit quorum = {.measure = MEASURE_QUORUM_LOST};
-    if (check_faults(tune, index, TUNE_RETIMED) ||
+    if (tune_check_faults(tune, index, TUNE_RETIMED) ||
         (tune->faults.about_quorum && tune_excess(&quorum, sample, present, 1).high < 0)) {
         cau_replace(&tune->caveat, trial->rejected);
         trial->rejected = NULL;
@@ -406,7 +405,7 @@ static void spread(struct tune *tune)
 {
     const struct tune_space *space = tune->space;
     gsl_qrng *sequence = gsl_qrng_alloc(gsl_qrng_sobol, space->count); /* GSL aborts on failure */
-    for (uint32_t i = 0; i < tune->candidates && may_continue(tune); i++) {
+    for (uint32_t i = 0; i < tune->candidates && tune_may_continue(tune); i++) {
         struct tune_candidate candidate = tune_candidate_present();
         double places[TUNE_KNOBS_MAX];
         gsl_qrng_get(sequence, places);
@@ -415,7 +414,7 @@ static void spread(struct tune *tune)
                 candidate.values[k] = tune_knob_value(&space->knobs[k], places[k]);
             }
         }
-        add(tune, &candidate, UINT32_MAX);
+        tune_add(tune, &candidate, UINT32_MAX);
     }
     gsl_qrng_free(sequence);
 }
@@ -428,7 +427,7 @@ static void add_neighbours(struct tune *tune, uint32_t index, double share)
         for (int side = -1; knob->free && !knob->on_demand && side <= 1; side++) {
             struct tune_candidate next = tune->trials[index].candidate;
             next.values[k] = tune_knob_move(knob, next.values[k], side, share);
-            add(tune, &next, index);
+            tune_add(tune, &next, index);
         }
     }
 }
@@ -438,7 +437,7 @@ static uint32_t contest(struct tune *tune, uint32_t winner)
 {
     CAU_OWNED uint32_t *order = xcalloc(tune->count, sizeof *order);
     CAU_OWNED double *ratios = xcalloc(tune->count, sizeof *ratios);
-    for (uint32_t i = 1; i < tune->count && may_continue(tune); i++) {
+    for (uint32_t i = 1; i < tune->count && tune_may_continue(tune); i++) {
         uint32_t at = i;
         ratios[i] = tune_ratio(sample_of(tune, i), sample_of(tune, 0), tune->quantile);
         for (; at > 1 && ratios[order[at - 1]] > ratios[i]; at--) {
@@ -446,7 +445,7 @@ static uint32_t contest(struct tune *tune, uint32_t winner)
         }
         order[at] = i;
     }
-    for (uint32_t i = 1, count = tune->count; i < count && may_continue(tune); i++) {
+    for (uint32_t i = 1, count = tune->count; i < count && tune_may_continue(tune); i++) {
         reject_if_similar(tune, order[i]);
         double ratio = winner == 0 && tune_present_fails(tune) ? DBL_MAX : 1 - TUNE_NOTICEABLE;
         winner = challenge_with_canary(tune, order[i], winner, ratio);
@@ -503,8 +502,8 @@ static uint32_t lower_parallelism(struct tune *tune, uint32_t index, uint32_t k)
            tune->trials[index].candidate.values[k] > least) {
         struct tune_candidate fewer = tune->trials[index].candidate;
         fewer.values[k]--;
-        uint32_t next = add(tune, &fewer, index);
-        CAU_OWNED char *reason = may_continue(tune) ? reason_to_keep(tune, next) : NULL;
+        uint32_t next = tune_add(tune, &fewer, index);
+        CAU_OWNED char *reason = tune_may_continue(tune) ? reason_to_keep(tune, next) : NULL;
         if (reason != NULL || tune->rc != 0) {
             break;
         }
@@ -521,8 +520,8 @@ static bool simplify(struct tune *tune, bool stepwise)
     for (uint32_t k = 0; k < tune->space->count; k++) {
         struct tune_candidate without = tune->trials[simplest].candidate;
         without.values[k] = NAN;
-        uint32_t simpler = add(tune, &without, simplest);
-        if (simpler == simplest || !may_continue(tune)) {
+        uint32_t simpler = tune_add(tune, &without, simplest);
+        if (simpler == simplest || !tune_may_continue(tune)) {
             continue;
         }
         cau_replace(&tune->reasons[k], reason_to_keep(tune, simpler));
@@ -545,8 +544,8 @@ static void find_weaknesses(struct tune *tune)
 {
     for (uint32_t i = 0; i < SIM_RATE_SCALES; i++) {
         enum tune_phase phase = (enum tune_phase)(TUNE_SCALED + i);
-        if (!simulate(tune, 0, phase, tune->runs) ||
-            !simulate(tune, tune->best, phase, tune->runs)) {
+        if (!tune_simulate(tune, 0, phase, tune->runs) ||
+            !tune_simulate(tune, tune->best, phase, tune->runs)) {
             return;
         }
         struct tune_sample sample = tune->trials[tune->best].samples[phase],
@@ -594,13 +593,14 @@ static void complete_samples(struct tune *tune)
 {
     for (uint32_t i = 1; i < tune->count; i += (tune->count + CHART_POINTS - 1) / CHART_POINTS) {
         /* Its first runs may have been slow by chance, so that nothing else was checked. */
-        if (simulate(tune, i, TUNE_SEARCH, tune->runs)) {
+        if (tune_simulate(tune, i, TUNE_SEARCH, tune->runs)) {
             challenge(tune, i, 0, 1 - TUNE_NOTICEABLE);
         }
     }
     if (tune->fastest_rejected != 0 &&
-        simulate(tune, tune->fastest_rejected, TUNE_SEARCH, tune->runs)) {
-        measure_harm(tune, tune->fastest_rejected);
+        tune_simulate(tune, tune->fastest_rejected, TUNE_SEARCH, tune->runs) &&
+        tune_simulate(tune, tune->fastest_rejected, TUNE_TEST, tune->test_runs)) {
+        tune_measure_harm(tune, tune->fastest_rejected);
     }
 }
 
@@ -616,15 +616,16 @@ int tune_run(struct tune *tune)
     uint64_t simplifying = SIMPLER * estimate_challenge(tune) + testing;
     CAU_OWNED char *assumed = scenario_assumptions(tune->space->base);
     uint64_t finishing = (uint64_t)tune->runs * ((assumed != NULL ? 2 * SIM_RATE_SCALES : 0) +
-                                                 (tune->for_charts ? CHART_POINTS : 0));
+                                                 (tune->for_charts ? CHART_POINTS : 0)) +
+                         SAFER * estimate_challenge(tune) + testing;
     begin_stage(tune, tune->runs + tune->test_runs + (uint64_t)tune->candidates * FIRST_RUNS,
                 searching + testing + simplifying + finishing);
-    add(tune, &present, UINT32_MAX);
-    if (!simulate(tune, 0, TUNE_SEARCH, tune->runs) ||
-        !simulate(tune, 0, TUNE_TEST, tune->test_runs)) {
+    tune_add(tune, &present, UINT32_MAX);
+    if (!tune_simulate(tune, 0, TUNE_SEARCH, tune->runs) ||
+        !tune_simulate(tune, 0, TUNE_TEST, tune->test_runs)) {
         return tune->rc;
     }
-    measure_harm(tune, 0);
+    tune_measure_harm(tune, 0);
     assess(tune, 0, false);
     if (tune_present_fails(tune)) {
         tune_limits_relax(&tune->limits);
@@ -662,6 +663,7 @@ int tune_run(struct tune *tune)
     if (tune->for_charts) {
         complete_samples(tune);
     }
+    tune_find_safer(tune);
     return tune->rc;
 }
 

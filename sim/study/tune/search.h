@@ -1,5 +1,5 @@
 /* Searches for the fastest policy that keeps the limits, and tests it on runs that the search has
- * not seen. */
+ * not seen. Then it looks for a policy that is as fast as the present one, but safer. */
 #ifndef TUNE_SEARCH_H
 #define TUNE_SEARCH_H
 
@@ -51,6 +51,7 @@ struct tune {
     struct tune_trial *trials; /* the first is the present policy */
     uint32_t count;
     uint32_t best;                 /* the recommended one; 0: the policy stays */
+    uint32_t safer;                /* as fast as the present policy, with less harm; 0: none */
     uint32_t failed_tests, failed; /* winners that failed the final test, and the last of them */
     const struct tune_limit *failed_limit; /* of that one; NULL: it failed for another reason */
     char *reasons[TUNE_KNOBS_MAX]; /* what happens without each setting; malloc'd, or NULL */

@@ -264,6 +264,9 @@ const char *tune_knob_text(const struct tune_knob *knob, double value, char buf[
     if (knob->choices.count > 0) {
         return knob->choices.list[(uint32_t)value - 1];
     }
+    if (knob->option->auto_value != 0 && value >= knob->option->auto_value) {
+        return "auto";
+    }
     if (!is_whole(knob)) {
         return cau_duration_write((int64_t)value * NS_PER_MS, buf);
     }
@@ -289,6 +292,16 @@ static uint32_t find_range(const struct tune_space *space, const char *name)
         i++;
     }
     return i;
+}
+
+bool tune_candidate_set(const struct tune_space *space, struct tune_candidate *candidate,
+                        const char *name, double value)
+{
+    uint32_t index = find_range(space, name);
+    if (index < space->count) {
+        candidate->values[index] = value;
+    }
+    return index < space->count;
 }
 
 bool tune_candidate_protect(const struct tune_space *space, struct tune_candidate *candidate)

@@ -52,6 +52,11 @@ const char *tune_knob_text(const struct tune_knob *knob, double value, char buf[
 
 struct tune_candidate tune_candidate_present(void);
 
+/* Sets a knob whose values are a range. Returns false if the option is not free to take any value.
+ */
+bool tune_candidate_set(const struct tune_space *space, struct tune_candidate *candidate,
+                        const char *name, double value);
+
 /* Gives the candidate a canary, or else a longer soak for it. Returns false if neither is possible.
  */
 bool tune_candidate_protect(const struct tune_space *space, struct tune_candidate *candidate);

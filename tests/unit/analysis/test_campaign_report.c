@@ -153,12 +153,15 @@ static void test_findings(void)
         "Choose slow. Safety violations rule out 1 of the 2 rows.\n\n"
         "  Policy  Duration 90th pct  Run finishes  Total downtime  Quorum lost  No spare vote  "
         "Safety violation\n"
-        "* slow                3h34m        99.0 %              2s          0 %             1m     "
+        "* slow                3h34m          99 %              2s          0 %             1m     "
         "          0 %\n"
         "  fast                3h24m         100 %              2s         10 %             1m     "
-        "        3.0 %\n"
+        "          3 %\n"
         "\n- An earlier version made these runs. It did not count unpatched and lost nodes, and "
         "its downtime is that of roles.\n"
+        "- An earlier version measured these runs only until each one ended, so later harm is "
+        "missing and fast policies may look too safe. Repeat the campaign's command for complete "
+        "figures.\n"
         "- The plan tries 2 cases and does not say how likely each is, so a share of the cases, "
         "or an average over them, is not a probability.\n"
         "- Runs: 400, in 4 cells of 100. Aborted: 2; they count as never finishing.\n"
@@ -203,6 +206,9 @@ static void test_answer(void)
             "faster than with two (40m against 1h). But with rash, it is faster (20m against "
             "40m).\n");
     POLICIES({"one", 100, 10, 0}, {"chance", 100, 12, 0}, {"seconds", 101, 10, 0});
+    answers("Choose one: it is faster than with seconds (1h40m against 1h41m, on average over the "
+            "runs that finish); it ties with chance.\n");
+    POLICIES({"chance", 100, 12, 0}, {"one", 100, 10, 0});
     answers("The choice makes no difference here");
     POLICIES({"own", 100, 10, 3});
     answers("90 % of the runs finish within 1h40m. 3.0 % of the runs are aborted, and quorum is "
@@ -219,7 +225,7 @@ static void test_reasons_are_about_the_choice(void)
 static void test_aborting_is_no_merit(void)
 {
     POLICIES({"hasty", 10, 0, 95}, {"slow", 100, 20, 0});
-    answers("Choose slow: more runs finish than with hasty (100 % against 5.0 %). But with hasty, "
+    answers("Choose slow: more runs finish than with hasty (100 % against 5 %). But with hasty, "
             "quorum is lost less often (0 % against 20 %).\n");
     POLICIES({"hasty", 10, 40, 40}, {"slow", 100, 55, 0}); /* worse for each run that finishes */
     answers("Choose slow: more runs finish than with hasty");
@@ -264,15 +270,15 @@ static void test_option(void)
 {
     write_values(50);
     write_plan("{\"factors\":[{\"name\":\"x\",\"path\":\"policy.max_failed_nodes\"}]}");
-    answers("Choose x=1: fewer nodes are lost than with x=3 (0.00 against 1.00), and fewer nodes "
-            "stay unpatched than with x=0 (1.00 against 5.00); 1 other row is as good.\n\n"
+    answers("Choose x=2: fewer nodes are lost than with x=3 (0.00 against 1.00), and fewer nodes "
+            "stay unpatched than with x=0 (1.00 against 5.00); it ties with x=1.\n\n"
             "  Policy  Duration 90th pct  Run finishes  Nodes unpatched  Nodes lost  Worst "
             "downtime  Quorum lost\n"
             "  x=0                   10m         100 %             5.00        0.00              "
             "1m          0 %\n"
-            "* x=1                   10m         100 %             1.00        0.00              "
-            "1m        2.0 %\n"
-            "  x=2                   10m         100 %             1.00        0.00            "
+            "  x=1                   10m         100 %             1.00        0.00              "
+            "1m          2 %\n"
+            "* x=2                   10m         100 %             1.00        0.00            "
             "1m2s          0 %\n"
             "  x=3                   10m         100 %             1.00        1.00              "
             "1m          0 %\n");
