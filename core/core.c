@@ -71,6 +71,7 @@ int cau_init(struct cau_core *core, const struct cau_plan *plan, const char **re
     core->warn_at = CAU_NEVER;
     core->stop_at = CAU_NEVER;
     core->recover_at = CAU_NEVER;
+    core->failover_since = CAU_NEVER;
     core->lock.at = CAU_NEVER;
     core->lock.tell_at = CAU_NEVER;
     return 0;

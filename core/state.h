@@ -26,6 +26,7 @@
 #define CAU_PROOF_MS        120000 /* from an operation's OK to the view that proves it */
 #define CAU_NOT_NOW_MS      60000  /* until whoever said "not now" is asked again */
 #define CAU_QUIET_MS        15000  /* a wait for a measurement that is shorter is not reported */
+#define CAU_FAILOVER_MS     600000 /* at the closing look, for a failover that is under way */
 #define CAU_LEFT_TRIES      3      /* resumes of a node that failed while it was out */
 
 /* An irreversible action passes the barrier: guard, lock write, fresh view, guard again. */
@@ -346,6 +347,7 @@ struct cau_core {
     cau_msec left_at;           /* when a member was last seen to leave, or 0 */
     cau_msec bystander_left_at; /* likewise one that was not updated, without our doing */
     cau_msec overdue_at;        /* when a restart that timed out unseen will be judged, or 0 */
+    cau_msec failover_since;    /* the closing look first saw a failover then, or CAU_NEVER */
     uint64_t next_op;
     uint64_t report_op;
     uint64_t level_op;
@@ -390,6 +392,8 @@ struct cau_core {
     uint8_t stop_why; /* why the run is stopping; CAU_WHY_NONE while it is not */
     uint8_t observer_count;
     bool whole_seen, settled, quorate, idle, cluster_maintenance;
+    bool service_down, electing; /* as in the latest view */
+    bool stop_requested;         /* also if the run was already stopping for another reason */
     bool paused;
     bool touched;
     bool started;

@@ -153,7 +153,9 @@ struct cau_view {
                              * that it lists count as not told */
     bool whole;
     bool cluster_maintenance;
-    bool idle; /* Pacemaker has no transition under way */
+    bool idle;         /* Pacemaker has no transition under way */
+    bool service_down; /* some guarded service is down, or below its minimum of instances */
+    bool electing;     /* one of those waits for a late election, and a replica of it runs */
 };
 
 #endif

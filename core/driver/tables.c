@@ -162,6 +162,8 @@ static const struct cau_field list_view[] = {
     PLAIN(struct cau_view, seen_at, MSEC),
     PLAIN(struct cau_view, whole, BOOL),
     PLAIN(struct cau_view, idle, BOOL),
+    PLAIN(struct cau_view, service_down, BOOL),
+    PLAIN(struct cau_view, electing, BOOL),
     PLAIN(struct cau_view, cluster_maintenance, BOOL),
     PLAIN(struct cau_view, lock_epoch, UINT),
     ARRAY(struct cau_view, observers, observer, observer_count),

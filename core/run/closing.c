@@ -45,7 +45,51 @@ static void record_defect(struct cau_core *core)
     core->notes |= core->closing_why == CAU_WHY_UNSETTLED ? CAU_NOTE_UNSETTLED : 0u;
 }
 
-/* Waits for a new view with quorum, and until the watch has judged every node. */
+/* Returns whether a node that has yet to be fenced has roles. They count as running until then. */
+static bool has_unclean_roles(const struct cau_core *core)
+{
+    for (uint32_t i = 0; core->unclean_count > 0 && i < core->plan.node_count; i++) {
+        const struct cau_node_facts *facts = &cau_node_at(core, i)->facts;
+        if (!facts->clean && facts->roles > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_failover_under_way(const struct cau_core *core)
+{
+    if (!cau_lock_held(core) || view_defect(core) != CAU_WHY_NONE || core->cluster_maintenance) {
+        return false;
+    }
+    return core->electing || (!core->idle && (core->service_down || has_unclean_roles(core)));
+}
+
+cau_msec cau_closing_deadline(const struct cau_core *core)
+{
+    if (core->failover_since == CAU_NEVER) {
+        return CAU_NEVER;
+    }
+    /* The run's own reasons to stop do not shorten the wait, since they often cause the failover.
+     */
+    bool must_end = core->stop_requested || core->stop_why == CAU_WHY_STOP_REQUESTED ||
+                    core->now >= cau_msec_add(core->start, core->plan.policy.stop_after_ms);
+    cau_msec end = core->failover_since + (must_end ? CAU_PROOF_MS : CAU_FAILOVER_MS);
+    return core->now < end ? end : CAU_NEVER;
+}
+
+/* Returns whether the run has to wait for a failover. All failovers share one timeout, so that a
+ * service that keeps failing cannot hold the run. */
+static bool wait_for_failover(struct cau_core *core)
+{
+    if (!is_failover_under_way(core)) {
+        return false;
+    }
+    core->failover_since = cau_msec_min(core->failover_since, core->now);
+    return cau_closing_deadline(core) != CAU_NEVER;
+}
+
+/* Waits for a new view with quorum, for a failover, and until the watch has judged every node. */
 static bool look_is_over(struct cau_core *core)
 {
     enum cau_reason defect = view_defect(core);
@@ -54,7 +98,7 @@ static bool look_is_over(struct cau_core *core)
     }
     if (defect == CAU_WHY_NONE) {
         core->phase_limit = CAU_NEVER;
-        return core->doubt_count == 0;
+        return !wait_for_failover(core) && core->doubt_count == 0;
     }
     cau_msec limit = cau_stopping(core) ? CAU_PROOF_MS : CAU_LOCK_GIVE_UP_MS;
     core->phase_limit = cau_msec_min(core->phase_limit, core->now + limit);
@@ -128,7 +172,8 @@ bool cau_closing_advance(struct cau_core *core, struct cau_actions *ret)
     if (core->closing == CAU_CLOSING_JUDGING && (elsewhere || visit_nodes(core, judge_node, ret))) {
         begin_step(core, CAU_CLOSING_JUDGED);
     }
-    if (core->closing == CAU_CLOSING_JUDGED && cau_level_settled(core, ret)) {
+    if (core->closing == CAU_CLOSING_JUDGED && cau_level_settled(core, ret) &&
+        !wait_for_failover(core)) {
         if (!cau_lock_held(core) || core->observer_count == 0) {
             record_defect(core); /* the cluster may have gone out of sight at the level's barrier */
         }

@@ -314,5 +314,6 @@ cau_msec cau_run_deadline(const struct cau_core *core)
         at = cau_msec_min(at, cau_begin_until(core));
     }
     at = cau_msec_min(at, cau_rest_reached(core) ? core->rest_until : core->observe_at);
+    at = cau_msec_min(at, cau_closing_deadline(core));
     return cau_msec_min(at, core->phase_limit);
 }

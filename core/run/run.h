@@ -27,6 +27,8 @@ void cau_marks_note(struct cau_core *core);
 /* When all nodes have their results: takes the closing look, and raises the level if that is due.
  * True: the report can follow. */
 bool cau_closing_advance(struct cau_core *core, struct cau_actions *ret);
+/* Returns when the wait for a failover times out, or CAU_NEVER. */
+cau_msec cau_closing_deadline(const struct cau_core *core);
 /* Sets the first cause in the ClusterResult record of a run that has not succeeded. */
 void cau_closing_find_cause(const struct cau_core *core, struct cau_record *result);
 

@@ -60,6 +60,7 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
     core->doubt_count = 0;
     core->closing = CAU_CLOSING_NOT_BEGUN;
     core->closing_why = CAU_WHY_NONE;
+    core->failover_since = CAU_NEVER;
     core->scan_count = 0;
     core->order_next = 0;
     core->lock.wanted = false;

@@ -102,6 +102,7 @@ static void take_request(struct cau_core *core, const struct cau_request *reques
     case CAU_REQUEST_NONE:
         break;
     case CAU_REQUEST_STOP:
+        core->stop_requested = true;
         cau_run_stop(core, CAU_WHY_STOP_REQUESTED);
         break;
     case CAU_REQUEST_PAUSE:
@@ -194,6 +195,8 @@ void cau_take_view(struct cau_core *core, const struct cau_view *view)
     core->settled = is_settled(view) && !superseded;
     core->quorate = view->observers[0].quorate;
     core->idle = view->idle;
+    core->service_down = view->service_down;
+    core->electing = view->electing;
     core->cluster_maintenance = view->cluster_maintenance;
     if (view->whole && core->recover_at != CAU_NEVER && core->view_at >= core->recover_at) {
         core->recover_at = 0; /* seen */

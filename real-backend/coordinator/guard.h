@@ -69,6 +69,9 @@ void guard_clear(struct guard *guard);
 void guard_facts(const struct guard *guard, const struct snapshot_node *node,
                  const struct services *in_service, struct cau_node_facts *facts);
 
+/* Sets `service_down` and `electing` of a view, which begin as false. */
+void guard_describe_outages(const struct guard *guard, struct cau_view *view);
+
 /* Is a service down that this node might bring back? Then that what-if is worth asking. */
 bool guard_wants_what_if(const struct guard *guard, const struct snapshot_node *node);
 

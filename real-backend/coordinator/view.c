@@ -460,7 +460,8 @@ static bool same_cluster(const struct cau_view *a, const struct cau_view *b)
            x->auto_tie_breaker == y->auto_tie_breaker &&
            x->last_man_standing == y->last_man_standing &&
            x->allow_downscale == y->allow_downscale && a->request.id == b->request.id &&
-           a->cluster_maintenance == b->cluster_maintenance && a->idle == b->idle;
+           a->cluster_maintenance == b->cluster_maintenance && a->idle == b->idle &&
+           a->service_down == b->service_down && a->electing == b->electing;
 }
 
 /* The observers whose snapshots there are: those chosen first, a quorate one before another, and
@@ -523,12 +524,13 @@ static bool is_sbd_lost(const struct real_view *view, const struct seen *seen)
            cau_fact_blocks(cau_fact_if_fresh(fact, seen->node_at, view->observed_at), true);
 }
 
-static void join_facts(struct real_view *view)
+static void join_facts(struct real_view *view, struct cau_view *fresh)
 {
     CAU_AT_END(guard_clear) struct guard guard = {0};
     if (real_view_snapshot(view) != NULL) {
         marks_adopt(&view->marks, real_view_snapshot(view));
         guard_init(&guard, &view->rules, real_view_snapshot(view));
+        guard_describe_outages(&guard, fresh);
     }
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         struct seen *seen = &view->seen[i];
@@ -574,7 +576,7 @@ bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau
     if (!fresh.whole && real_view_behind(view)) {
         return false;
     }
-    join_facts(view);
+    join_facts(view, &fresh);
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         if (fresh.whole || memcmp(&view->facts[i], &view->told[i], sizeof *view->told) != 0) {
             view->listed[fresh.node_count++] = view->facts[i];

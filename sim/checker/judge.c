@@ -242,6 +242,7 @@ static void on_coordinator_ended(struct sim_checker *c, const struct sim_event *
 void judge_event(struct sim_checker *c, const struct sim_event *event)
 {
     note_known_crashes(c, event->at);
+    failover_sample(c, event->at);
     c->judge.happened |= UINT64_C(1) << event->kind;
     switch (event->kind) {
     case SIM_CRASHED:
@@ -499,6 +500,7 @@ static void on_node_result(struct sim_checker *c, const struct cau_record *recor
 {
     struct judged_node *judged = &c->judged[record->node];
     bool is_new = judged->run.status != record->status;
+    c->judge.last_result_at = record->revised ? c->judge.last_result_at : c->now;
     judged->run.status = record->status;
     judged->run.has_failed |= has_failed(judged);
     if (is_new && judged->run.changed && record->status == CAU_STATUS_SUCCEEDED) {
@@ -532,6 +534,7 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
     }
     check_account(c);
     check_first_cause(c, result);
+    check_failover_awaited(c, result);
 }
 
 /* ---- Records ---- */

@@ -241,6 +241,8 @@ struct judge_state {
     const struct sim_world *world; /* NULL: results are not judged */
     uint64_t happened;             /* a bit for each kind of event */
     sim_nsec locked_at;            /* SIM_NEVER: the run rests */
+    sim_nsec no_failover_at;       /* the latest moment at which none was under way */
+    sim_nsec last_result_at;       /* of a node; the closing look begins no earlier */
     uint32_t idle_windows;         /* since a node was last worked on or judged */
     uint32_t takeovers;            /* in that time */
     uint32_t holder;               /* the coordinator at locked_at */
@@ -342,6 +344,10 @@ bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world 
 /* Copies the block alone; `services` still belongs to the original. */
 struct sim_checker *checker_copy_block(const struct sim_checker *from);
 size_t checker_block_size(const struct scenario *scenario);
+
+/* failover.c */
+void failover_sample(struct sim_checker *c, sim_nsec now);
+void check_failover_awaited(struct sim_checker *c, const struct cau_record *result);
 
 /* quorum.c */
 void check_margin(struct sim_checker *c, const struct sim_world *world,

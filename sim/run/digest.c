@@ -82,10 +82,10 @@ static void add_fencings(const struct cau_core *core, struct sim_digest *digest)
 
 static void rewrite_run(struct cau_core *copy, cau_msec cutoff)
 {
-    cau_msec *running[] = {&copy->view_at,     &copy->observe_at,      &copy->phase_limit,
-                           &copy->warn_at,     &copy->stop_at,         &copy->lock.value.stamp,
-                           &copy->lock.at,     &copy->lock.want.stamp, &copy->lock.confirmed,
-                           &copy->lock.tell_at};
+    cau_msec *running[] = {&copy->view_at,      &copy->observe_at,      &copy->phase_limit,
+                           &copy->warn_at,      &copy->stop_at,         &copy->lock.value.stamp,
+                           &copy->lock.at,      &copy->lock.want.stamp, &copy->lock.confirmed,
+                           &copy->lock.tell_at, &copy->failover_since};
     cau_msec *past[] = {&copy->start,      &copy->own_start,         &copy->rest_until,
                         &copy->recover_at, &copy->level_barrier_at,  &copy->lock.since,
                         &copy->left_at,    &copy->bystander_left_at, &copy->overdue_at};

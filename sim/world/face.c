@@ -46,6 +46,11 @@ bool sim_world_in_maintenance(const struct sim_world *w)
     return w->maintenance > 0;
 }
 
+bool sim_world_is_idle(const struct sim_world *w)
+{
+    return w->idle;
+}
+
 bool sim_world_update_offered(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     return sim_update_offered(w, node, update);

@@ -364,6 +364,7 @@ void sim_observe_look(struct sim_world *w, uint32_t coordinator)
     c->view.seen_at = sim_world_clock(w, coordinator, w->now);
     if (count > 0) {
         c->view.idle = w->idle;
+        sim_services_describe_outages(w, coordinator, &c->view);
         c->view.cluster_maintenance = w->maintenance > 0;
         c->view.lock_epoch = sim_store_at(w, first)->lock.epoch;
         c->view.request = (struct cau_request){0};
@@ -417,6 +418,7 @@ static uint32_t differences(struct sim_world *w, uint32_t coordinator, bool all)
 static bool same(const struct cau_view *a, const struct cau_view *b)
 {
     bool equal = a->observer_count == b->observer_count && a->idle == b->idle &&
+                 a->service_down == b->service_down && a->electing == b->electing &&
                  a->cluster_maintenance == b->cluster_maintenance &&
                  a->request.id == b->request.id && a->votes.expected == b->votes.expected &&
                  a->votes.total == b->votes.total && a->votes.needed == b->votes.needed &&

@@ -182,6 +182,9 @@ bool sim_service_has_minimum(const struct sim_world *w, uint32_t service);
 void sim_service_recount(struct sim_world *w, uint32_t role); /* after any change of the role */
 /* By the coordinator's options. */
 bool sim_service_may_stop(const struct sim_world *w, uint32_t coordinator, uint32_t service);
+/* Fills `service_down` and `electing` of a view. */
+void sim_services_describe_outages(const struct sim_world *w, uint32_t coordinator,
+                                   struct cau_view *view);
 bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, uint32_t service);
 /* At the end of a start. A failure bans the service from the node until sim_failures_clear. */
 bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);

@@ -246,6 +246,7 @@ struct service {
     uint32_t current; /* instances that could really serve, whatever their scores say */
     uint32_t minimum; /* of instances; with fewer, its clients see an outage */
     bool failed;
+    bool available;        /* it is guarded and up, with its minimum of instances */
     bool replicas_current; /* no instance has changed since promotion.c renewed them all */
 };
 
@@ -368,15 +369,16 @@ struct sim_world {
     uint32_t fault_nodes;
     uint32_t timer_settle_soon;
     uint32_t timer_window;
-    sim_nsec alerts_until;     /* outside gates say "not now" until then */
-    sim_nsec lost_until;       /* see sim_world_lost_until */
-    uint64_t unnumbered;       /* operations so far that have no id */
-    uint32_t blocked, watched; /* lists of operations */
-    uint32_t request;          /* requests posted so far */
-    uint32_t request_last;     /* the last of them, in the scenario */
-    uint32_t acting;           /* role actions under way */
-    uint32_t fencing;          /* nodes waiting to be fenced */
-    bool quorate;              /* some partition is */
+    sim_nsec alerts_until;       /* outside gates say "not now" until then */
+    sim_nsec lost_until;         /* see sim_world_lost_until */
+    uint64_t unnumbered;         /* operations so far that have no id */
+    uint32_t blocked, watched;   /* lists of operations */
+    uint32_t request;            /* requests posted so far */
+    uint32_t request_last;       /* the last of them, in the scenario */
+    uint32_t services_available; /* how many have service.available */
+    uint32_t acting;             /* role actions under way */
+    uint32_t fencing;            /* nodes waiting to be fenced */
+    bool quorate;                /* some partition is */
     bool witness_up;
     bool ways_moved;       /* somebody can reach another one than at the last settling */
     uint32_t witness_lost; /* faults that take it away */

@@ -253,6 +253,7 @@ void sim_world_service(const struct sim_world *world, uint32_t service,
                        struct sim_service_truth *ret);
 void sim_world_best(const struct sim_world *world, struct sim_best *ret);
 bool sim_world_in_maintenance(const struct sim_world *world); /* the cluster's maintenance mode */
+bool sim_world_is_idle(const struct sim_world *world); /* no action on a role, and no fencing */
 /* The rules of quorum, and what a node knows by them. */
 const struct cau_quorum_rules *sim_world_rules(const struct sim_world *world);
 const struct cau_quorum_node *sim_world_quorum(const struct sim_world *world, uint32_t node);

@@ -172,7 +172,9 @@ void puppet_view(struct puppet *puppet)
                                    .observer_count = puppet->silent ? 0 : 1,
                                    .whole = !puppet->partial_views,
                                    .cluster_maintenance = puppet->maintenance,
-                                   .idle = !puppet->not_idle};
+                                   .idle = !puppet->not_idle,
+                                   .service_down = puppet->service_down,
+                                   .electing = puppet->electing};
     bool quorate = puppet->votes.total >= puppet->votes.needed;
     event.view.observers[0] = (struct cau_observer){.ring = 7, .quorate = quorate};
     if (puppet->observers_differ) {

@@ -51,6 +51,7 @@ struct puppet {
     size_t progress_size;
     struct puppet_pending pending[PUPPET_PENDING];
     uint32_t pending_count;
+    bool service_down, electing;
     bool observers_differ, silent, votes_fixed, not_idle, maintenance, slow_restart, no_effects;
     bool store_refuses;       /* LOCK_WRITE: no quorum */
     uint32_t copies_lag;      /* bit per node: its own copy of the store does not show the lock */

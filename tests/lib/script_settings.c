@@ -64,7 +64,7 @@ static const struct setting settings[] = {
     PUPPET(observers_differ) PUPPET(silent) PUPPET(not_idle) PUPPET(maintenance)
     PUPPET(store_refuses) PUPPET(copies_lag) PUPPET(remembers) PUPPET(restart_ms)
     PUPPET(view_age_ms) PUPPET(partial_views) PUPPET(no_effects) PUPPET(unheard)
-    PUPPET(refused_service) PUPPET(progress_size)
+    PUPPET(refused_service) PUPPET(progress_size) PUPPET(service_down) PUPPET(electing)
     ROW("why", puppet.why, 0, &cau_words_reason)
     ROW("refusal", puppet.refusal, 0, &cau_words_reason)
     ROW("answer", answer, 0, &cau_words_result)

@@ -105,6 +105,13 @@ static void step_no_guard(void *state, const struct cau_event *event, struct cau
     cau_step(state, &changed, ret);
 }
 
+static void step_no_outages(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    struct cau_event changed = *event;
+    changed.view.service_down = changed.view.electing = false;
+    cau_step(state, &changed, ret);
+}
+
 static void step_no_lock(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
     struct cau_event changed = *event;
@@ -424,6 +431,7 @@ const struct mutant mutants[] = {
     {"blames the last limit", "is only the limit", init, step_blames_limit, false},
     {"blames fencing", "Fenced did not happen", init, step_blames_fencing, false},
     {"takes a shutdown for a crash", "S71", init, step_no_shut_down, false},
+    {"does not wait for a failover", "S73", init, step_no_outages, false},
     {"waits through many windows", "L8", init_waits_for_storage, step, false},
     {"ignores retry_suspects", "L9", init_never_retries_suspects, step, false},
 };

@@ -104,6 +104,19 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
     }
 }
 
+void guard_describe_outages(const struct guard *guard, struct cau_view *view)
+{
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        const struct cau_service *row = &guard->rows[i];
+        if (!cau_service_is_guarded(row)) {
+            continue;
+        }
+        bool down = !cau_service_is_up(row, &row->now);
+        view->service_down |= down || row->now.running < row->min_instances;
+        view->electing |= down && cau_service_awaits_election(row, &row->now);
+    }
+}
+
 /* ---- in words ---- */
 
 static void append_replicas(const struct guard *guard, const struct service *service,

@@ -110,7 +110,12 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
     service->now.promoted += change(before, now, COUNTS_PROMOTED);
     service->now.ready += change(before, now, COUNTS_READY);
     service->current += change(before, now, COUNTS_CURRENT);
-    if (sim_service_up(w, s->service) && sim_service_has_minimum(w, s->service)) {
+    bool available = sim_service_up(w, s->service) && sim_service_has_minimum(w, s->service);
+
+    w->services_available -= service->available;
+    service->available = available && w->scenario->services[s->service].guarded;
+    w->services_available += service->available;
+    if (available) {
         service->failed = false;
     } else {
         service->failed |= r->state == SIM_ROLE_LOST || nodes(w)[r->node].power != SIM_ON;
@@ -141,6 +146,24 @@ bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, ui
 
     return s->roles[s->services[service].roles[0]].known_to_elect_late ||
            scenario_service_is_named(s, service, options->elects_late, options->elects_late_count);
+}
+
+void sim_services_describe_outages(const struct sim_world *w, uint32_t coordinator,
+                                   struct cau_view *view)
+{
+    const struct scenario *s = w->scenario;
+    uint32_t all = s->service_count;
+    uint32_t guarded =
+        all > 0 ? s->services[all - 1].guarded_position + s->services[all - 1].guarded : 0;
+
+    view->service_down = w->services_available < guarded;
+    view->electing = false;
+    for (uint32_t i = 0; view->service_down && (i = sim_set_next(promotable(w), all, i)) < all;
+         i++) {
+        view->electing |= s->services[i].guarded && !sim_service_up(w, i) &&
+                          services(w)[i].now.running > 0 &&
+                          sim_service_elects_late(w, coordinator, i);
+    }
 }
 
 /* ---- failed starts ---- */

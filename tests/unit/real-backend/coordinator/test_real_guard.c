@@ -596,6 +596,41 @@ static void test_elections(void)
     CU_ASSERT(facts("").electing && !guard_wants_what_if(&guard, &snapshot.nodes[0]));
 }
 
+static struct cau_view outages(void)
+{
+    struct cau_view view = {0};
+    guard_describe_outages(&guard, &view);
+    return view;
+}
+
+static void test_outages(void)
+{
+    static char name[] = "db-clone", *names[] = {name};
+    static char minimum[] = "db=2", *minimums[] = {minimum};
+    load((struct cluster){.now = RUNS("a", "n1") STOPPED("b", "target_role='Stopped'")
+                              DB(PRIMARY("n2") STOPPED("db", ""))});
+    CU_ASSERT(!outages().service_down);
+    escape(&options.min_instances, &options.min_instance_count, minimums);
+    CU_ASSERT(outages().service_down && !outages().electing);
+    load((struct cluster){.now = ON("a", "Starting", "n1")});
+    CU_ASSERT(outages().service_down);
+    load((struct cluster){.now = DB(REPLICA("n2"))});
+    CU_ASSERT(outages().service_down && !outages().electing);
+    escape(&options.elects_late, &options.elects_late_count, names);
+    CU_ASSERT(outages().electing);
+}
+
+/* A group has one bit, and a fencing device or a stopped service has none. */
+static void test_services_of_nodes(void)
+{
+    load((struct cluster){.now = AGENT("fence", "stonith:fence_x", "Started", "n3", "")
+                              STOPPED("off", "") GROUP("g", RUNS("a", "n1") RUNS("b", "n1"))
+                                  RUNS("c", "n3") DB(PRIMARY("n1") REPLICA("n2"))});
+    CU_ASSERT_EQUAL(snapshot.nodes[0].facts.services, 1 | 4);
+    CU_ASSERT_EQUAL(snapshot.nodes[1].facts.services, 4);
+    CU_ASSERT_EQUAL(snapshot.nodes[2].facts.services, 2);
+}
+
 static void test_giving_back(void)
 {
     struct cluster c = {.now = STOPPED("a", ""), .notes[0] = "", .out[0] = true, .dead[1] = true};
@@ -637,6 +672,8 @@ static const struct unit_test tests[] = {
     {"explanations", test_explanations},
     {"broken before the drain", test_broken_before_the_drain},
     {"elections", test_elections},
+    {"outages", test_outages},
+    {"the services of nodes", test_services_of_nodes},
     {"giving back", test_giving_back},
 };
 
