@@ -209,6 +209,13 @@ static void write_number(struct cau_text *text, const struct cau_field *field, u
     case CAU_FIELD_WORD:
         write_word(text, cau_word(field->words, (uint32_t)number));
         break;
+    case CAU_FIELD_COUNT:
+        if (number == CAU_CANARY_AUTO) {
+            write_word(text, "auto");
+        } else {
+            cau_text_uint(text, number);
+        }
+        break;
     default: /* UINT, MAYBE, NODE */
         cau_text_uint(text, number);
         break;
@@ -319,6 +326,20 @@ static bool read_msec(struct cau_json *json, uint64_t *ret)
         return false;
     }
     *ret = (uint64_t)value;
+    return true;
+}
+
+static bool read_count(struct cau_json *json, uint64_t *ret)
+{
+    const char *word;
+    size_t size;
+    if (!cau_json_sees(json, '"')) {
+        return cau_json_uint(json, CAU_CANARY_AUTO - 1, ret);
+    }
+    if (!cau_json_raw(json, &word, &size) || size != 4 || memcmp(word, "auto", 4) != 0) {
+        return cau_json_fail(json, "must be a whole number or \"auto\"");
+    }
+    *ret = CAU_CANARY_AUTO;
     return true;
 }
 
@@ -458,6 +479,9 @@ static bool read_value(const struct reader *reader, const struct cau_field *fiel
         break;
     case CAU_FIELD_MSEC:
         good = read_msec(json, &number);
+        break;
+    case CAU_FIELD_COUNT:
+        good = read_count(json, &number);
         break;
     case CAU_FIELD_WORD:
         good = read_word(json, field->words, &number);

@@ -19,6 +19,7 @@ enum cau_field_type {
     CAU_FIELD_INT,   /* 4 or 8 bytes */
     CAU_FIELD_HEX,   /* uint64_t as "0x1f" */
     CAU_FIELD_MSEC,  /* cau_msec; CAU_NEVER is "never" */
+    CAU_FIELD_COUNT, /* uint32_t of the policy; CAU_CANARY_AUTO is "auto" */
     CAU_FIELD_WORD,  /* an enumeration in 1 or 4 bytes, by its words */
     CAU_FIELD_MAYBE, /* uint32_t; left out = UINT32_MAX, zero is written */
     CAU_FIELD_NODE,  /* the same, an index that must be below the number of nodes */

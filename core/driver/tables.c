@@ -10,7 +10,7 @@ static const struct cau_field list_policy[] = {
 #define JOURNAL(place)                [place]
 #define FIELD_SWITCH(member)          PLAIN(struct cau_policy, member, BOOL)
 #define FIELD_CHOICE(member)          WORD(struct cau_policy, member, member)
-#define FIELD_COUNT(member)           PLAIN(struct cau_policy, member, UINT)
+#define FIELD_COUNT(member)           PLAIN(struct cau_policy, member, COUNT)
 #define FIELD_DURATION(member)        PLAIN(struct cau_policy, member, MSEC)
 #define MEMBER(type, member, journal) journal = FIELD_##type(member),
 #include "core/options.def"

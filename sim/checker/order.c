@@ -39,7 +39,8 @@ void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uin
     bool replica = false;
     c->run.roles_may_move |=
         actual.standby != CAU_STANDBY_NO || !actual.running || actual.impaired != 0;
-    if (options->policy.canary == CAU_CANARY_AUTO) {
+    c->turns[node].had_primary = actual.roles_promoted > 0;
+    if (options->policy.canary == CAU_CANARY_AUTO && !actual.maintenance) {
         c->turns[node].services = list_services(c, world, actual.first_role);
     }
     if (actual.standby != CAU_STANDBY_NO && actual.roles > 0) {
@@ -122,7 +123,7 @@ static bool may_order_differ(const struct sim_checker *c, uint32_t node)
 static bool is_placement_known(const struct sim_checker *c)
 {
     return !c->run.roles_may_move && !c->run.roles_are_moving && !c->run.primary_moved &&
-           c->run.lockings == 1;
+           !c->run.services_moved && c->run.lockings == 1;
 }
 
 /* Checks that no node that could have overtaken this one has more untried services. */
@@ -153,8 +154,8 @@ static void check_auto_canary(struct sim_checker *c, uint32_t node)
         run->first_canary = node;
         run->primary_moved = c->last_switchover > run->began_at;
     } else {
-        run->canaries_closed |= turn->rank == 0 || (turn->rank & RANK_PROMOTED) ||
-                                turn->site_rank != c->turns[run->first_canary].site_rank;
+        run->canaries_closed |=
+            turn->had_primary || turn->site_rank != c->turns[run->first_canary].site_rank;
     }
     if (violates(c, RULE_S72, run->auto_canaries > limit)) {
         checker_violation(c, c->now, "S72: the canaries are no minority of the nodes");

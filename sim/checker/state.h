@@ -135,6 +135,7 @@ struct turn_state {
     bool prepared;                 /* scanned without an error before its turn */
     bool return_unsaved;           /* a predecessor undid its drain, but did not save that */
     bool had_turn;
+    bool had_primary;         /* before the run */
     uint32_t roles;           /* before the run */
     bool had_all_clones;      /* they ran there at its latest drain */
     bool returned_as_primary; /* so no replica there could be queried in its recovery */
@@ -199,6 +200,7 @@ struct run_state {
     bool roles_are_moving; /* then: the run may have counted them before they arrived */
     bool primary_moved;    /* before the canaries were chosen */
 
+    bool services_moved;  /* with `canary` auto: between the first scan and the first turn */
     bool canaries_closed; /* a primary or a later site has had a turn, so no further node is one */
     bool canaries_passed;
     bool needs_rest; /* a node waits for the next window, or for another coordinator */

@@ -16,6 +16,7 @@ untried() { result '[.Notes[] | select(.Id == "NotOnCanary") | .Message | sub(".
 
 simulate "$tmp/metro.json" --canary auto --canary-soak 0 --fault update_breaks:service=db
 want "an update that breaks db reaches $(updated)" [ "$(updated)" = "east2 west2" ]
+want "the journal has the word" grep -q '"canary":"auto"' "$tmp/run/journal.ndjson"
 ends 0 replay "$tmp/run"
 simulate "$tmp/metro.json" --canary auto --canary-soak 0 --fault update_breaks:service=web
 want "an update that breaks web reaches $(updated)" [ "$(updated)" = west2 ]
@@ -36,6 +37,11 @@ jq -n '{caucus: 1, cluster: {name: "c"}, nodes: 7, updates: [{id: "k", restart: 
     >"$tmp/many.json"
 simulate "$tmp/many.json"
 want "the 65th service is not tried, but the report names '$(untried)'" [ "$(untried)" = b ]
+
+ends 0 policy set "$tmp/profile.json" canary=auto
+want "a profile keeps the word" grep -q '"canary": *"auto"' "$tmp/profile.json"
+simulate "$tmp/metro.json" --profile "$tmp/profile.json" --fault update_breaks:service=db
+want "with that profile the update reaches $(updated)" [ "$(updated)" = "east2 west2" ]
 
 ends 65 simulate "$tmp/metro.json" --canary some
 ends 65 simulate "$tmp/metro.json" --canary 4294967295

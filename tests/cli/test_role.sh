@@ -46,6 +46,9 @@ role set --schedule "$year-03-01 04:00 UTC" --schedule "$year-02-01 04:00 UTC" -
 shows '[.Schedule, .NextRun]' "[[\"$year-03-01 04:00 UTC\",\"$year-02-01 04:00 UTC\"],\"$year-02-01T04:00:00.000Z\"]"
 shows '.Options | [.max_retries_per_node, .stop_after, length]' '[1,"2h",2]'
 
+role set --canary auto --format json
+shows '.Options.canary' '"auto"'
+
 echo "a profile replaces all options"
 echo '{"max_failed_nodes": 1}' >"$tmp/profile.json"
 role set --profile "$tmp/profile.json" --format json

@@ -269,6 +269,7 @@ static void fill_field(const struct cau_field *field, char *ret)
     case CAU_FIELD_INT:
     case CAU_FIELD_HEX:
     case CAU_FIELD_MSEC:
+    case CAU_FIELD_COUNT:
     case CAU_FIELD_MAYBE:
         put_number(at, field->width, some_number());
         break;
@@ -345,6 +346,7 @@ static bool equal_field(const struct cau_field *field, const char *a, const char
     case CAU_FIELD_INT:
     case CAU_FIELD_HEX:
     case CAU_FIELD_MSEC:
+    case CAU_FIELD_COUNT:
     case CAU_FIELD_WORD:
     case CAU_FIELD_MAYBE:
     case CAU_FIELD_NODE:
