@@ -236,9 +236,7 @@ static void choose_auto(struct cau_core *core, uint32_t begun)
 {
     struct selection selection = {0};
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        struct cau_node *node = cau_node_at(core, i);
-        node->stored.tries_service = false;
-        cau_recount(core, node);
+        const struct cau_node *node = cau_node_at(core, i);
         selection.tried |= node->stored.begun ? node->facts.services : 0;
     }
     /* An update that crashes all canaries must leave a majority of the nodes. */

@@ -174,8 +174,11 @@ bool cau_closing_advance(struct cau_core *core, struct cau_actions *ret)
     }
     if (core->closing == CAU_CLOSING_JUDGED && cau_level_settled(core, ret) &&
         !wait_for_failover(core)) {
-        if (!cau_lock_held(core) || core->observer_count == 0) {
-            record_defect(core); /* the cluster may have gone out of sight at the level's barrier */
+        /* The cluster may have gone out of sight at the level's barrier, or lost its quorum during
+         * a failover. */
+        if (!cau_lock_held(core) || core->observer_count == 0 ||
+            core->failover_since != CAU_NEVER) {
+            record_defect(core);
         }
         begin_step(core, CAU_CLOSING_JUDGING_AGAIN);
     }
