@@ -82,8 +82,9 @@ jq '.nodes = 5 | del(.roles) | .policy.max_parallel_nodes = 2' three.json >five.
 tune 0 tune five.json --require quorum --hold min_spare_votes
 line 1 '^Use --max-parallel-nodes 1: '
 line 2 '^quorum: PASS'
-line 3 '^With the current policy:'
-line 4 '^quorum: FAIL'
+line 3 '^Not covered by the fault search: '
+line 4 '^With the current policy:'
+line 5 '^quorum: FAIL'
 
 echo "ranges and lists in every command"
 for command in forecast verify\ --fault-kinds=no_return; do
