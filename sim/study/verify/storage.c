@@ -34,9 +34,10 @@ static struct verify_moments run_without_repair(const struct verify_base *base, 
  * so that the many moments before one drain together try many different delays of it. */
 static void spread_durations(sim_nsec *durations, uint32_t count, sim_nsec limit, sim_nsec start)
 {
-    double offset = fmod((double)(start / MSEC) * 0.6180339887, 1);
+    sim_nsec start_ms = start / MSEC, limit_ms = limit / MSEC;
+    double offset = fmod((double)start_ms * 0.6180339887, 1);
     for (uint32_t i = 0; i < count; i++) {
-        sim_nsec ms = (sim_nsec)((double)(limit / MSEC) * (i + offset) / count);
+        sim_nsec ms = (sim_nsec)((double)limit_ms * (i + offset) / count);
         durations[i] = (ms > 0 ? ms : 1) * MSEC;
     }
 }
