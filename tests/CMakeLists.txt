@@ -225,6 +225,7 @@ foreach(script IN ITEMS twelve conformance kill stale races hour gaps left comma
 endforeach()
 caucus_test_long(tune.bad_updates verify tune/bad_updates.sh)
 caucus_test_long(tune.reference verify tune/reference.sh)
+caucus_test_long(verify.advice_all verify verify/advice/judge.py)
 caucus_test_long(verify.audit verify audit)
 caucus_test_long(verify.shortcuts verify swarm.shortcuts 1 200 0)
 caucus_test_long(verify.scenarios verify verify/scenarios.sh)
