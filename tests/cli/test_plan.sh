@@ -88,7 +88,10 @@ want "a longer window would not help: $(cat out)" [ "$(grep -c '441d\|long enoug
 echo "not ready"
 jq '.updates[0].breaks = ["ip"] | .roles[0] = {name: "ip", node: "node1", with_promoted: true}' db.json >broken.json
 ends 1 plan broken.json --runs 10
-has out '(still down at the end)'
+has out 'Not ready: the run would not finish' 'ip for 37s'
+jq '.roles[0].movable = false | .policy.may_stop = ["web"] | .updates[0].breaks = ["web"]' pair.json >lost.json
+ends 1 plan lost.json --runs 10
+has out 'web (still down at the end)'
 ends 1 plan pair.json --require 'down:web<=1s'
 has out 'Not ready' 'down:web<=1s: FAIL'
 jq '.roles[0].movable = false' pair.json >stuck.json
