@@ -1,0 +1,88 @@
+#!/bin/sh
+# Harm counts whenever it strikes, and what was broken before a run is reported apart.
+. tests/golden/rig.sh
+cd "$tmp"
+
+scenario() { # NAME FILTER: three nodes, whose run takes 16 minutes
+    echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "roles": [{"name": "web", "node": "node1"}],
+           "updates": [{"id": "kernel", "install": "3m", "restart": true}]}' | jq "$2" >"$1.json"
+}
+holds() { # FILTER
+    want "$1 must hold in $(jq -c 'del(.Text, .Courses)' out)" [ "$(jq "$1" out)" = true ]
+}
+
+echo "one update in ten kills every node, beginning after the run has ended"
+scenario late '.bad_updates = {crashes: "10%", crash_delay: "20m"}'
+for requirement in 'P(quorum_lost)<1%' 'P(down>5m)<1%' 'P(node_failed)<1%'; do
+    ends 1 forecast late.json --runs 200 --require "$requirement" --format json
+    is '.Requirements[0] | [.Verdict, .Probability]' '["FAIL",0.1]'
+done
+ends 1 plan ./late.json --runs 200 --require 'P(quorum_lost)<1%' --format json
+is '.Forecast.Requirements[0].Verdict' '"FAIL"'
+ends 1 policy validate --on late.json --require 'P(quorum_lost)<1%' --format json
+is '.Events.quorum_lost.Probability' 0.1
+ends 1 policy rare --on late.json --require 'P(quorum_lost)<1%' --format json
+is '.Verdict' '"FAIL"'
+
+echo "the example of a FAIL is a run that shows it"
+ends 1 forecast late.json --runs 200 --require 'P(quorum_lost)<1%' --format json
+ends 0 simulate late.json --engine heap --run "$(jq '.Requirements[0].FirstRun' out)" --out example --no-charts
+tr -s ' \n' ' ' <out >joined
+want "the summary says what happens later: $(cat out)" \
+    grep -q ' Later .*crashes node.*, node. and node.; quorum is lost; web goes down and stays down' joined
+cp example/manifest.json out
+is '.result | [.outcome, .quorum_losses, .services_lost, .nodes_lost, .nodes_unpatched, .nodes_failed]' '["Succeeded",1,1,3,3,3]'
+want "the world's log ends with the run" [ "$(grep -c '"crash"' example/world.ndjson)" = 0 ]
+
+echo "a rare update that is certain to cost quorum is not missed by splitting"
+scenario rare '.bad_updates = {crashes: 0.00002, crash_delay: "20m"}'
+ends 1 policy rare --on rare.json --require 'P(quorum_lost)<1e-5' --roots 2000 --format json
+is '.Verdict' '"FAIL"'
+
+echo "haste hides nothing"
+ends 0 forecast late.json --runs 200 --vary soak=0m,10m --format json
+holds '.Rows[0].QuorumLost >= .Rows[1].QuorumLost and .Rows[0].NodesLost >= .Rows[1].NodesLost'
+scenario five '.nodes = 5 | .bad_updates = {crashes: "10%", crash_delay: "30m"}'
+ends 0 forecast five.json --runs 200 --canary 1 --vary canary_soak=0,45m --format json
+is '[.Recommended.Options.canary_soak, .Rows[].NodesHarmedPerBadUpdate]' '["45m",5,1]'
+is '[.Rows[].ServiceLeftDown]' '[0.1,0]'
+
+echo "an outage that does not end has no length, however soon the run gives up"
+scenario stuck '.roles[0].movable = false | .policy.may_stop = ["web"] | .updates[0].breaks = ["web"]'
+ends 0 forecast stuck.json --runs 10 --vary soak=0m,10m --format json
+is '[.Rows[] | .ServiceLeftDown, .DowntimeSeconds]' '[1,null,1,null]'
+
+echo "no fault strikes after the run, unless the run has triggered it"
+scenario later '.faults = [{kind: "crash", nodes: ["node1", "node2"], at: "30m"},
+    {kind: "crash", nodes: ["node1", "node2"], every: {uniform: {min: "20m", max: "40m"}}}]'
+ends 0 forecast later.json --runs 20 --require 'P(quorum_lost)<50%' --format json
+is '.Events.quorum_lost.Runs' 0
+scenario triggered '.faults = [{kind: "crash", nodes: ["node1", "node2"], when: {node: "node1", state: "Restarting", after: "2h"}}]'
+ends 0 forecast triggered.json --runs 20 --format json
+is '.Events.quorum_lost.Runs' 20
+
+echo "a failover that is under way at the end is played out"
+scenario dead '.coordinators = [{name: "c1"}] |
+    .faults = [{kind: "crash", nodes: ["node1"], at: "10s"}, {kind: "coordinator_death", coordinator: "c1", at: "12s"}]'
+ends 0 forecast dead.json --runs 10 --vary soak=0m,1m --format json
+holds '.Rows[0] | .ServiceLeftDown == 0 and .DowntimeSeconds > 10'
+
+echo "verify counts nodes whose success is revised"
+scenario revised '.nodes = 5 | .bad_updates = {crashes: 1, crash_delay: "20m"}'
+ends 0 verify revised.json --faults 1 --fault-kinds update_crashes --vary max_failed_nodes=0,1 --format json
+is '[.Rows[].NodesUnpatched]' '[5,5]'
+
+echo "two of three nodes are off for a tenth of a recorded year"
+printf '%s\n' node,start,end node2,100d,136d node3,100d,136d >outages.csv
+scenario trace '.failure_trace = {csv: "outages.csv", length: "360d"}'
+ends 0 forecast trace.json --runs 400 --require 'P(quorum_lost)<2%' --require 'P(down>5m)<2%' --format json
+holds '.Events.quorum_lost.Runs == 0 and (.Before.NoQuorum - 0.1 | fabs) < 0.05 and .Before.NodeDown == .Before.NoQuorum'
+holds '.Requirements[0].Detail | test("begin without quorum")'
+holds '.Text | test("Before +[0-9]+ % of the runs begin with a node already down") and test("0 % if all nodes are up")'
+
+echo "a loss to which the run contributes is its own"
+scenario second '.faults = [{kind: "crash", nodes: ["node3"], at: "0s"}, {kind: "crash", nodes: ["node2"], at: "1m"}]'
+ends 0 forecast second.json --runs 10 --format json
+is '[.Before.NodeDown, .Before.NoQuorum, .Events.quorum_lost.Runs]' '[1,0,10]'
+
+finish "the aftermath: $checks checks"
