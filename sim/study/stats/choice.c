@@ -6,7 +6,10 @@
 #include <math.h>
 #include <string.h>
 
-#define CONFIDENCE 0.99 /* two-sided, of one comparison: a table has dozens */
+#define CONFIDENCE        0.99 /* two-sided, of one comparison: a table has dozens */
+/* Lost quorum and lost services are rare, so a few runs are all the evidence there is. To overlook
+ * them costs more than to choose a slower policy in vain. */
+#define OUTAGE_CONFIDENCE 0.9
 
 /* ---- criteria ---- */
 
@@ -184,7 +187,9 @@ bool choice_is_worse(const struct choice *choice, const struct choice_row *a,
     if (criterion == CHOICE_VIOLATIONS) {
         return a->means[criterion] > 0 && b->means[criterion] == 0;
     }
-    struct stats_interval more = choice_difference(a, b, criterion, CONFIDENCE);
+    bool outage = criterion == MEASURE_QUORUM_LOST || criterion == MEASURE_SERVICE_LOST;
+    struct stats_interval more =
+        choice_difference(a, b, criterion, outage ? OUTAGE_CONFIDENCE : CONFIDENCE);
     return more.low > 0 && measure_matters(measure_for(criterion), more.value, b->means[criterion]);
 }
 
