@@ -39,6 +39,23 @@ scenario rare '.bad_updates = {crashes: 0.00002, crash_delay: "20m"}'
 ends 1 policy rare --on rare.json --require 'P(quorum_lost)<1e-5' --roots 2000 --format json
 is '.Verdict' '"FAIL"'
 
+echo "nor if ordinary faults cost quorum more often: together, 1.3e-4"
+scenario both '.nodes = [{count: 5, name: "n%", boot: "90s"}] | del(.roles) | .bad_updates = {crashes: 6e-5, crash_delay: "40m"} |
+    .faults = [{kind: "crash", every: {exponential: {mean: "70h"}}}]'
+"$CAUCUS" policy rare --on both.json --require 'P(quorum_lost)<1.15e-4' --roots 16000 --seed 2 --format json >out || true
+holds '.Verdict != "PASS"'
+
+echo "a rounded figure stays within its bounds"
+scenario close '.bad_updates = {crashes: 0.0016, crash_delay: "30m"}'
+ends 0 forecast close.json --runs 20000 --require 'P(quorum_lost)<0.19%' --format json
+is '.Requirements[0].Probability' 0.0016
+
+echo "a campaign whose runs have no bad update says so"
+jq -n '{campaign: 1, scenario: "rare.json", runs: 20, factors: [{name: "soak", path: "policy.soak", values: ["0s", "1h"]}]}' >plan.json
+ends 0 campaign plan.json --out few
+ends 0 campaign report few
+want "the report must warn: $(cat out)" grep -q 'A bad update occurs in only 0 of' out
+
 echo "haste hides nothing"
 ends 0 forecast late.json --runs 200 --vary soak=0m,10m --format json
 holds '.Rows[0].QuorumLost >= .Rows[1].QuorumLost and .Rows[0].NodesLost >= .Rows[1].NodesLost'

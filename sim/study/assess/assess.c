@@ -66,7 +66,8 @@ int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why)
 }
 
 /* Splitting draws bad updates at their own rates, so it can miss a rare one that causes the event.
- * If the strata of bad updates show more than it has found, their share is added to its bound. */
+ * How much of the strata's share it has found is not known: the result is at least the larger of
+ * the two, and at most their sum. */
 void sim_assess_add_split(struct sim_estimate *estimate, uint32_t index,
                           const struct sim_rare *rare)
 {
@@ -77,9 +78,9 @@ void sim_assess_add_split(struct sim_estimate *estimate, uint32_t index,
         bad.weights[i] = counts ? bad.weights[i] : 0;
     }
     struct stats_interval seen = stats_stratified_share(count->by_stratum, &bad, SIM_CONFIDENCE);
-    if (seen.low > split.probability) {
-        split.probability = seen.value;
-        split.low = seen.low;
+    if (seen.value > 0) {
+        split.probability = fmax(split.probability, seen.value);
+        split.low = fmax(split.low, seen.low);
         split.high = fmin(1, split.high + seen.high);
     }
     *count = split;
@@ -114,9 +115,12 @@ double sim_round_bound(double bound, double (*outwards)(double))
     return outwards(bound / unit) * unit;
 }
 
+/* It gets a second digit if rounding would move it out of its bounds. */
 static double known_probability(const struct sim_count *count)
 {
-    return measure_round(MEASURE_QUORUM_LOST, count->probability, sim_count_error(count));
+    double known = measure_round(MEASURE_QUORUM_LOST, count->probability, sim_count_error(count));
+    return known < count->low || known > count->high ? sim_round_bound(count->probability, round)
+                                                     : known;
 }
 
 static void describe_count(struct cau_text *text, const struct sim_requirement *requirement,
