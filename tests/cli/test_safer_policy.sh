@@ -80,6 +80,9 @@ flags=$(jq -r .SaferFlags out)
 # shellcheck disable=SC2086 # several flags
 ends 0 forecast metro.json --assume typical $flags --runs 500 --seed 9 --vary max_retries_per_node=3,2 --format json
 holds '.Current.NodesHarmedPerBadUpdate <= 2'
+"$CAUCUS" tune metro.json --assume typical --candidates 1 --hold max_parallel_nodes --runs 64 --held-out 1000 \
+    --require 'P(failed)<=own' --format json >out || true
+holds '.Safer.Finishes == null or .Safer.Finishes >= .Current.Finishes'
 tune five.json --hold canary --hold max_failed_nodes
 is '[.Safer, .SaferFlags]' '[null,null]'
 

@@ -99,7 +99,8 @@ static uint32_t pick(const struct tune *tune, const struct shortlist *shortlist)
     return best;
 }
 
-/* The other limits are about runs that stop or leave nodes unpatched, which is the price. */
+/* The other default limits are about runs that stop or leave nodes unpatched, which is the price.
+ */
 static bool is_about_outages(const struct tune_limit *limit)
 {
     return limit->measure == MEASURES
@@ -121,7 +122,8 @@ static bool passes_test(struct tune *tune, uint32_t index)
     bool passes = tune_excess(&aborted, sample, present, 1).value <= ABORTS_MAX;
     for (uint32_t i = 0; passes && i < tune->limits.count; i++) {
         const struct tune_limit *limit = &tune->limits.list[i];
-        passes = !is_about_outages(limit) || tune_verdict(limit, sample, present) != SIM_FAIL;
+        bool binding = i < tune->limits.given_count || is_about_outages(limit);
+        passes = !binding || tune_verdict(limit, sample, present) != SIM_FAIL;
     }
     cau_replace(&tune->trials[index].rejected, NULL); /* if the search for speed has tried it */
     return passes && tune_check_faults(tune, index, TUNE_THOROUGH) &&
