@@ -207,11 +207,13 @@ static void append_few_bad_updates(struct cau_text *text, const struct report *r
     for (size_t i = 0; i < row->runs; i++) {
         bad += isnan(row->values[MEASURE_HARMED][i]) ? 0 : 1;
     }
-    if (bad > 0 && bad < MIN(row->runs, BAD_UPDATES_MIN)) {
+    bool expected = bad > 0 || (report->has_bad_updates && !report->without_aftermath);
+    if (expected && bad < MIN(row->runs, BAD_UPDATES_MIN)) {
         cau_text_printf(text,
-                        "Only %zu runs of the first cell have a bad update, so its harm is a rough "
-                        "figure; `caucus forecast --vary` simulates each kind by itself.\n",
-                        bad);
+                        "A bad update occurs in only %zu of the first cell's %zu runs, so the "
+                        "choice may overlook its harm; `caucus forecast --vary` simulates each "
+                        "kind by itself.\n",
+                        bad, row->runs);
     }
 }
 

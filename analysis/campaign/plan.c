@@ -32,10 +32,13 @@ void report_check_plan(struct report *report)
     const char *assumed = json_get_string(check, "Assumed", NULL);
     CAU_TEXT(text);
     JSON_FOR_EACH (note, json_get(check, "Notes")) {
-        cau_text_printf(&text, "Note: %s.\n", cJSON_GetStringValue(note));
+        cau_text_printf(&text, "Note: %s.\n",
+                        run_memory_text(report->memory, cJSON_GetStringValue(note)));
     }
     report->is_checked = json_get_bool(check, "Valid");
-    report->notes = run_memory_text(report->memory, text.data);
+    report->has_bad_updates = json_get_bool(check, "HasBadUpdates");
+    size_t size = strlen(text.data) + 1; /* run_memory_text() would replace the line breaks */
+    report->notes = memcpy(run_memory_get(report->memory, size), text.data, size);
     report->assumed = assumed != NULL ? run_memory_text(report->memory, assumed) : NULL;
     report->current_cell = cJSON_IsNumber(current) ? current->valueint : -1;
 }

@@ -55,6 +55,7 @@ struct report {
     const char *notes;      /* lines about the plan */
     const char *assumed;    /* which of its failure rates are examples, or NULL */
     int64_t current_cell;   /* the number of a cell with the current policy; < 0: none has it */
+    bool has_bad_updates;   /* the first cell gives them a rate */
     bool is_checked;        /* `caucus campaign check` has accepted the plan */
     bool without_aftermath; /* see RESULT_FIRST_WITH_AFTERMATH */
     bool has_strength;

@@ -98,23 +98,25 @@ scenario trade '.nodes = 8 | .updates[0].failure = 0.02 | .bad_updates = {fails:
 compare trade --runs 1000 --vary max_failed_nodes=0,1,7 --out compared
 is '[.Choice, .KeepCurrent, .HoldsAtTenTimesRates]' '[1,false,true]'
 for text in 'Recommended: max_failed_nodes=1' 'max_failed_nodes=7 (current)' 'Nodes harmed' 'Days unpatched' \
-    'Lines are 95 % confidence intervals'; do
+    'the 95 % confidence interval of the difference'; do
     want "the chart must show: $text" grep -q -F "$text" compared/tradeoff.svg
 done
 want "the page must have the chart" grep -q 'Recommended: max_failed_nodes=1' compared/index.html
-jq '.updates[0].failure = 0.002 | .bad_updates.fails = "0.2%"' trade.json >rare.json
+jq '.bad_updates.fails = "0.02%"' trade.json >rare.json
 compare rare --runs 1000 --vary max_failed_nodes=1,7
-is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
-is '.Text | test("At ten times the assumed rates, max_failed_nodes=1 is better")' true
+is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,false,true]'
+is '.Text | test("At a tenth of the assumed rates, max_failed_nodes=1 is better")' true
 is '.Text | test("Gain")' false
 
-echo "a campaign gives the same answers, with the same gain and strength"
+echo "a campaign states gain and strength too"
 campaign() { # NAME VALUES [FILTER]
     jq -n "{campaign: 1, scenario: \"$1.json\", runs: 1000,
         factors: [{name: \"max_failed_nodes\", path: \"policy.max_failed_nodes\", values: [$2]}]} | ${3-.}" >plan.json
     ends 0 campaign plan.json --out "$1.campaign"
     ends 0 campaign report "$1.campaign" --format json
 }
+# Its runs are a plain sample, in which only the higher rate has enough bad updates.
+jq '.updates[0].failure = 0.002 | .bad_updates.fails = "0.2%"' trade.json >rare.json
 campaign rare 1,7
 is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
 is '[(.Answer | test("Keep max_failed_nodes=7")), (.Findings | test("At ten times the assumed rates, max_failed_nodes=1 is"))]' '[true,true]'
@@ -135,7 +137,8 @@ echo "verify says what its choice rests on"
 ends 0 verify calm.json --fault-kinds stop --vary max_failed_nodes=0,2 --format json
 is '[(.Text | test("The table uses no failure rates")), .HoldsAtTenTimesRates]' '[true,null]'
 ends 0 verify rare.json --fault-kinds stop --vary max_failed_nodes=1,7 --format json
-is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
+# In its table, the lower limit harms fewer nodes and costs nothing.
+is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[false,true,true]'
 
 echo "a campaign varies the same thing"
 scenario lost '.faults = [{kind: "no_return", probability: "30%"}]'

@@ -74,6 +74,8 @@ campaign verify resumed
 campaign verify resumed/earlier
 
 cp -r old repeated
+ends 65 campaign plan.json --out repeated --shard 1/2
+want "a wrong part moves nothing" [ ! -e repeated/earlier ]
 campaign plan.json --out repeated --jobs 1
 want "a complete campaign is repeated too" cmp new/results.csv repeated/results.csv
 want "and its results are kept as they were" cmp old/results.csv repeated/earlier/results.csv

@@ -140,21 +140,33 @@ static int check_same_meaning(struct open_campaign *c, const char *dir, bool add
                     dir);
 }
 
-/* A campaign with such runs starts over instead, and keeps them in a directory of their own. */
-static int set_earlier_runs_aside(const char *dir, const struct campaign *campaign)
+static char *shard_name(const struct request *request)
 {
-    char *why = NULL;
-    struct store *store = folder_store(dir, &why);
-    int rc = store != NULL ? store_has_runs(store, false, &why) : -EIO;
+    return xasprintf("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
+}
+
+/* A campaign with such runs starts over instead, and keeps them in a directory of their own. */
+static int set_earlier_runs_aside(const struct request *request, const struct campaign *campaign)
+{
+    const char *dir = request->out;
+    CAU_OWNED char *unreadable = NULL;
+    struct store *store = folder_store(dir, &unreadable);
+    bool has_earlier = store != NULL && store_has_runs(store, false, &unreadable) > 0;
+    CAU_OWNED char *stored = has_earlier ? store_word(store, "shard") : NULL;
+    CAU_OWNED char *requested = shard_name(request);
     store_close(store);
-    if (rc > 0 && (rc = folder_set_aside(dir, campaign, &why)) == 0) {
-        cau_say(
-            "campaign",
+    if (stored == NULL || (*stored != '\0' && !streq(stored, requested))) {
+        return 0; /* open_out() refuses a damaged store, and another part */
+    }
+    char *why = NULL;
+    if (folder_set_aside(dir, campaign, &why) != 0) {
+        return campaign_fail(why);
+    }
+    cau_say("campaign",
             "note: an earlier version made the runs in %s, and did not count harm after the end "
             "of a run; they are kept in %s/" FOLDER_EARLIER ", and are simulated again",
             dir, dir);
-    }
-    return rc < 0 ? campaign_fail(why) : 0;
+    return 0;
 }
 
 /* Opens the directory of --out, to add runs to it. It holds one part, or all of them. */
@@ -166,8 +178,7 @@ static int open_out(struct open_campaign *c, const struct request *request, bool
         return code;
     }
     CAU_OWNED char *is = store_word(c->store, "shard");
-    CAU_OWNED char *word =
-        xasprintf("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
+    CAU_OWNED char *word = shard_name(request);
     if (is == NULL) {
         return cau_fail("campaign", CAU_EXIT_INPUT, "%s/" FOLDER_DB ": cannot be read",
                         request->out);
@@ -248,7 +259,7 @@ static int run(const struct request *request)
     if (code == 0 && folder_make(request->out, plan.campaign, &why) != 0) {
         code = campaign_fail(why);
     }
-    code = code == 0 ? set_earlier_runs_aside(request->out, plan.campaign) : code;
+    code = code == 0 ? set_earlier_runs_aside(request, plan.campaign) : code;
     STRV notes = {0};
     if (code == 0 && !request->parts.sharded) {
         note_platform(&notes, plan.campaign);
@@ -322,6 +333,7 @@ static void put_basis(struct json_writer *json, const struct design *design)
 {
     struct scenario *current = campaign_current(design->campaign);
     CAU_OWNED char *assumed = NULL;
+    bool has_bad_updates = false;
     uint32_t found = UINT32_MAX;
     for (uint32_t cell = 0; cell < design->cells && found == UINT32_MAX; cell++) {
         CAU_OWNED char *why = NULL;
@@ -331,11 +343,15 @@ static void put_basis(struct json_writer *json, const struct design *design)
             found = cell;
         }
         assumed = cell == 0 && scenario != NULL ? scenario_assumptions(scenario) : assumed;
+        for (uint32_t kind = 0; cell == 0 && scenario != NULL && kind < BAD_KINDS; kind++) {
+            has_bad_updates |= scenario->bad_updates.rates[kind] > 0;
+        }
         scenario_free(scenario);
     }
     scenario_free(current);
     json_put_raw(json, "CurrentCell", found != UINT32_MAX ? "%" PRIu32 : "null", found);
     json_put_string(json, "Assumed", assumed);
+    json_put_bool(json, "HasBadUpdates", has_bad_updates);
 }
 
 /* `error` is NULL if the plan is valid. */
