@@ -39,7 +39,7 @@ ratios random 1 || status=1
 
 # The true value: 20,000 bad updates in the typical mix, among the typical faults.
 jq '.bad_updates = {fails: 0.5, breaks: 0.25, kills: 0.15, crashes: 0.1}' "$tmp/fixed.json" >"$tmp/bad.json"
-truth=$("$old" forecast "$tmp/bad.json" --assume typical --vary max_failed_nodes=1 --runs 20000 --format json |
+truth=$("$old" forecast "$tmp/bad.json" --assume typical --vary max_failed_nodes=1,0 --runs 20000 --format json |
     jq '.Rows[0].NodesHarmedPerBadUpdate')
 for seed in $(seq 20); do
     "$new" forecast "$tmp/fixed.json" "${compare[@]}" --seed "$seed" --format json

@@ -89,7 +89,8 @@ want "assumptions are named" grep -q '^Assumed    typical' out
 # the sites lose each other, neither has quorum.
 jq 'del(.faults) | del(.updates[].failure) | del(.roles)' "$scenarios/six-nodes.json" >quiet.json
 small 1 quiet.json --vary max_parallel_nodes=1..2 --hold site_aware_updating_order --out quiet
-want "a single fault may not cost quorum" stays
+want "a single fault may not cost quorum" \
+    [ "$(head -n 1 out)" = "No policy was shown to be faster within the limits, but one is safer at the same speed." ]
 want "the report says what speed would cost" \
     grep -q '^Rejected   a policy that saves [0-9]* %, because quorum is lost if site leeds is cut off .* and 1 more restart' out
 want "so does the table" [ "$(cell quiet rejected max_parallel_nodes=2)" = fault ]
