@@ -218,7 +218,7 @@ static void test_answer(void)
 /* `middle` loses quorum more often than `safe`, but is not worse than the choice in that. */
 static void test_reasons_are_about_the_choice(void)
 {
-    POLICIES({"safe", 100, 10, 0}, {"middle", 200, 18, 0}, {"fast", 50, 14, 0});
+    POLICIES({"safe", 100, 10, 0}, {"middle", 200, 14, 0}, {"fast", 50, 12, 0});
     answers("Choose fast: it is faster than with safe (50m against 1h40m).\n");
 }
 
