@@ -367,12 +367,13 @@ static void play_live(const struct request *r, struct sim_measurement *run, stru
     show->on_draw = r->question.out != NULL ? write_snapshot : NULL;
     show->on_draw_ctx = &snapshots;
     sim_measure_finish(run, 0);
-    int signal = sim_show_stopped();
+    int stopped_by = sim_show_stopped();
     sim_show_done(show);
-    if (signal != 0) { /* as without --speed, but for what would be left behind */
+    if (stopped_by != 0) { /* as without --speed, but for what would be left behind */
         cau_rundir_abandon(dir);
         cau_say("simulate", "interrupted; nothing was saved");
-        raise(signal);
+        signal(stopped_by, SIG_DFL); /* SimGrid has a handler for SIGINT, which exits with 1 */
+        raise(stopped_by);
     }
 }
 
