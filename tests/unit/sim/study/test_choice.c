@@ -42,7 +42,7 @@ static void fill(struct table *table)
     for (uint32_t i = 0; i < ROWS; i++) {
         table->rows[i] = (struct choice_row){.settings = &names[i], .runs = RUNS};
         for (size_t k = 0; k < COUNT(varied); k++) {
-            double level = levels[(size_t)(draw() * (double)COUNT(levels))];
+            double level = levels[(size_t)(draw() * 1000) % COUNT(levels)];
             for (uint32_t run = 0; run < RUNS; run++) {
                 double chance = draw() < 0.9 ? luck[run] : draw();
                 table->values[i][k][run] =
