@@ -48,7 +48,7 @@ holds '.Verdict != "PASS"'
 echo "a rounded figure stays within its bounds"
 scenario close '.bad_updates = {crashes: 0.0016, crash_delay: "30m"}'
 ends 0 forecast close.json --runs 20000 --require 'P(quorum_lost)<0.19%' --format json
-is '.Requirements[0].Probability' 0.0016
+holds '.Requirements[0].Detail | test("about 0[.]16 %")'
 
 echo "a campaign whose runs have no bad update says so"
 jq -n '{campaign: 1, scenario: "rare.json", runs: 20, factors: [{name: "soak", path: "policy.soak", values: ["0s", "1h"]}]}' >plan.json
