@@ -83,6 +83,24 @@ static void append_sweep(struct cau_text *text, const struct report *report)
     }
 }
 
+/* A campaign stores plain runs, of which few may have a bad update. */
+static void append_few_bad_updates(struct cau_text *text, const struct report *report)
+{
+    const struct choice_row *row = &report->cells->row;
+    size_t bad = 0;
+    for (size_t i = 0; i < row->runs; i++) {
+        bad += isnan(row->values[MEASURE_HARMED][i]) ? 0 : 1;
+    }
+    bool expected = bad > 0 || (report->has_bad_updates && !report->without_aftermath);
+    if (expected && bad < MIN(row->runs, BAD_UPDATES_MIN)) {
+        cau_text_printf(text,
+                        " A bad update occurs in only %zu of the first cell's %zu runs, so the "
+                        "answer may overlook its harm; `caucus forecast --vary` simulates each "
+                        "kind by itself.",
+                        bad, row->runs);
+    }
+}
+
 void report_append_answer(struct cau_text *text, const struct report *report)
 {
     if (report->candidate_count > 1) {
@@ -92,6 +110,7 @@ void report_append_answer(struct cau_text *text, const struct report *report)
     } else {
         append_one_cell(text, report);
     }
+    append_few_bad_updates(text, report);
 }
 
 /* ---- findings ---- */
@@ -199,24 +218,6 @@ static void append_violations(struct cau_text *text, const struct choice_row *ca
     }
 }
 
-/* A campaign stores plain runs, of which few may have a bad update. */
-static void append_few_bad_updates(struct cau_text *text, const struct report *report)
-{
-    const struct choice_row *row = &report->cells->row;
-    size_t bad = 0;
-    for (size_t i = 0; i < row->runs; i++) {
-        bad += isnan(row->values[MEASURE_HARMED][i]) ? 0 : 1;
-    }
-    bool expected = bad > 0 || (report->has_bad_updates && !report->without_aftermath);
-    if (expected && bad < MIN(row->runs, BAD_UPDATES_MIN)) {
-        cau_text_printf(text,
-                        "A bad update occurs in only %zu of the first cell's %zu runs, so the "
-                        "choice may overlook its harm; `caucus forecast --vary` simulates each "
-                        "kind by itself.\n",
-                        bad, row->runs);
-    }
-}
-
 /* Which options bring the gain, and whether the choice depends on the rates. */
 static void append_grounds(struct cau_text *text, const struct report *report)
 {
@@ -264,7 +265,6 @@ void report_append_findings(struct cau_text *text, const struct report *report)
                            "later harm is missing and fast policies may look too safe. Repeat the "
                            "campaign's command for complete figures.\n");
     }
-    append_few_bad_updates(text, report);
     append_conditions(text, report);
     append_runs(text, report);
     append_effects(text, report);

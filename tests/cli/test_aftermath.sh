@@ -54,7 +54,7 @@ echo "a campaign whose runs have no bad update says so"
 jq -n '{campaign: 1, scenario: "rare.json", runs: 20, factors: [{name: "soak", path: "policy.soak", values: ["0s", "1h"]}]}' >plan.json
 ends 0 campaign plan.json --out few
 ends 0 campaign report few
-want "the report must warn: $(cat out)" grep -q 'A bad update occurs in only 0 of' out
+want "the answer itself must warn: $(cat out)" grep -q '^Keep .*[.] A bad update occurs in only 0 of' out
 
 echo "haste hides nothing"
 ends 0 forecast late.json --runs 200 --vary soak=0m,10m --format json
