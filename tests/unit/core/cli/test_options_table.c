@@ -88,6 +88,7 @@ static const char *const ours[] = {
     "retry_suspects",
     "keep_old_packages",
     "rollback",
+    "auto_rollback",
 };
 
 /* MaxFailedNodes -> max_failed_nodes */
