@@ -243,7 +243,7 @@ void judge_event(struct sim_checker *c, const struct sim_event *event)
 {
     note_known_crashes(c, event->at);
     failover_sample(c, event->at);
-    c->judge.happened |= UINT64_C(1) << event->kind;
+    c->judge.happened[event->kind] = true;
     switch (event->kind) {
     case SIM_CRASHED:
     case SIM_HUNG:
@@ -438,7 +438,7 @@ static void check_account(struct sim_checker *c)
 
 static bool has_happened(const struct sim_checker *c, enum sim_event_kind kind)
 {
-    return (c->judge.happened >> kind & 1) != 0;
+    return c->judge.happened[kind];
 }
 
 static bool has_request(const struct sim_checker *c, enum cau_request_kind kind)

@@ -241,7 +241,6 @@ struct judged_node {
 
 struct judge_state {
     const struct sim_world *world; /* NULL: results are not judged */
-    uint64_t happened;             /* a bit for each kind of event */
     sim_nsec locked_at;            /* SIM_NEVER: the run rests */
     sim_nsec no_failover_at;       /* the latest moment at which none was under way */
     sim_nsec last_result_at;       /* of a node; the closing look begins no earlier */
@@ -250,6 +249,7 @@ struct judge_state {
     uint32_t holder;               /* the coordinator at locked_at */
     bool idle_window;              /* the current one counts for that */
     bool has_result, ran_out_of_time, observed, freed_by_holder;
+    bool happened[SIM_EVENTS]; /* by kind of event */
 };
 
 /* One block: the arrays follow it. */
