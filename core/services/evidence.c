@@ -22,11 +22,18 @@ void cau_evidence_begin(struct cau_node_facts *facts, bool service_exists)
     facts->evidence_service = 0;
 }
 
-/* Does the node run a replica that could not take over? */
-static bool lags(const struct cau_service *service, uint8_t own)
+bool cau_note_lacks_score(const struct cau_service *service, const struct cau_service_note *note)
 {
-    return cau_instance_level(service, own) == CAU_HOST_RUNNING &&
-           ((own & CAU_INSTANCE_BEHIND) || !service->scores_one_replica);
+    uint8_t own = note->own & (uint8_t)~CAU_INSTANCE_BEHIND;
+    return cau_instance_level(service, own) == CAU_HOST_RUNNING;
+}
+
+/* Does the node run a replica that is behind, or lacks a score that it should have? */
+static bool lags(const struct cau_service *service, const struct cau_service_evidence *seen)
+{
+    bool needs_score = !service->scores_one_replica && !seen->had_no_score;
+    return cau_instance_level(service, seen->own) == CAU_HOST_RUNNING &&
+           ((seen->own & CAU_INSTANCE_BEHIND) || needs_score);
 }
 
 static enum cau_mark_evidence judge_marked_service(uint8_t mark, const struct cau_service *service,
@@ -36,7 +43,7 @@ static enum cau_mark_evidence judge_marked_service(uint8_t mark, const struct ca
     if (seen->failure != CAU_FAILURE_NONE) {
         return CAU_EVIDENCE_FAILED;
     }
-    if (lags(service, seen->own)) {
+    if (lags(service, seen)) {
         return CAU_EVIDENCE_PENDING;
     }
     bool runs = seen->own & (seen->promotion_failed ? CAU_INSTANCE_PROMOTED : CAU_INSTANCE_RUNNING);

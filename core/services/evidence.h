@@ -13,7 +13,13 @@ struct cau_service_evidence {
     uint8_t failure;       /* enum cau_failure: on record there */
     bool promotion_failed; /* that is what the mark was set for */
     bool also_failed;      /* the mark lists it beside the service that it is about */
+    bool had_no_score;     /* the mark lists it for cau_note_lacks_score() */
 };
+
+/* Was the node's instance a replica without a promotion score before its drain? Such a replica may
+ * never lead, so it needs no score to count as repaired. A backend lists these services when it
+ * first stores a mark; a later note may already show the harm of the update. */
+bool cau_note_lacks_score(const struct cau_service *service, const struct cau_service_note *note);
 
 /* Does a mark with this reason and service require that `service` runs on its node? A backend that
  * stores a mark lists in it every other service that has failed there since the node's drain. */

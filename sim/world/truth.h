@@ -219,6 +219,7 @@ struct role {
     uint32_t held_primary;  /* the role that stays promoted while this replica recovers, */
     bool has_hold;          /* if this is set */
     bool outranks;          /* it has started with a higher score than the primary */
+    bool had_no_score;      /* by the mark of its node: see cau_note_lacks_score() */
     bool go_home;
     bool restart; /* is due, since a role starts that it depends on */
 };

@@ -24,6 +24,7 @@ static void add_service(const struct guard *guard, const struct mark *mark, uint
         .own = own != NULL ? guard_describe_instance(guard, service, own) : 0,
         .failure = (uint8_t)guard_failure(service, mark->node),
         .promotion_failed = needs_promotion(mark, service->name),
+        .had_no_score = strv_contains(&mark->unscored, service->name),
         .also_failed = strv_contains(&mark->also_failed, service->name)};
     cau_evidence_add_service(facts, &guard->rows[index], &seen);
 }
@@ -104,6 +105,19 @@ static bool needs_baseline(const struct mark *mark)
         cau_evidence_add_capability(&facts, (enum cau_capability)capability, CAU_FACT_BAD);
     }
     return facts.evidence != CAU_EVIDENCE_GOOD;
+}
+
+void mark_record_unscored(struct mark *mark, const struct guard *guard)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
+    const struct guard_noted *noted =
+        node != NULL ? guard->notes[node - snapshot->nodes].services : NULL;
+    for (uint32_t i = 0; noted != NULL && i < snapshot->services.count; i++) {
+        if (cau_note_lacks_score(&guard->rows[i], &noted[i].note)) {
+            strv_add_once(&mark->unscored, snapshot->services.list[i].name);
+        }
+    }
 }
 
 void mark_record_cause(struct mark *mark, const struct guard *guard, uint32_t service_id)

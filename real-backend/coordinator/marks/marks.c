@@ -38,6 +38,7 @@ void marks_remove(struct marks *marks, struct mark *mark)
     strv_clear(&mark->moves);
     strv_clear(&mark->also_failed);
     strv_clear(&mark->also_unpromoted);
+    strv_clear(&mark->unscored);
     marks->count--;
     memmove(mark, mark + 1, (size_t)(marks->list + marks->count - mark) * sizeof *mark);
 }

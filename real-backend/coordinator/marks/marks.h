@@ -7,7 +7,8 @@
  *      "approved": "DIGEST", "plan": "DIGEST",
  *      "updates": [{"plugin", "id", "name", "version"}],
  *      "marks": [{"node", "reason", "service", "run", "since", "checks", "promotion", "unknown",
- *                 "baseline", "states", "also_failed": "NAME...", "also_unpromoted": "NAME..."}]}
+ *                 "baseline", "states", "also_failed": "NAME...", "also_unpromoted": "NAME...",
+ *                 "unscored": "NAME..."}]}
  *
  * Nodes share the list of updates. `states` has an enum wire_suspect for each, in upper case if the
  * package was new on that node. No string in the structs is NULL, unless its comment allows it. */
@@ -33,6 +34,7 @@ struct mark {
     char states[MARKS_UPDATES_MAX + 1]; /* see mark_state() */
     struct strv also_failed;            /* other services that have failed on the node */
     struct strv also_unpromoted;        /* those of them that started, but were not promoted */
+    struct strv unscored;               /* services for which cau_note_lacks_score() held */
     cau_msec since;
     uint8_t why, checks; /* as in cau_mark_change */
     bool promotion;      /* the service started, but was not promoted */
@@ -116,6 +118,9 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
 
 /* Sets mark->moves. */
 void mark_find_moves(struct mark *mark, const struct snapshot *snapshot);
+
+/* Sets mark->unscored from the node's note. Only for a new mark. */
+void mark_record_unscored(struct mark *mark, const struct guard *guard);
 
 /* Stores in a mark what later evidence must be compared with. */
 void mark_record_cause(struct mark *mark, const struct guard *guard, uint32_t service_id);

@@ -35,7 +35,8 @@ static void apply_change(struct real_backend *backend, const struct cau_mark_cha
         }
         return;
     }
-    if (mark == NULL) {
+    bool is_new = mark == NULL;
+    if (is_new) {
         mark = marks_add(marks, options->names->nodes[change->node], backend_now(backend));
     }
     mark->why = change->why;
@@ -47,6 +48,9 @@ static void apply_change(struct real_backend *backend, const struct cau_mark_cha
     if (snapshot != NULL) {
         CAU_AT_END(guard_clear) struct guard guard = {0};
         guard_init(&guard, real_view_rules(backend->view), snapshot);
+        if (is_new) {
+            mark_record_unscored(mark, &guard);
+        }
         mark_record_cause(mark, &guard, change->service);
     }
     if (options->add_suspects != NULL) {

@@ -28,6 +28,7 @@ static bool parse_mark(struct marks *marks, const cJSON *json)
     cau_replace(&mark->baseline, copy_string(json, "baseline"));
     strv_split(&mark->also_failed, json_get_string(json, "also_failed", ""), " ");
     strv_split(&mark->also_unpromoted, json_get_string(json, "also_unpromoted", ""), " ");
+    strv_split(&mark->unscored, json_get_string(json, "unscored", ""), " ");
     memcpy(mark->states, states, marks->update_count);
     mark->why = (uint8_t)why;
     mark->checks = (uint8_t)json_get_int(json, "checks", 0);
@@ -126,6 +127,7 @@ static void put_mark(struct json_writer *json, const struct mark *mark, const bo
     json_put_string(json, "states", states.data);
     put_names(json, "also_failed", &mark->also_failed);
     put_names(json, "also_unpromoted", &mark->also_unpromoted);
+    put_names(json, "unscored", &mark->unscored);
     json_end(json);
 }
 

@@ -74,6 +74,39 @@ static void list_other_failures(struct sim_world *w, uint32_t coordinator, uint3
     }
 }
 
+/* Lists the node's replicas that had no score before its drain. A `coordinator` of NONE clears the
+ * list. */
+static void list_unscored(struct sim_world *w, uint32_t coordinator, uint32_t node)
+{
+    for (uint32_t i = 0; w->has_replicas && i < w->scenario->role_count; i++) {
+        const struct scenario_role *role = &w->scenario->roles[i];
+        struct cau_service row;
+
+        if (!role->promotable || role->node != node) {
+            continue;
+        }
+        const struct cau_service_note *note =
+            coordinator != NONE ? sim_baseline_note(w, coordinator, role->service, node) : NULL;
+
+        if (note != NULL) {
+            sim_baseline_describe(w, coordinator, role->service, &row);
+        }
+        roles(w)[i].had_no_score = note != NULL && cau_note_lacks_score(&row, note);
+    }
+}
+
+static bool had_no_score(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        if (w->scenario->roles[s->roles[i]].node == node && roles(w)[s->roles[i]].had_no_score) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node, struct mark mark)
 {
     struct node *n = &nodes(w)[node];
@@ -98,6 +131,9 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
     }
     w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
     n->mark = mark;
+    if (marked != was_marked) {
+        list_unscored(w, marked ? coordinator : NONE, node);
+    }
     list_other_failures(w, coordinator, node, mark);
 }
 
@@ -193,6 +229,7 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
             ret, &row,
             &(struct cau_service_evidence){.own = sim_baseline_instance(w, i, ret->node),
                                            .failure = failed ? CAU_FAILURE_START : CAU_FAILURE_NONE,
+                                           .had_no_score = had_no_score(w, i, ret->node),
                                            .also_failed = (flags & LISTED_IN_MARK) != 0});
     }
     sim_capability_evidence(w, ret);
