@@ -158,6 +158,7 @@ enum cau_condition {
     CAU_CONDITION_OLD_KERNEL = 1u << 6,
     CAU_CONDITION_RESTART_NEEDED = 1u << 7,
     CAU_CONDITION_MARKED = 1u << 8,
+    CAU_CONDITION_LOCKED_OUT = 1u << 9, /* away, and older than every member [SPEC 5.8] */
 };
 
 /* Is the node absent from the membership, other than for its restart or under its installer? */

@@ -122,10 +122,10 @@ _Static_assert(CAU_NOTE_UNSETTLED == 1u << 21, "the last note is the last bit");
 
 static const char *const list_condition[] = {
     "Down",        "ShutDown",  "Unreachable",   "Suspended", "Standby",
-    "Maintenance", "OldKernel", "RestartNeeded", "Marked",
+    "Maintenance", "OldKernel", "RestartNeeded", "Marked",    "LockedOut",
 };
-WORDS(condition, "condition", 9);
-_Static_assert(CAU_CONDITION_MARKED == 1u << 8, "the last condition is the last bit");
+WORDS(condition, "condition", 10);
+_Static_assert(CAU_CONDITION_LOCKED_OUT == 1u << 9, "the last condition is the last bit");
 
 static const char *const list_pause[] = {
     [CAU_PAUSE_AUTO] = "Auto",
