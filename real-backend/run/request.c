@@ -398,6 +398,11 @@ static int check_flags(const struct run_request *request)
         return wrong(request, request->approved != NULL ? "--approved" : "--retry-suspects",
                      "cannot be combined with a rollback");
     }
+    if (given->keep_suspect_count > 0 && (given->policy.rollback || given->policy.retry_suspects)) {
+        return wrong(request, "--keep-suspects",
+                     given->policy.rollback ? "cannot be combined with a rollback"
+                                            : "cannot be combined with --retry-suspects");
+    }
     if (request->command->which == RUN_RUN && excludes_node(request) && !given->force &&
         given->confirm && cau_option_is_given(given, confirm)) {
         return wrong(request, "--confirm",

@@ -89,6 +89,7 @@ static const char *const ours[] = {
     "keep_old_packages",
     "rollback",
     "auto_rollback",
+    "keep_suspects",
 };
 
 /* MaxFailedNodes -> max_failed_nodes */
