@@ -166,7 +166,8 @@ static int merge_options(struct task *task)
 static int check_options(const struct task *task)
 {
     const struct cau_policy *policy = &task->request->options.policy;
-    if (policy->retry_suspects || policy->rollback || request->options.keep_suspect_count > 0) {
+    if (policy->retry_suspects || policy->rollback ||
+        task->request->options.keep_suspect_count > 0) {
         run_say(task->request, "%s: is a decision for one run, and the role does not store it",
                 policy->rollback         ? "rollback"
                 : policy->retry_suspects ? "retry_suspects"
