@@ -291,6 +291,7 @@ enum scenario_fault_kind {
 #include "scenarios/format/faults.def"
     SCENARIO_FAULT_KINDS
 };
+#define FAULT_NONE SCENARIO_FAULT_KINDS
 
 /* Whom a kind hits, until when, and which key it has of its own; as bits. */
 enum scenario_fault_trait {

@@ -6,51 +6,45 @@
 
 #define COMMAND "simulate"
 
+enum {
+#define FAULT(kind, ...) KIND_##kind,
+#define ALIAS(kind, ...) KIND_##kind,
+#include "scenarios/format/faults.def"
+    KINDS
+};
+
+#define TARGET_NODE        "node"
+#define TARGET_SIDE        "site"
+#define TARGET_PAIR        "site"
+#define TARGET_CLUSTER     NULL
+#define TARGET_COORDINATOR NULL
+
 static const struct kind {
     const char *name;
     const char *target; /* the key that it needs, or NULL */
-    const char *help;
-    const char *entry; /* its kind in a scenario, where that has another name */
-    const char *fate;  /* of a bad update; "" leaves it as it is */
-} kinds[] = {
-    {"crash", "node", .help = "the node loses power"},
-    {"hang", "node", .help = "the node stops responding"},
-    {"power_off", "node", .help = "somebody shuts the node down"},
-    {"isolate", "node", .help = "the node loses its network"},
-    {"no_return", "node", .help = "the node does not come back from its next restart"},
-    {"slow_boot", "node", .help = "its next boot takes longer, by delay=TIME"},
-    {"startup_fail", "node", .help = "a unit does not start after its next boot"},
-    {"old_kernel", "node", .help = "its boot loader keeps starting the old kernel"},
-    {"disk_full", "node", .help = "downloads and installations fail on the node"},
-    {"storage_degraded", "node", .help = "the node's storage is degraded"},
-    {"standby", "node", .help = "an administrator puts the node into standby"},
-    {"ineligible", "node", .help = "no service may start on the node"},
-    {"site_power", "site", "the site loses power, with any witness there", .entry = "crash"},
-    {"site_link", "site", "the site is cut off from all others", .entry = "partition"},
-    {"partition", "site", .help = "the same as site_link"},
-    {"slow_link", "site", .help = "the link to a second site=NAME slows by delay=TIME"},
-    {"witness_lost", .help = "the witness stops responding"},
-    {"repository_broken", .help = "the package repository cannot be read"},
-    {"maintenance", .help = "an administrator turns on maintenance mode"},
-    {"coordinator_death", .help = "the coordinator dies"},
-    {"coordinator_cut", .help = "the coordinator loses its network"},
-    {"update_fails", .help = "an update fails to install on every node", .fate = "fails"},
-    {"update_breaks", "service", "after an update, the service does not start", .fate = ""},
-    {"update_kills", .help = "a bad kernel: nodes do not boot after the update", .fate = "kills"},
-    {"update_falls_back", .help = "a bad kernel, but nodes fall back to the old one",
-     .fate = "falls_back"},
-    {"update_crashes", .help = "nodes die after the update, by delay=TIME [about 10m]",
-     .fate = "crashes"},
+    enum scenario_fault_kind entry;
+    const char *fate; /* of a bad update; "" leaves it as it is */
+} kinds[KINDS] = {
+#define FAULT(kind, word, whom, ...)        {word, TARGET_##whom, FAULT_##kind, NULL},
+#define ALIAS(kind, word, key, entry, fate) {word, key, FAULT_##entry, fate},
+#include "scenarios/format/faults.def"
+};
+
+static const char *const helps[KINDS] = {
+#define HELP(kind, text) [KIND_##kind] = text,
+#include "scenarios/format/faults.def"
 };
 
 void print_fault_help(void)
 {
     puts("\nKinds of --fault:");
-    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+    for (size_t i = 0; i < KINDS; i++) {
         CAU_OWNED char *term = kinds[i].target != NULL
                                    ? xasprintf("%s:%s=NAME", kinds[i].name, kinds[i].target)
                                    : xstrdup(kinds[i].name);
-        cau_wrap_item(stdout, term, kinds[i].help, 30);
+        if (helps[i] != NULL) {
+            cau_wrap_item(stdout, term, helps[i], 30);
+        }
     }
     puts("\nFurther keys of --fault:");
     cau_wrap_item(stdout, "at=TIME", "how long after the start it occurs [0s]", 30);
@@ -67,7 +61,7 @@ void print_fault_help(void)
 static const struct kind *find_kind(const char *name)
 {
     for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
-        if (streq(kinds[i].name, name)) {
+        if (helps[i] != NULL && streq(kinds[i].name, name)) {
             return &kinds[i];
         }
     }
@@ -214,19 +208,11 @@ static bool has_witness(const struct scenario *scenario, const cJSON *sites)
     return false;
 }
 
-static uint32_t traits_of(const char *word)
-{
-    uint32_t kind = 0;
-    while (!streq(scenario_fault_words.list[kind], word)) {
-        kind++;
-    }
-    return scenario_fault_traits[kind];
-}
-
 static char *add_entry(cJSON *root, const struct scenario *scenario, const struct kind *kind,
                        cJSON *keys)
 {
-    const char *word = kind->entry != NULL ? kind->entry : kind->name;
+    const char *word = scenario_fault_words.list[kind->entry];
+    uint32_t traits = scenario_fault_traits[kind->entry];
     cJSON *faults = ensure_member(root, "faults", cJSON_CreateArray);
     bool has_target =
         json_get(keys, "sites") || (!streq(kind->target, "site") &&
@@ -241,11 +227,11 @@ static char *add_entry(cJSON *root, const struct scenario *scenario, const struc
     cJSON *fault = xcheck(cJSON_Duplicate(keys, true));
     cJSON_AddItemToArray(faults, fault);
     cJSON_AddItemToObject(fault, "kind", xcheck(cJSON_CreateString(word)));
-    if (traits_of(word) & UNTIL_REPAIR && json_get(fault, "lasts") != NULL) {
+    if (traits & UNTIL_REPAIR && json_get(fault, "lasts") != NULL) {
         CAU_OWNED char *lasts = remove_string(fault, "lasts");
         set_string(fault, "repair", lasts);
     }
-    if (traits_of(word) & HITS_COORDINATOR && json_get(fault, "coordinator") == NULL) {
+    if (traits & HITS_COORDINATOR && json_get(fault, "coordinator") == NULL) {
         set_string(fault, "coordinator", scenario->coordinators[0].name);
     }
     if (streq(kind->name, "site_power") && has_witness(scenario, json_get(keys, "sites"))) {

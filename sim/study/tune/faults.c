@@ -18,7 +18,7 @@
 
 #define QUICK_KINDS                                                                                \
     (1u << VERIFY_CRASH | 1u << VERIFY_SITE_POWER | 1u << VERIFY_SITE_LINK |                       \
-     1u << VERIFY_WITNESS | 1u << VERIFY_UPDATE_FAILS | 1u << VERIFY_UPDATE_KILLS |                \
+     1u << VERIFY_WITNESS_LOST | 1u << VERIFY_UPDATE_FAILS | 1u << VERIFY_UPDATE_KILLS |           \
      1u << VERIFY_UPDATE_BREAKS)
 
 #define QUICK_FRACTION 20u /* those kinds, if permanent, are about one in so many placements */

@@ -14,7 +14,7 @@ static uint32_t possible_kinds(const struct scenario *scenario)
 static bool is_searchable(enum scenario_fault_kind kind)
 {
     for (uint32_t i = 0; i < VERIFY_KINDS; i++) {
-        if (verify_scenario_kinds[i] == kind) {
+        if (verify_kinds[i].entry == kind) {
             return true;
         }
     }

@@ -20,29 +20,17 @@
 /* The search grows with the cube of the nodes, so beyond this one duration serves all timeouts. */
 #define SMALL_CLUSTER 8u
 
+#define NAME(kind, word, entry)                                                                    \
+    __attribute__((unused)) static const char word_##kind[] = word;                                \
+    enum { ENTRY_##kind = FAULT_##entry };
+#define FAULT(kind, word, ...)             NAME(kind, word, kind)
+#define ALIAS(kind, word, key, entry, ...) NAME(kind, word, entry)
+#include "scenarios/format/faults.def"
+
 const struct verify_kind_info verify_kinds[VERIFY_KINDS] = {
-    [VERIFY_CRASH] = {"crash", "crash", VERIFY_BY_NODE, false, false},
-    [VERIFY_HANG] = {"hang", "hang", VERIFY_BY_NODE, false, false},
-    [VERIFY_ISOLATE] = {"isolate", "network loss", VERIFY_BY_NODE, false, false},
-    [VERIFY_DISK_FULL] = {"disk_full", "full disk", VERIFY_BY_NODE, false, true},
-    [VERIFY_NO_RETURN] = {"no_return", "no return from a restart", VERIFY_BY_NODE, true, true},
-    [VERIFY_UPDATE_FAILS] = {"update_fails", "failing update", VERIFY_BY_UPDATE, true, true},
-    [VERIFY_UPDATE_BREAKS] = {"update_breaks", "update that breaks a service", VERIFY_BY_UPDATE,
-                              true, true},
-    [VERIFY_UPDATE_KILLS] = {"update_kills", "update that prevents booting", VERIFY_BY_UPDATE, true,
-                             true},
-    [VERIFY_SITE_POWER] = {"site_power", "site power loss", VERIFY_BY_SITE, false, false},
-    [VERIFY_SITE_LINK] = {"site_link", "site link loss", VERIFY_BY_SITE, false, false},
-    [VERIFY_WITNESS] = {"witness_lost", "witness loss", VERIFY_BY_WITNESS, false, false},
-    [VERIFY_COORDINATOR_DEATH] = {"coordinator_death", "coordinator death", VERIFY_BY_COORDINATOR,
-                                  false, true},
-    [VERIFY_COORDINATOR_CUT] = {"coordinator_cut", "coordinator isolation", VERIFY_BY_COORDINATOR,
-                                false, true},
-    [VERIFY_STOP] = {"stop", "stop request", VERIFY_BY_COORDINATOR, false, true},
-    [VERIFY_UPDATE_CRASHES] = {"update_crashes", "update that crashes nodes later",
-                               VERIFY_BY_UPDATE, true, true},
-    [VERIFY_STORAGE_DEGRADED] = {"storage_degraded", "degraded storage", VERIFY_BY_NODE, false,
-                                 true},
+#define SEARCH(kind, number, noun, cause, timeless, needs_run)                                     \
+    [number] = {word_##kind, noun, ENTRY_##kind, VERIFY_BY_##cause, timeless, needs_run},
+#include "scenarios/format/faults.def"
 };
 
 uint32_t verify_kinds_without_run(void)
@@ -226,7 +214,7 @@ static void add_timed(const struct builder *builder)
         }
     }
     if (scenario->quorum.device != CAU_QUORUM_DEVICE_NONE) {
-        add_each_duration(builder, VERIFY_WITNESS, 0);
+        add_each_duration(builder, VERIFY_WITNESS_LOST, 0);
     }
     add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_NOBODY, SIM_NEVER);
     add(builder, VERIFY_COORDINATOR_DEATH, 0, VERIFY_BY_JOURNAL, SHORT);

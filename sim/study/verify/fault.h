@@ -9,24 +9,19 @@
 #define VERIFY_FAULTS_MAX    3u /* in one run */
 #define VERIFY_DURATIONS_MAX 8u
 
+/* The `target` of a fault is a node, an update or a site, as its cause says. Its `detail` is:
+ *
+ *     ISOLATE, SITE_LINK   1 for verify_rejoining_cut
+ *     UPDATE_FAILS         how often it fails on each node, 0 for always
+ *     UPDATE_BREAKS        a service
+ *     COORDINATOR_DEATH    enum verify_successor; the fault lasts until that one starts */
 enum verify_kind {
-    VERIFY_CRASH, /* target: a node */
-    VERIFY_HANG,
-    VERIFY_ISOLATE, /* detail, also of a site link: 1 for verify_rejoining_cut */
-    VERIFY_DISK_FULL,
-    VERIFY_NO_RETURN,
-    VERIFY_UPDATE_FAILS,  /* target: an update; detail: how often on each node, 0 for always */
-    VERIFY_UPDATE_BREAKS, /* detail: a service */
-    VERIFY_UPDATE_KILLS,
-    VERIFY_SITE_POWER, /* target: a site */
-    VERIFY_SITE_LINK,
-    VERIFY_WITNESS,
-    VERIFY_COORDINATOR_DEATH, /* detail: enum verify_successor; lasts: until that one starts */
-    VERIFY_COORDINATOR_CUT,
-    VERIFY_STOP,
-    VERIFY_UPDATE_CRASHES,   /* target: an update */
-    VERIFY_STORAGE_DEGRADED, /* target: a node */
-    VERIFY_KINDS
+#define SEARCH(kind, number, ...) VERIFY_##kind = number,
+#include "scenarios/format/faults.def"
+    VERIFY_KINDS = sizeof((char[]){
+#define SEARCH(...) 0,
+#include "scenarios/format/faults.def"
+    })
 };
 
 #define VERIFY_ALL_KINDS ((1u << VERIFY_KINDS) - 1)
@@ -55,6 +50,7 @@ enum verify_successor {
 struct verify_kind_info {
     const char *word; /* on the command line and in JSON */
     const char *noun; /* in a list for people */
+    uint8_t entry;    /* enum scenario_fault_kind that it is written as, or FAULT_NONE */
     uint8_t cause;    /* enum verify_cause */
     bool timeless;    /* in force from the start, so it has no moment */
     bool needs_run;   /* harmless to a cluster that is not being updated */

@@ -199,18 +199,6 @@ static void change_update(struct verify_variant *variant, const struct verify_fa
     }
 }
 
-const enum scenario_fault_kind verify_scenario_kinds[VERIFY_KINDS] = {
-    [VERIFY_CRASH] = FAULT_CRASH,
-    [VERIFY_HANG] = FAULT_HANG,
-    [VERIFY_ISOLATE] = FAULT_ISOLATE,
-    [VERIFY_DISK_FULL] = FAULT_DISK_FULL,
-    [VERIFY_NO_RETURN] = FAULT_NO_RETURN,
-    [VERIFY_SITE_LINK] = FAULT_PARTITION,
-    [VERIFY_WITNESS] = FAULT_WITNESS_LOST,
-    [VERIFY_COORDINATOR_DEATH] = FAULT_COORDINATOR_DEATH,
-    [VERIFY_COORDINATOR_CUT] = FAULT_COORDINATOR_CUT,
-    [VERIFY_STORAGE_DEGRADED] = FAULT_STORAGE_DEGRADED};
-
 static void add(struct verify_variant *variant, const struct verify_fault *fault)
 {
     if (verify_kinds[fault->kind].cause == VERIFY_BY_UPDATE) {
@@ -220,7 +208,7 @@ static void add(struct verify_variant *variant, const struct verify_fault *fault
     } else if (fault->kind == VERIFY_STOP) {
         add_stop(variant, fault);
     } else {
-        add_entry(variant, fault, verify_scenario_kinds[fault->kind]);
+        add_entry(variant, fault, verify_kinds[fault->kind].entry);
     }
     if (verify_successor_of(fault) != VERIFY_NOBODY) {
         add_successor(variant, fault);

@@ -24,10 +24,6 @@ void verify_base_init(struct verify_base *ret, const struct scenario *scenario,
                       struct sim_timing timing);
 void verify_base_done(struct verify_base *base);
 
-/* The kind of a scenario's fault that stands for each enum verify_kind. Those that are no such
- * fault, like a bad update, have FAULT_CRASH. */
-extern const enum scenario_fault_kind verify_scenario_kinds[VERIFY_KINDS];
-
 /* A site that loses power takes its witness along: two entries. */
 #define VERIFY_ENTRIES_MAX (2 * VERIFY_FAULTS_MAX)
 
