@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#define DAY     (INT64_C(86400) * 1000000000)
 #define SLOWEST INT64_C(3600000000000) /* ns that a slow link may add */
 
 static bool is_triggered(const struct scenario_when *when)
@@ -48,6 +49,9 @@ void scn_check_update(struct scn_reader *reader, const struct scn_at *at, void *
                          "\"%s\" can only replace updates that are listed before it", update->id);
         }
     }
+    if (scn_given(at, "failure_interval") && update->destabilize_count == 0) {
+        scn_fail_key(reader, at, "failure_interval", "can be used only with destabilizes");
+    }
     if (!*update->title) {
         cau_replace(&update->title, xstrdup(update->id));
     }
@@ -67,6 +71,11 @@ void scn_check_coordinator(struct scn_reader *reader, const struct scn_at *at, v
     }
     if (!triggered && one->start == SIM_NEVER) {
         one->start = 0;
+    }
+    if ((triggered ? one->when.after : one->start) > SCENARIO_DAYS_MAX * DAY) {
+        scn_fail_key(reader, at, triggered ? "when.after" : "start",
+                     "must be at most %dd, the longest time that a scenario can span",
+                     SCENARIO_DAYS_MAX);
     }
     one->resumes = one->predecessor != CAU_NO_NODE;
     if (one->resumes && one->predecessor >= (uint32_t)(one - scenario->coordinators)) {
@@ -100,7 +109,8 @@ static void default_nodes(struct scn_reader *reader, const struct scn_at *at,
                           struct scenario_fault *fault)
 {
     const struct scenario *s = reader->scenario;
-    bool all = fault->when.repeats && fault->site_count == 0;
+    bool everywhere = fault->kind == FAULT_FAILED_MONITOR && fault->service_count > 0;
+    bool all = (fault->when.repeats || everywhere) && fault->site_count == 0;
 
     free(fault->nodes);
     fault->nodes = NULL;
@@ -158,6 +168,9 @@ void scn_check_fault(struct scn_reader *reader, const struct scn_at *at, void *e
     fault->part_given = fault->part != CAU_TURN_WHOLE;
     if (traits & WITH_DELAY && fault->delay == 0) {
         scn_fail_key(reader, at, "delay", "must be greater than zero");
+    }
+    if (traits & WITH_SERVICES && fault->service_count == 0) {
+        scn_fail_key(reader, at, "services", "must name at least one service");
     }
     if (traits & HITS_NODE && fault->site_count > 0 && fault->node_count > 0) {
         scn_fail_key(reader, at, "sites", "cannot be combined with nodes");

@@ -194,6 +194,8 @@ static const struct scn_row role_rows[] = {
     SPAN(scenario_role, timeout, OR_NONE(0), .min = 1),
     PERHAPS(unknown, IN(scenario_role, unknown), IN(scenario_role, unknown.given)),
     KEY(scenario_role, min_instances, INT, UNLESS("1", 1), .min = 1, .max = CAU_NODES_MAX),
+    KEY(scenario_role, migration_threshold, INT, UNLESS("0", 0), .max = SCENARIO_INFINITY),
+    SPAN(scenario_role, failure_timeout, SECONDS(0)),
     KEY(scenario_role, promotable, BOOL, NO),
     SPAN(scenario_role, promote, SECONDS(2)),
     SPAN(scenario_role, demote, SECONDS(2)),
@@ -270,6 +272,9 @@ static const struct scn_row update_rows[] = {
     SEVERAL(scenario_update, nodes, node_count, NODES),
     KEY(scenario_update, cluster_stack, BOOL, NO),
     {"breaks", UNLESS("[]", 0), .type = SCN_SERVICES, ARRAY(scenario_update, breaks, break_count)},
+    {"destabilizes", UNLESS("[]", 0), .type = SCN_SERVICES,
+     ARRAY(scenario_update, destabilizes, destabilize_count)},
+    SPAN(scenario_update, failure_interval, SECONDS(30), .min = SCN_PERIOD_MIN),
     KEY(scenario_update, impairs, WORD, IMPAIRMENT),
     KEY(scenario_update, impairs_for, SPAN, UNLESS("\"never\"", SIM_NEVER), .max = SIM_NEVER),
     KEY(scenario_update, fails_gate, BOOL, NO),
@@ -341,6 +346,8 @@ static const struct scn_row fault_rows[] = {
      ARRAY(scenario_fault, nodes, node_count)},
     {"sites", "[]", .type = SCN_SITES, .kinds = HITS_NODE | HITS_SIDE | HITS_PAIR,
      .required = HITS_SIDE | HITS_PAIR, ARRAY(scenario_fault, sites, site_count)},
+    {"services", UNLESS("[]", 0), .type = SCN_SERVICES, .kinds = WITH_SERVICES | WITH_ANY_SERVICES,
+     ARRAY(scenario_fault, services, service_count)},
     KEY(scenario_fault, together, BOOL, "false", .kinds = HITS_NODE),
     KEY(scenario_fault, coordinator, COORDINATOR, OR_NONE(CAU_NO_NODE), .kinds = HITS_COORDINATOR,
         .required = HITS_COORDINATOR),
@@ -354,6 +361,16 @@ static const struct scn_row fault_rows[] = {
 };
 static const struct scn_table faults = {ROWS("fault", fault_rows, scenario_fault),
                                         .traits = scenario_fault_traits, .check = scn_check_fault};
+
+static const struct scn_row fail_count_rows[] = {
+    {"services", "[]", .type = SCN_SERVICES, .required = ALWAYS,
+     ARRAY(scenario_fail_count, services, service_count)},
+    SEVERAL(scenario_fail_count, nodes, node_count, NODES),
+    KEY(scenario_fail_count, count, INT, "1", .min = 1, .max = SCENARIO_INFINITY - 1),
+    SPAN(scenario_fail_count, age, "\"1d\""),
+};
+static const struct scn_table fail_counts = {
+    ROWS("fail count", fail_count_rows, scenario_fail_count)};
 
 static const struct scn_row request_rows[] = {
     SPAN(scenario_request, at, OR_NONE(SIM_NEVER)),
@@ -501,6 +518,7 @@ static const struct scn_row root_rows[] = {
     LIST(scenario, nodes, node_count, NULL, .required = ALWAYS, .min = 1, .max = CAU_NODES_MAX),
     LIST(scenario, roles, role_count, "[]", .max = 1000000),
     SEVERAL(scenario, other_services, other_service_count, TEXTS),
+    LIST(scenario, fail_counts, fail_count_count, UNLESS("[]", 0), .max = 100000),
     PERHAPS(placement, 0, IN(scenario, placement_given)),
     LIST(scenario, plugins, plugin_count, "[{\"name\": \"Microsoft.WindowsUpdatePlugin\"}]",
          .min = 1, .max = CAU_PLUGINS_MAX),

@@ -25,12 +25,13 @@ const char *const scenario_bad_phrases[BAD_KINDS] = {
 
 bool scenario_update_is_bad(const struct scenario_update *update)
 {
-    return (update->fate != FATE_SUCCEEDS && update->fate != FATE_LOOPS) || update->break_count > 0;
+    return (update->fate != FATE_SUCCEEDS && update->fate != FATE_LOOPS) ||
+           update->break_count > 0 || update->destabilize_count > 0;
 }
 
 bool scenario_can_be_bad(const struct scenario_update *update, enum scenario_bad_kind kind)
 {
-    return update->fate == FATE_SUCCEEDS && update->break_count == 0 &&
+    return update->fate == FATE_SUCCEEDS && !scenario_update_is_bad(update) &&
            (kind != BAD_KILLS || update->restart);
 }
 

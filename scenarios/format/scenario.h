@@ -115,6 +115,8 @@ struct scenario_node {
     uint64_t turn_policy; /* and a digest of the policy and engine that it is for */
 };
 
+#define SCENARIO_INFINITY 1000000u /* Pacemaker's, as a fail count */
+
 #define SCENARIO_ROLE_ACTIONS 2u /* that a node carries out at once, as by migration-limit */
 
 /* Of the operations whose durations are guesses: their timeouts. 0: the duration is known. */
@@ -152,9 +154,11 @@ struct scenario_role {
     char *service_name; /* as written; "": not given */
     char *agent;
     sim_nsec stop, start, promote, demote, monitor;
-    sim_nsec migrate;  /* 0: no live migration, unless it has a size */
-    sim_nsec catch_up; /* may be SIM_NEVER */
-    sim_nsec timeout;  /* 0: not given; see scenario_role_timeout */
+    sim_nsec migrate;             /* 0: no live migration, unless it has a size */
+    sim_nsec catch_up;            /* may be SIM_NEVER */
+    sim_nsec timeout;             /* 0: not given; see scenario_role_timeout */
+    sim_nsec failure_timeout;     /* 0: failures do not expire */
+    uint32_t migration_threshold; /* 0: none */
 };
 
 /* Made by the reader from the roles, in the order of their first roles. */
@@ -263,10 +267,13 @@ struct scenario_update {
     uint32_t node_count;
     uint32_t *breaks; /* services that no longer start where it is installed */
     uint32_t break_count;
-    uint8_t impairs;      /* enum scenario_impairment: from its installation on, */
-    sim_nsec impairs_for; /* for so long; may be SIM_NEVER */
-    sim_nsec appears;     /* it is offered from then on, */
-    uint32_t *replaces;   /* and these no longer are */
+    uint32_t *destabilizes; /* services that fail again and again where it is installed, */
+    uint32_t destabilize_count;
+    sim_nsec failure_interval; /* each time this long after their start */
+    uint8_t impairs;           /* enum scenario_impairment: from its installation on, */
+    sim_nsec impairs_for;      /* for so long; may be SIM_NEVER */
+    sim_nsec appears;          /* it is offered from then on, */
+    uint32_t *replaces;        /* and these no longer are */
     uint32_t replace_count;
     uint8_t undo;    /* enum scenario_undo */
     bool fails_gate; /* an outside gate stops the run for a node that has it */
@@ -306,6 +313,8 @@ enum scenario_fault_trait {
     WITH_NOTHING = 0,
     WITH_DELAY = 256,
     WITH_PART = 512,
+    WITH_SERVICES = 1024,
+    WITH_ANY_SERVICES = 2048, /* they need not be named */
 };
 extern const uint32_t scenario_fault_traits[SCENARIO_FAULT_KINDS];
 
@@ -340,6 +349,8 @@ struct scenario_fault {
     uint32_t node_count;
     uint32_t *sites; /* of a kind that hits sites; of others the nodes are there instead */
     uint32_t site_count;
+    uint32_t *services;
+    uint32_t service_count;
     bool recorded; /* in no file: the last fault stands for the outages of the failure trace */
     bool together; /* a repeating fault strikes all its nodes at once, for the same time */
     uint32_t coordinator;
@@ -353,8 +364,18 @@ struct scenario_fault {
 /* Does this kind wait for the next boot of its node? */
 static inline bool scenario_fault_spoils_boot(enum scenario_fault_kind kind)
 {
-    return (scenario_fault_traits[kind] & HITS_NODE) && (scenario_fault_traits[kind] & UNTIL_USED);
+    return (scenario_fault_traits[kind] & (HITS_NODE | UNTIL_USED | WITH_ANY_SERVICES)) ==
+           (HITS_NODE | UNTIL_USED);
 }
+
+/* Failed monitors that are on record at the start. */
+struct scenario_fail_count {
+    uint32_t *services;
+    uint32_t *nodes; /* all when node_count is 0 */
+    uint32_t service_count, node_count;
+    uint32_t count;
+    sim_nsec age; /* of the latest one */
+};
 
 /* A recorded failure: the node crashes at `start` and boots again at `end`. */
 struct scenario_outage {
@@ -444,6 +465,8 @@ struct scenario_expect {
     char *why;    /* of a per-engine expectation */
 };
 
+#define SCENARIO_DAYS_MAX 1100 /* from the start of a scenario to that of its last run */
+
 struct scenario_coordinator {
     char *name;
     uint32_t node; /* runs on this node, or CAU_NO_NODE: on a host outside */
@@ -531,6 +554,8 @@ struct scenario {
     struct scenario_coordinator *coordinators; /* at least one */
     struct scenario_fault *faults;
     struct scenario_request *requests;
+    struct scenario_fail_count *fail_counts;
+    uint32_t fail_count_count;
     uint32_t site_count, link_count, node_count, role_count, place_count, move_count, order_count,
         plugin_count, update_count, coordinator_count, fault_count, request_count;
     struct scenario_script pre, post, gate;
@@ -632,6 +657,10 @@ uint32_t scenario_service_minimum(const struct scenario *scenario, uint32_t serv
 /* Every name that may_stop and elects_late accept, some more than once: those of services, parents,
  * members and other_services. Returns their number; `ret` may be NULL. */
 uint32_t scenario_service_names(const struct scenario *scenario, const char **ret);
+
+/* Can a monitor fail, is a failure on record at the start, or does an administrator ban, add or
+ * delete a service? */
+bool scenario_has_service_events(const struct scenario *scenario);
 
 /* Does an update break a service, or a former primary not rejoin? */
 bool scenario_starts_can_fail(const struct scenario *scenario);

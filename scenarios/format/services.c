@@ -73,6 +73,19 @@ uint32_t scenario_service_minimum(const struct scenario *scenario, uint32_t serv
     return minimum > 0 ? minimum : 1;
 }
 
+bool scenario_has_service_events(const struct scenario *s)
+{
+    bool has = s->fail_count_count > 0;
+
+    for (uint32_t i = 0; i < s->update_count && !has; i++) {
+        has = s->updates[i].destabilize_count > 0;
+    }
+    for (uint32_t i = 0; i < s->fault_count && !has; i++) {
+        has = scenario_fault_traits[s->faults[i].kind] & (WITH_SERVICES | WITH_ANY_SERVICES);
+    }
+    return has;
+}
+
 bool scenario_starts_can_fail(const struct scenario *s)
 {
     bool can = false;
@@ -207,6 +220,16 @@ static void check_spelling(struct scn_reader *reader, const struct scn_at *at)
     scn_index_done(&index);
 }
 
+/* Returns a key that belongs to the whole service and in which the instances differ, or NULL. */
+static const char *find_differing_key(const struct scenario_role *a, const struct scenario_role *b)
+{
+    return a->guarded != b->guarded                           ? "guarded"
+           : a->promotable != b->promotable                   ? "promotable"
+           : a->migration_threshold != b->migration_threshold ? "migration_threshold"
+           : a->failure_timeout != b->failure_timeout         ? "failure_timeout"
+                                                              : NULL;
+}
+
 /* `last_on`: by node, 1 + the last service that was seen there. */
 static void describe_service(struct scn_reader *reader, const struct scn_at *at, uint32_t index,
                              uint32_t *last_on)
@@ -218,13 +241,13 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
 
     for (uint32_t i = 0; i < service->role_count; i++) {
         const struct scenario_role *role = &scenario->roles[service->roles[i]];
+        const char *key = find_differing_key(first, role);
 
-        if (role->promotable != first->promotable || role->guarded != first->guarded) {
+        if (key != NULL) {
             scn_fail(reader, at,
                      "\"%s\" and \"%s\" are instances of one service, so they must have the same "
                      "value of %s",
-                     first->name, role->name,
-                     role->guarded != first->guarded ? "guarded" : "promotable");
+                     first->name, role->name, key);
         }
         if (*role->service_name != '\0' && !scenario->captured &&
             last_on[role->node] == index + 1) {

@@ -34,6 +34,7 @@ static const struct {
     [SIM_ROLE_STARTED] = {"role_started", "it runs here"},
     [SIM_ROLE_STOPPED] = {"role_stopped", "it no longer runs here"},
     [SIM_CLEANED_UP] = {"cleaned_up", "its failures were cleaned up"},
+    [SIM_FAILURES_EXPIRED] = {"failures_expired", "the failure timeout has cleared a fail count"},
     [SIM_START_FAILED] = {"start_failed", "a role failed to start here"},
     [SIM_STACK_STOPPED] = {"stack_stopped", "the run has stopped its Pacemaker and Corosync"},
     [SIM_STACK_STARTED] = {"stack_started", "its Corosync and Pacemaker run again"},
@@ -162,7 +163,27 @@ int sim_event_log_votes(const struct sim_event_log *event_log, struct cau_sink *
 
 static bool has_role(uint8_t kind)
 {
-    return kind == SIM_ROLE_STARTED || kind == SIM_ROLE_STOPPED || kind == SIM_START_FAILED;
+    return kind == SIM_ROLE_STARTED || kind == SIM_ROLE_STOPPED || kind == SIM_START_FAILED ||
+           kind == SIM_MONITOR_FAILED;
+}
+
+static void put_services(struct json_writer *json, const struct scenario *s,
+                         const struct sim_event *what)
+{
+    bool of_fault = what->kind == SIM_BANNED || what->kind == SIM_UNBANNED ||
+                    what->kind == SIM_RESOURCE_ADDED || what->kind == SIM_RESOURCE_DELETED;
+
+    if (!of_fault && what->kind != SIM_FAILURES_EXPIRED) {
+        return;
+    }
+    const uint32_t *list = of_fault ? s->faults[what->value].services : &what->value;
+    uint32_t count = of_fault ? s->faults[what->value].service_count : 1;
+
+    json_begin_array(json, "Services");
+    for (uint32_t i = 0; i < count; i++) {
+        json_put_string(json, NULL, s->services[list[i]].name);
+    }
+    json_end(json);
 }
 
 static void say_event(struct cau_text *text, const struct scenario *s, const struct sim_event *what)
@@ -191,6 +212,7 @@ static void say_event(struct cau_text *text, const struct scenario *s, const str
     if (has_role(what->kind)) {
         json_put_string(&json, "Role", s->roles[what->value].name);
     }
+    put_services(&json, s, what);
     json_put_string(&json, "Text", words[what->kind].text);
     json_end(&json);
     cau_text_say(text, "\n");

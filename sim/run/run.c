@@ -135,6 +135,28 @@ static sim_nsec next_in_aftermath(struct sim_play *play)
     return at <= play->aftermath_end ? at : SIM_NEVER;
 }
 
+/* Returns when the latest run began or, between two runs, when the next one is due. The limit on
+ * simulated time counts from then. */
+static sim_nsec latest_start(const struct sim_play *play)
+{
+    sim_nsec latest = 0, next_due = SIM_NEVER;
+    bool any_alive = false;
+
+    for (uint32_t c = 0; c < play->scenario->coordinator_count; c++) {
+        const struct scenario_coordinator *given = &play->scenario->coordinators[c];
+
+        any_alive |= sim_world_coordinator_alive(play->stage.world, c);
+        if (play->outcome.coordinators[c].started) {
+            latest = MAX(latest, play->outcome.coordinators[c].started_at);
+        } else if (sim_world_start_pending(play->stage.world, c)) {
+            next_due =
+                MIN(next_due, given->start != SIM_NEVER ? given->start
+                                                        : play->outcome.end + given->when.after);
+        }
+    }
+    return any_alive || next_due == SIM_NEVER ? latest : MAX(latest, next_due);
+}
+
 static sim_nsec next(void *ctx)
 {
     struct sim_play *play = ctx;
@@ -150,6 +172,9 @@ static sim_nsec next(void *ctx)
     }
     sim_nsec at = sim_world_next(play->stage.world);
 
+    if (at - play->rested > play->options.limit) {
+        play->rested = MAX(play->rested, latest_start(play));
+    }
     if (at - play->rested > play->options.limit || play->stuck) {
         play->outcome.did_not_end = true;
         return SIM_NEVER;

@@ -52,7 +52,8 @@ void sim_world_service(const struct sim_world *w, uint32_t index, struct sim_ser
         .node = node,
         .failed = service->failed || (up && !available && sim_service_has_minimum(w, index)),
         .up = up,
-        .available = available,
+        .available = available || service->absent,
+        .absent = service->absent,
         .spare = available && service->current > 1 &&
                  find_reachable(w, s, COUNTS_CURRENT, 2) != NONE && reaches_minimum(w, index, 1)};
 }

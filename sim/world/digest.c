@@ -95,6 +95,7 @@ static void add_fault(const struct reader *reader, uint32_t index)
     sim_digest_add_number(reader->digest, fault->coordinator);
     sim_digest_add(reader->digest, fault->nodes, fault->node_count * sizeof *fault->nodes);
     sim_digest_add(reader->digest, fault->sites, fault->site_count * sizeof *fault->sites);
+    sim_digest_add(reader->digest, fault->services, fault->service_count * sizeof *fault->services);
 }
 
 /* Operations are numbered in the order of their places, leaving out the free ones. */
@@ -362,6 +363,11 @@ static void rewrite_node(const struct reader *reader, uint32_t index)
     }
     node->ops = op_number(w, node->ops);
     node->noted_at = baselines_before(w, node->noted_at);
+    for (uint32_t i = 0; w->starts_can_fail && i < w->scenario->service_count; i++) {
+        struct service_record *record = sim_record_of(reader->copy, i, index);
+        sim_time_shift(&record->last_failure, sim_core_time(w));
+        hide_handle(&record->timer_expiry);
+    }
     rewrite_fencing(reader, index);
     rewrite_boots(reader, index);
     struct cau_quorum_node *votes = &quorum(reader->copy)[index];
@@ -382,6 +388,7 @@ static bool rewrite_roles(const struct reader *reader)
         hide_handle(&role->timer_policy);
         hide_handle(&role->timer_sync);
         hide_handle(&role->timer_score);
+        hide_handle(&role->timer_failure);
     }
     for (uint32_t i = 0; i < copy->scenario->service_count; i++) {
         services(copy)[i].down_at = baselines_before(reader->world, services(copy)[i].down_at);

@@ -41,6 +41,16 @@ bool sim_world_is_killed(const struct sim_world *w, uint32_t node)
     return nodes(w)[node].killed && nodes(w)[node].power != SIM_ON;
 }
 
+uint32_t sim_world_fail_count(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    return sim_fail_count(w, service, node);
+}
+
+bool sim_world_is_banned(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    return sim_is_banned(w, service, node);
+}
+
 bool sim_world_in_maintenance(const struct sim_world *w)
 {
     return w->maintenance > 0;

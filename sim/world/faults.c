@@ -466,6 +466,61 @@ static void pin_kernel(struct sim_world *w, uint32_t fault, uint32_t node, bool 
     nodes(w)[node].kernel_pins += one(on);
 }
 
+static bool may_fail_monitor(const struct sim_world *w, const struct scenario_fault *f,
+                             uint32_t role)
+{
+    bool named = f->service_count == 0;
+
+    for (uint32_t i = 0; i < f->service_count; i++) {
+        named |= f->services[i] == w->scenario->roles[role].service;
+    }
+    return named && sim_role_is_monitored(w, role);
+}
+
+/* A fault that names no service affects the roles of the node in turn. */
+static void fail_monitor(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
+{
+    const struct scenario_fault *f = &w->scenario->faults[fault];
+    uint32_t count = 0, position = 0;
+
+    (void)on;
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        count += may_fail_monitor(w, f, i);
+    }
+    if (count == 0) {
+        return;
+    }
+    faults(w)[fault].count++;
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        if (may_fail_monitor(w, f, i) &&
+            (f->service_count > 0 || position++ == *occurrences(w, fault, node) % count)) {
+            sim_monitor_fails(w, i);
+        }
+    }
+}
+
+static void set_ban(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
+{
+    const struct scenario_fault *f = &w->scenario->faults[fault];
+
+    for (uint32_t i = 0; i < f->service_count; i++) {
+        sim_service_set_banned(w, f->services[i], node, on);
+    }
+}
+
+static void set_existence(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
+{
+    const struct scenario_fault *f = &w->scenario->faults[fault];
+    bool adds = f->kind == FAULT_ADD_RESOURCE;
+
+    (void)on;
+    faults(w)[fault].count++;
+    sim_happen_node(w, adds ? SIM_RESOURCE_ADDED : SIM_RESOURCE_DELETED, node, fault);
+    for (uint32_t i = 0; i < f->service_count; i++) {
+        sim_service_set_exists(w, f->services[i], adds);
+    }
+}
+
 static const struct {
     void (*effect)(struct sim_world *w, uint32_t fault, uint32_t node, bool on);
     uint8_t begins, ends; /* enum sim_event_kind: told of what lasts */

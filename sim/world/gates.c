@@ -18,13 +18,23 @@ static bool is_node_healthy(const struct sim_world *w, uint32_t index)
                                                         .standby = node->standby});
 }
 
-static bool has_failed_start(const struct sim_world *w, uint32_t service)
+static bool is_active_on(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        if (w->scenario->roles[i].service == service && roles(w)[i].counted != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_unrecovered_failure(const struct sim_world *w, uint32_t service)
 {
     for (uint32_t i = 0; i < w->scenario->node_count; i++) {
         const struct node *node = &nodes(w)[i];
 
-        if (node->has_failures && node->running && node->standby == CAU_STANDBY_NO &&
-            (sim_failures_of(w, i)[service] & START_FAILED)) {
+        if (node->running && node->standby == CAU_STANDBY_NO && sim_fail_count(w, service, i) > 0 &&
+            !is_active_on(w, service, i)) {
             return true;
         }
     }
@@ -35,13 +45,15 @@ static bool is_role_healthy(const struct sim_world *w, uint32_t index)
 {
     const struct scenario_role *config = &w->scenario->roles[index];
     const struct role *role = &roles(w)[index];
-    bool missing = config->managed && (role->state == SIM_ROLE_OFF || role->state == SIM_ROLE_LOST);
+    bool missing = config->managed && sim_service_exists(w, config->service) &&
+                   (role->state == SIM_ROLE_OFF || role->state == SIM_ROLE_LOST);
 
     return cau_instance_is_healthy(&(struct cau_instance_health){
+        .failed = role->failed,
         .missing = missing,
         .cloned = config->clone || w->scenario->services[config->service].role_count > 1,
         .drained = role->away_from != NONE && nodes(w)[role->away_from].standby == CAU_STANDBY_OURS,
-        .unrecovered = missing && has_failed_start(w, config->service)});
+        .unrecovered = missing && has_unrecovered_failure(w, config->service)});
 }
 
 static bool is_healthy(const struct sim_world *w)
@@ -57,6 +69,16 @@ static bool is_healthy(const struct sim_world *w)
         }
     }
     return true;
+}
+
+static bool has_fail_counts(const struct sim_world *w)
+{
+    for (uint32_t i = 0; i < w->scenario->node_count; i++) {
+        if (nodes(w)[i].fail_counts > 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool is_storage_whole(const struct sim_world *w)
@@ -91,6 +113,7 @@ bool sim_gates_closed(const struct sim_world *w, const struct op *o)
 {
     return (has_gate(w, o, CAU_HOOK_IDLE) && !w->idle) ||
            (has_gate(w, o, CAU_HOOK_HEALTHY) && !is_healthy(w)) ||
+           (has_gate(w, o, CAU_HOOK_FAIL_COUNTS) && has_fail_counts(w)) ||
            (has_gate(w, o, CAU_HOOK_STORAGE) && !is_storage_whole(w)) ||
            (sim_gates_ask_outside(w, o) && w->now < w->alerts_until);
 }

@@ -166,6 +166,10 @@ bool sim_role_may_act(const struct sim_world *w, uint32_t node); /* one more act
 void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes);
 void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from); /* NONE: no longer */
 void sim_role_note(struct sim_world *w, uint32_t role);
+/* The role's monitor has failed: stops it, to be started again on the same node if it may. */
+void sim_role_recover(struct sim_world *w, uint32_t role);
+/* The nodes that the role may use have changed. */
+void sim_role_reconsider(struct sim_world *w, uint32_t role);
 void sim_role_policy(struct sim_world *w, uint32_t role);
 void sim_role_flow_check(struct sim_world *w, uint32_t role); /* is its way cut, or no more? */
 void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok);
@@ -186,6 +190,19 @@ bool sim_service_may_stop(const struct sim_world *w, uint32_t coordinator, uint3
 void sim_services_describe_outages(const struct sim_world *w, uint32_t coordinator,
                                    struct cau_view *view);
 bool sim_service_elects_late(const struct sim_world *w, uint32_t coordinator, uint32_t service);
+void sim_service_update_availability(struct sim_world *w, uint32_t service);
+
+/* failures.c */
+void sim_failures_init(struct sim_world *w);
+void sim_failures_expire(struct sim_world *w, uint32_t service, uint32_t node);
+/* Does the role run, and would Pacemaker notice and repair its failure now? */
+bool sim_role_is_monitored(const struct sim_world *w, uint32_t role);
+void sim_monitor_fails(struct sim_world *w, uint32_t role); /* of a role that is monitored */
+/* If an update destabilizes the role on its node, sets the time of its next failure. */
+void sim_instability_schedule(struct sim_world *w, uint32_t role);
+void sim_instability_strikes(struct sim_world *w, uint32_t role);
+void sim_service_set_banned(struct sim_world *w, uint32_t service, uint32_t node, bool banned);
+void sim_service_set_exists(struct sim_world *w, uint32_t service, bool exists);
 /* At the end of a start. A failure bans the service from the node until sim_failures_clear. */
 bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);
 void sim_failures_clear(struct sim_world *w, uint32_t node);

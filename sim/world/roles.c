@@ -62,6 +62,7 @@ static void turn(struct sim_world *w, uint32_t role, enum sim_role_state state)
     w->roles_nowhere += (uint32_t)is_nowhere(state) - (uint32_t)is_nowhere(roles(w)[role].state);
     roles(w)[role].state = (uint8_t)state;
     roles(w)[role].restart = false;
+    roles(w)[role].failed &= state == SIM_ROLE_STOPPING;
     services(w)[w->scenario->roles[role].service].replicas_current = false;
     sim_service_recount(w, role);
     disturb(w, role);
@@ -141,13 +142,16 @@ static void place(struct sim_world *w, uint32_t role, uint32_t node)
             sim_role_set_away(w, service->roles[i], NONE);
         }
     }
+    if (w->has_service_events) {
+        sim_instability_schedule(w, role);
+    }
     sim_happen_node(w, SIM_ROLE_STARTED, node, role);
 }
 
 void sim_roles_init(struct sim_world *w)
 {
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        uint32_t node = w->scenario->roles[i].node;
+        uint32_t node = w->scenario->roles[i].node, service = w->scenario->roles[i].service;
 
         roles(w)[i] = (struct role){.node = NONE,
                                     .target = NONE,
@@ -156,15 +160,23 @@ void sim_roles_init(struct sim_world *w)
                                     .timer_policy = NONE,
                                     .timer_sync = NONE,
                                     .timer_score = NONE,
+                                    .timer_failure = NONE,
                                     .leader = sim_role_find_leader(w->scenario, i),
                                     .state = SIM_ROLE_OFF};
         w->has_unmanaged |= !w->scenario->roles[i].managed;
-        w->roles_nowhere += !sim_manages(w, node);
-        if (sim_manages(w, node)) {
+        if (!sim_service_exists(w, service)) {
+            w->roles_nowhere++;
+            sim_service_update_availability(w, service);
+        } else if (!sim_manages(w, node)) {
+            w->roles_nowhere++;
+        } else {
             put_on(w, i, node);
             roles(w)[i].state = SIM_ROLE_RUNNING;
             count(w, i, node, true);
             sim_service_recount(w, i);
+            if (w->has_service_events) {
+                sim_instability_schedule(w, i);
+            }
         }
     }
     sim_set_fill(restless(w), w->scenario->role_count);
@@ -208,7 +220,7 @@ void sim_role_flow_check(struct sim_world *w, uint32_t role)
     }
 }
 
-static void stop_for(struct sim_world *w, uint32_t role, uint32_t target)
+static void stop_for(struct sim_world *w, uint32_t role, uint32_t target, sim_nsec takes)
 {
     struct role *r = &roles(w)[role];
 
@@ -217,7 +229,7 @@ static void stop_for(struct sim_world *w, uint32_t role, uint32_t target)
     if (target != NONE) {
         sim_plan_role(w, target, 1);
     }
-    sim_role_begin(w, role, w->scenario->roles[role].stop);
+    sim_role_begin(w, role, takes);
 }
 
 static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
@@ -227,7 +239,7 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
     sim_nsec migrate = w->scenario->roles[role].migrate;
 
     if ((size == 0 && migrate == 0) || target == r->node) {
-        stop_for(w, role, target);
+        stop_for(w, role, target, w->scenario->roles[role].stop);
         return;
     }
     turn(w, role, SIM_ROLE_MIGRATING);
@@ -304,7 +316,7 @@ static void run_running(struct sim_world *w, uint32_t role)
             sim_role_set_away(w, role, from);
         }
         if (stop) {
-            stop_for(w, role, NONE);
+            stop_for(w, role, NONE, w->scenario->roles[role].stop);
         } else {
             move_to(w, role, target);
         }
@@ -363,7 +375,8 @@ static bool is_restless(const struct sim_world *w, uint32_t role)
     case SIM_ROLE_RUNNING:
         return r->restart || w->scenario->roles[role].with_promoted ||
                (wishes(w)[role] != SIM_ANYWHERE && wishes(w)[role] != r->node) ||
-               nodes(w)[r->node].standby != CAU_STANDBY_NO || r->away_from != NONE || r->go_home;
+               nodes(w)[r->node].standby != CAU_STANDBY_NO || r->away_from != NONE || r->go_home ||
+               sim_role_is_excluded(w, role, r->node);
     case SIM_ROLE_STARTING:
     case SIM_ROLE_STOPPING:
     case SIM_ROLE_MIGRATING:
@@ -415,6 +428,40 @@ static void give_up(struct sim_world *w, uint32_t role, uint32_t node)
     if (!s->clone) {
         wishes(w)[role] = SIM_ANYWHERE;
     }
+}
+
+void sim_role_reconsider(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    if (r->away_from != NONE && sim_role_is_excluded(w, role, r->away_from)) {
+        give_up(w, role, r->away_from);
+    }
+    if (wishes(w)[role] < w->scenario->node_count &&
+        sim_role_is_excluded(w, role, wishes(w)[role])) {
+        give_up(w, role, wishes(w)[role]);
+    }
+    disturb(w, role);
+    w->roles_dirty = true;
+}
+
+void sim_role_recover(struct sim_world *w, uint32_t role)
+{
+    struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+    bool was_promoted = r->phase != REPLICA_UNPROMOTED;
+    bool stays = sim_role_fits(w, role, r->node) && sim_role_followed(w, role) == NONE;
+
+    if (nodes(w)[r->node].standby == CAU_STANDBY_OURS && r->away_from == NONE &&
+        (was_promoted || is_brought_back(w, role))) {
+        sim_role_set_away(w, role, r->node);
+    }
+    r->failed = true;
+    if (was_promoted) {
+        sim_promotion_set(w, role, REPLICA_UNPROMOTED);
+    }
+    stop_for(w, role, stays ? r->node : NONE, sim_later(s->stop, was_promoted ? s->demote : 0));
+    sim_role_reconsider(w, role);
 }
 
 static void start_ended(struct sim_world *w, uint32_t role)

@@ -56,6 +56,8 @@ enum timer_kind {
     TIMER_POLICY,   /* subject = role: may go home */
     TIMER_SYNC,     /* subject = role: the replica has caught up */
     TIMER_SCORE,    /* subject = role: its promotion score follows */
+    TIMER_FAILURE,  /* subject = role: an update makes its monitor fail */
+    TIMER_EXPIRY,   /* subject = service, node: its failure timeout is over */
     TIMER_REQUEST,  /* subject = request */
     TIMER_OP,       /* subject = operation: arrives, or its next step */
     TIMER_DEADLINE, /* subject = operation */
@@ -142,6 +144,7 @@ struct node {
     uint32_t copy;       /* of the store, while it is in no partition */
     uint32_t first_role; /* on it, in any state; in ascending order, linked by `next` */
     uint32_t restarts;
+    uint32_t fail_counts;  /* services that have one here */
     uint32_t degraded;     /* faults that degrade its storage */
     uint32_t full;         /* faults that fill its disk */
     uint32_t held_standby; /* faults that keep it in an administrator's standby, */
@@ -206,11 +209,12 @@ struct role {
     uint32_t next;      /* on the same node */
     uint32_t away_from; /* drained from there by us and not yet back */
     uint32_t leader;    /* the promoted role that it began with and goes with, or NONE */
-    uint32_t note, timer_policy, timer_sync, timer_score;
+    uint32_t note, timer_policy, timer_sync, timer_score, timer_failure;
     uint8_t phase; /* enum replica_phase */
     bool in_sync, scored;
     bool was_primary, replaced; /* since its last start; and another one has been promoted since */
     bool broken_off; /* its node went down during its start or stop, and is not missed yet */
+    bool failed;     /* its monitor has failed, and it is being stopped */
     bool yields;     /* a primary, to the failback of another one */
     uint8_t state;
     uint8_t counted;        /* COUNTS_*: as its service has it */
@@ -247,11 +251,20 @@ struct service {
     uint32_t current; /* instances that could really serve, whatever their scores say */
     uint32_t minimum; /* of instances; with fewer, its clients see an outage */
     bool failed;
-    bool available;        /* it is guarded and up, with its minimum of instances */
+    bool absent;           /* deleted, or not yet added */
+    bool available;        /* it is guarded, and absent or up with its minimum of instances */
     bool replicas_current; /* no instance has changed since promotion.c renewed them all */
 };
 
-enum { START_FAILED = 1, NOTED_FAILED = 2, NOTED_DOWN = 4, LISTED_IN_MARK = 8 };
+/* What Pacemaker knows of a service on a node. */
+struct service_record {
+    cau_msec last_failure; /* by the cluster's clock; 0: none is on record */
+    uint32_t fail_count;
+    uint32_t bans; /* faults that keep it off the node */
+    uint32_t timer_expiry;
+};
+
+enum { START_FAILED = 1, NOTED_FAILED = 2, NOTED_DOWN = 4, LISTED_IN_MARK = 8, NOTED_MONITOR = 16 };
 
 enum op_state {
     OP_FREE,
@@ -362,7 +375,7 @@ struct sim_world {
         at_have, at_tries, at_scans, at_updates, at_scratch, at_left, at_ids, at_services,
         at_promotable, at_affected, at_compared, at_stranded, at_supposed, at_noted_services,
         at_noted_nodes, at_noted_counts, at_noted_hosts, at_described, at_hosts, at_instances,
-        at_planned_hosts, at_failures, at_summary;
+        at_planned_hosts, at_failures, at_records, at_summary;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -395,10 +408,12 @@ struct sim_world {
     uint32_t roles_nowhere;    /* OFF or LOST */
     uint32_t roles_queued;
     uint32_t marked_nodes;
-    bool has_replicas, has_unmanaged, starts_can_fail, any_stranded;
-    bool has_triggers;     /* a fault, request or coordinator waits for a state */
-    bool faults_stopped;   /* see sim_world_stop_faults */
-    sim_nsec trace_offset; /* the time in the failure trace at which the run started */
+    bool has_replicas, has_unmanaged, any_stranded;
+    bool has_service_events; /* scenario_has_service_events() */
+    bool starts_can_fail;    /* or that is so: the tables `failures` and `records` exist */
+    bool has_triggers;       /* a fault, request or coordinator waits for a state */
+    bool faults_stopped;     /* see sim_world_stop_faults */
+    sim_nsec trace_offset;   /* the time in the failure trace at which the run started */
 };
 
 /* The table that is used most follows the head, and needs no offset. */
@@ -441,12 +456,13 @@ TABLE(described, struct described)           /* per row of a service */
 TABLE(hosts, struct cau_levels)              /* likewise: the levels of all nodes now */
 TABLE(instances, uint8_t)                    /* per (row of a service, node): enum cau_instance */
 TABLE(planned_hosts, struct cau_levels)      /* of all nodes, while a note is written */
-TABLE(failures, uint8_t)  /* per (node, service), if starts can fail: START_FAILED, .. */
-TABLE(asked, bool)        /* per request that waits for a state: it has come */
-TABLE(restless, uint64_t) /* set of roles that may want something */
-TABLE(away, uint64_t)     /* set of roles that have an `away_from` */
-TABLE(wishes, uint32_t)   /* per role: where the placement has it, NONE nowhere, or SIM_ANYWHERE */
-TABLE(absent, uint64_t)   /* set of nodes that were there at the beginning and are not now */
+TABLE(failures, uint8_t) /* per (node, service), if starts can fail: START_FAILED, .. */
+TABLE(records, struct service_record) /* likewise */
+TABLE(asked, bool)                    /* per request that waits for a state: it has come */
+TABLE(restless, uint64_t)             /* set of roles that may want something */
+TABLE(away, uint64_t)                 /* set of roles that have an `away_from` */
+TABLE(wishes, uint32_t) /* per role: where the placement has it, NONE nowhere, or SIM_ANYWHERE */
+TABLE(absent, uint64_t) /* set of nodes that were there at the beginning and are not now */
 TABLE(ops, struct op)
 TABLE(outcomes, uint8_t)
 TABLE(hash, uint32_t)
@@ -511,20 +527,71 @@ static inline uint8_t *sim_failures_of(const struct sim_world *w, uint32_t node)
     return failures(w) + (size_t)node * w->scenario->service_count;
 }
 
+static inline struct service_record *sim_record_of(const struct sim_world *w, uint32_t service,
+                                                   uint32_t node)
+{
+    return records(w) + (size_t)node * w->scenario->service_count + service;
+}
+
+/* SCENARIO_INFINITY after a failed start. */
+static inline uint32_t sim_fail_count(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    return nodes(w)[node].fail_counts > 0 ? sim_record_of(w, service, node)->fail_count : 0;
+}
+
+/* By the cluster's clock; 0 if no failure is on record. */
+static inline cau_msec sim_last_failure(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    return nodes(w)[node].fail_counts > 0 ? sim_record_of(w, service, node)->last_failure : 0;
+}
+
+/* The worst failure on record. */
+static inline enum cau_failure sim_failure_kind(const struct sim_world *w, uint32_t service,
+                                                uint32_t node)
+{
+    if (sim_fail_count(w, service, node) == 0) {
+        return CAU_FAILURE_NONE;
+    }
+    return sim_failures_of(w, node)[service] & START_FAILED ? CAU_FAILURE_START
+                                                            : CAU_FAILURE_MONITOR;
+}
+
+/* Has an administrator banned the service from the node? */
+static inline bool sim_is_banned(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    return w->has_service_events && sim_record_of(w, service, node)->bans > 0;
+}
+
+static inline bool sim_service_exists(const struct sim_world *w, uint32_t service)
+{
+    return !services(w)[service].absent;
+}
+
+/* Is the service absent, banned from the node, or at its migration threshold there? */
+bool sim_service_is_excluded(const struct sim_world *w, uint32_t service, uint32_t node);
+
+static inline bool sim_role_is_excluded(const struct sim_world *w, uint32_t role, uint32_t node)
+{
+    return w->has_service_events &&
+           sim_service_is_excluded(w, w->scenario->roles[role].service, node);
+}
+
 static inline bool sim_is_impaired(const struct sim_world *w, uint32_t node,
                                    enum scenario_impairment kind)
 {
     return (nodes(w)[node].impaired & 1u << kind) != 0;
 }
 
-/* Neither constraints, attributes nor a failed start keep the role off the node. */
+/* Neither constraints, attributes nor failures keep the role off the node. */
 static inline bool sim_role_allowed(const struct sim_world *w, uint32_t role, uint32_t node)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
 
     return (s->node_count == 0 || scenario_role_may_run(s, node)) &&
            (!sim_is_impaired(w, node, IMPAIRED_HOSTING) || roles(w)[role].node == node) &&
-           !(nodes(w)[node].has_failures && (sim_failures_of(w, node)[s->service] & START_FAILED));
+           !(nodes(w)[node].has_failures &&
+             (sim_failures_of(w, node)[s->service] & START_FAILED)) &&
+           !sim_role_is_excluded(w, role, node);
 }
 
 /* The promotable service whose primary the role goes with, or NONE. */

@@ -116,6 +116,13 @@ uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop)
     if (!s->managed || n->maintenance) {
         return NONE;
     }
+    if (sim_role_is_excluded(w, role, r->node)) {
+        target = s->movable && !s->clone && followed == NONE
+                     ? best_node(w, role, part_of(w)[r->node])
+                     : NONE;
+        *ret_stop = target == NONE;
+        return target;
+    }
     if (followed != NONE) {
         *ret_stop = r->restart || sim_primary_node(w, followed, r->node) != r->node;
         return NONE;

@@ -31,7 +31,8 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     for (size_t i = 0; i < all; i++) {
         counted += sim_baseline_has_counts(&s->services[i]);
     }
-    w->starts_can_fail = scenario_starts_can_fail(s);
+    w->has_service_events = scenario_has_service_events(s);
+    w->starts_can_fail = w->has_service_events || scenario_starts_can_fail(s);
     w->at_services = reserve(size, all, sizeof(struct service));
     w->at_promotable = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_compared = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
@@ -47,6 +48,18 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_instances = reserve(size, counted * n, sizeof(uint8_t));
     w->at_planned_hosts = reserve(size, CAU_LEVELS_COUNT(n), sizeof(struct cau_levels));
     w->at_failures = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(uint8_t));
+    w->at_records = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(struct service_record));
+}
+
+/* Counts the timers of failures.c: one for each role, and one for each count that can expire. */
+static size_t count_failure_timers(const struct scenario *s)
+{
+    size_t count = s->role_count;
+
+    for (uint32_t i = 0; i < s->service_count; i++) {
+        count += s->roles[s->services[i].roles[0]].failure_timeout > 0 ? s->node_count : 0;
+    }
+    return count;
 }
 
 /* Where everything lies. Called on a zeroed head; the same setup gives the same layout. */
@@ -62,8 +75,8 @@ static void lay_out(struct sim_world *w, const struct sim_setup *setup)
     }
     /* Of each node: eight timers and two settlings; of each operation two notes, and work that has
      * ended; of each fault and node one to come and one to heal, with its settling. */
-    size_t note_count =
-        64 + 16 * n + 4 * (size_t)s->role_count + 3 * op_count + 4 * f * (n + 1) + s->request_count;
+    size_t note_count = 64 + 16 * n + 4 * (size_t)s->role_count + 3 * op_count + 4 * f * (n + 1) +
+                        s->request_count + count_failure_timers(s);
     w->op_capacity = (uint32_t)op_count;
     w->hash_size = (uint32_t)hash_size;
     w->note_capacity = (uint32_t)note_count;
@@ -201,6 +214,7 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     sim_marks_init(w);
     sim_placement_init(w);
     sim_baseline_init(w);
+    sim_failures_init(w);
     sim_roles_init(w);
     sim_promotion_init(w);
     for (uint32_t n = 0; n < s->node_count; n++) {
@@ -397,6 +411,8 @@ static void role_note(struct sim_world *w, uint32_t role, enum timer_kind kind)
         sim_role_note(w, role);
     } else if (kind == TIMER_POLICY) {
         sim_role_policy(w, role);
+    } else if (kind == TIMER_FAILURE) {
+        sim_instability_strikes(w, role);
     } else {
         sim_promotion_timer(w, role, kind);
     }
@@ -443,7 +459,11 @@ static void dispatch(struct sim_world *w, const struct note *n)
     case TIMER_POLICY:
     case TIMER_SYNC:
     case TIMER_SCORE:
+    case TIMER_FAILURE:
         role_note(w, n->subject, n->kind);
+        break;
+    case TIMER_EXPIRY:
+        sim_failures_expire(w, n->subject, n->node);
         break;
     case TIMER_REQUEST:
         post_request(w, n->subject);

@@ -23,9 +23,10 @@ struct sim_setup {
 };
 
 /* What has just changed. `value` and the rest mean what the comment says. Digests of runs hold the
- * numbers: they stay. */
+ * numbers: they stay. The value of a fault's event is that fault, if it lasts or names services;
+ * but that of SIM_MONITOR_FAILED is the role. */
 enum sim_event_kind {
-#define BEGINS(kind, event, number, ...) SIM_##event = number, /* value = fault, where it lasts */
+#define BEGINS(kind, event, number, ...) SIM_##event = number,
 #include "scenarios/format/faults.def"
     SIM_REPAIRED = 2, /* a human switched it on again */
     SIM_FENCED,       /* powered off by the cluster */
@@ -59,7 +60,8 @@ enum sim_event_kind {
     SIM_STACK_STARTED,        /* after it, with its result as code; it may yet be shut out */
     SIM_FAILBACK,   /* roles that are away are drawn to `node`; value = enum cau_failback */
     SIM_CLEANED_UP, /* the failures on `node` are no longer on record */
-    SIM_EVENTS = 64 /* no number reaches it */
+    SIM_FAILURES_EXPIRED = 65, /* value = service; on `node`, by its failure timeout */
+    SIM_EVENTS = 72            /* no number reaches it */
 };
 
 struct sim_event {
@@ -232,9 +234,10 @@ struct sim_service_truth {
     uint32_t ready; /* promoted, or promotable by its score and by the probe; if the service is not
                        promotable, all that run */
     uint32_t node;  /* of the first instance that serves, or CAU_NO_NODE */
-    bool failed;    /* it is down by a lost node, lost quorum or a failed start */
+    bool failed;    /* it is down by a lost node, lost quorum, or a failed start or monitor */
     bool up;        /* an instance runs; one is promoted, if one was at the start */
-    bool available; /* it is up, with at least its minimum of instances */
+    bool available; /* it is up, with at least its minimum of instances; or it is absent */
+    bool absent;    /* an administrator has deleted it, or has yet to add it */
     bool spare;     /* it is up, and a second instance could really take over */
 };
 
@@ -251,6 +254,10 @@ void sim_world_node(const struct sim_world *world, uint32_t node, struct sim_nod
 void sim_world_role(const struct sim_world *world, uint32_t role, struct sim_role_truth *ret);
 void sim_world_service(const struct sim_world *world, uint32_t service,
                        struct sim_service_truth *ret);
+/* Pacemaker's fail count; SCENARIO_INFINITY after a failed start. */
+uint32_t sim_world_fail_count(const struct sim_world *world, uint32_t service, uint32_t node);
+/* Has an administrator banned the service from the node? */
+bool sim_world_is_banned(const struct sim_world *world, uint32_t service, uint32_t node);
 void sim_world_best(const struct sim_world *world, struct sim_best *ret);
 bool sim_world_in_maintenance(const struct sim_world *world); /* the cluster's maintenance mode */
 bool sim_world_is_idle(const struct sim_world *world); /* no action on a role, and no fencing */

@@ -64,6 +64,15 @@ static bool is_possible(const struct scenario *cluster, uint32_t kind)
     return (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) == 0 || cluster->site_count > 1;
 }
 
+/* Leaves out the kinds that affect services, so that the seeds of older series keep their faults.
+ */
+static uint32_t draw_other_kind(struct dice *dice)
+{
+    uint32_t skipped = SCENARIO_FAULT_KINDS - FAULT_FAILED_MONITOR;
+    uint32_t kind = between(dice, 0, PLACED_KINDS - skipped - 1);
+    return kind < FAULT_FAILED_MONITOR ? kind : kind + skipped;
+}
+
 /* Those that most often meet a rule of the core get a larger share. */
 static uint32_t draw_kind(const struct scenario *cluster, struct dice *dice)
 {
@@ -76,7 +85,7 @@ static uint32_t draw_kind(const struct scenario *cluster, struct dice *dice)
     uint32_t kind;
     do {
         kind = chance(dice, 35) ? frequent[roll(dice) % (sizeof frequent / sizeof frequent[0])]
-                                : between(dice, 0, PLACED_KINDS - 1);
+                                : draw_other_kind(dice);
     } while (!is_possible(cluster, kind));
     return kind;
 }

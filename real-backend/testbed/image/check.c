@@ -214,6 +214,23 @@ static char *check_marks(const struct scenario *s)
     return NULL;
 }
 
+static char *check_failures(const struct scenario *s)
+{
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        if (s->roles[i].migration_threshold > 0 || s->roles[i].failure_timeout > 0) {
+            return xasprintf(
+                "roles[%u]: migration_threshold and failure_timeout work only in a simulation", i);
+        }
+    }
+    for (uint32_t i = 0; i < s->update_count; i++) {
+        if (s->updates[i].destabilize_count > 0) {
+            return xasprintf("updates[%u].destabilizes: works only in a simulation", i);
+        }
+    }
+    return s->fail_count_count > 0 ? xstrdup("fail_counts: a testbed starts without failures")
+                                   : NULL;
+}
+
 static bool can_inject(enum scenario_fault_kind kind)
 {
     static const char *const orders[] = {
@@ -304,5 +321,6 @@ char *tb_check(const struct scenario *s)
     why = why == NULL ? check_scripts(s) : why;
     why = why == NULL ? check_each(s, s->fault_count, check_cut) : why;
     why = why == NULL ? check_marks(s) : why;
+    why = why == NULL ? check_failures(s) : why;
     return why == NULL ? check_play(s) : why;
 }

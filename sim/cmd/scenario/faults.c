@@ -35,13 +35,22 @@ static const char *const helps[KINDS] = {
 #include "scenarios/format/faults.def"
 };
 
+/* Returns the key that names what the fault affects, or NULL. */
+static const char *target_of(const struct kind *kind)
+{
+    uint32_t traits = kind->entry != FAULT_NONE ? scenario_fault_traits[kind->entry] : 0;
+    bool by_service =
+        traits & WITH_ANY_SERVICES || (traits & WITH_SERVICES && kind->target == NULL);
+    return by_service ? "service" : kind->target;
+}
+
 void print_fault_help(void)
 {
     puts("\nKinds of --fault:");
     for (size_t i = 0; i < KINDS; i++) {
-        CAU_OWNED char *term = kinds[i].target != NULL
-                                   ? xasprintf("%s:%s=NAME", kinds[i].name, kinds[i].target)
-                                   : xstrdup(kinds[i].name);
+        const char *target = target_of(&kinds[i]);
+        CAU_OWNED char *term = target != NULL ? xasprintf("%s:%s=NAME", kinds[i].name, target)
+                                              : xstrdup(kinds[i].name);
         if (helps[i] != NULL) {
             cau_wrap_item(stdout, term, helps[i], 30);
         }
@@ -218,7 +227,11 @@ static char *add_entry(cJSON *root, const struct scenario *scenario, const struc
         json_get(keys, "sites") || (!streq(kind->target, "site") &&
                                     (json_get(keys, "nodes") || json_get(keys, "when") ||
                                      json_get(keys, "every") || json_get(keys, "probability")));
-    if (kind->target != NULL && !has_target) {
+    bool has_services = json_get(keys, "services") != NULL;
+    if (!has_services && (traits & WITH_SERVICES || (traits & WITH_ANY_SERVICES && !has_target))) {
+        return xstrdup("service=NAME must be given");
+    }
+    if (kind->target != NULL && !has_target && !(traits & WITH_ANY_SERVICES)) {
         return xasprintf("%s=NAME must be given, such as %s=%s", kind->target, kind->target,
                          streq(kind->target, "site") ? scenario->sites[0].name
                                                      : scenario->nodes[0].name);

@@ -10,16 +10,16 @@
 
 #define MSEC 1000000 /* ns */
 
-/* The events with which a fault begins, as a set of bits. */
-static const uint64_t fault_events = 0
-#define BEGINS(kind, event, ...) | UINT64_C(1) << SIM_##event
+/* The events with which a fault begins. */
+static const bool begins_fault[SIM_EVENTS] = {
+#define BEGINS(kind, event, ...) [SIM_##event] = true,
 #define ENDS(...)
 #include "scenarios/format/faults.def"
-    ;
+};
 
 /* The events with which the run disturbs the cluster. */
-static const uint64_t run_events =
-    UINT64_C(1) << SIM_SUSPENDED | UINT64_C(1) << SIM_INSTALLING | UINT64_C(1) << SIM_RESTARTING;
+static const bool disturbs[SIM_EVENTS] = {
+    [SIM_SUSPENDED] = true, [SIM_INSTALLING] = true, [SIM_RESTARTING] = true};
 
 void sim_meter_init(struct sim_meter *ret, const struct scenario *scenario, bool with_costs)
 {
@@ -90,13 +90,13 @@ void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
         meter->guessed_out = MAX(meter->guessed_out, event->value);
     }
     if (!meter->begun) {
-        meter->inherited |= (fault_events >> event->kind & 1) != 0;
+        meter->inherited |= begins_fault[event->kind];
         if (event->kind == SIM_COORDINATOR_STARTED) {
             sim_meter_begin(meter, world);
         }
         return;
     }
-    meter->inherited &= ((fault_events | run_events) >> event->kind & 1) == 0;
+    meter->inherited &= !begins_fault[event->kind] && !disturbs[event->kind];
     if (event->kind == SIM_SERVICE_CHANGED) {
         service_meter_poll(&meter->services[event->value], world, event->value, meter->inherited);
     }

@@ -27,7 +27,9 @@ static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind 
     if (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) {
         return scenario->site_count > 1;
     }
-    return kind != FAULT_INELIGIBLE || scenario->role_count > 0;
+    bool needs_roles = kind == FAULT_INELIGIBLE ||
+                       scenario_fault_traits[kind] & (WITH_SERVICES | WITH_ANY_SERVICES);
+    return !needs_roles || scenario->role_count > 0;
 }
 
 void verify_list_uncovered(const struct verify_space *space, struct strv *names)

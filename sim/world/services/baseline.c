@@ -126,7 +126,7 @@ static void describe_settings(const struct sim_world *w, uint32_t coordinator, u
 
     *ret = (struct cau_service){.id = s->id,
                                 .configured = s->role_count,
-                                .serves = s->guarded,
+                                .serves = s->guarded && sim_service_exists(w, service),
                                 .managed =
                                     w->scenario->roles[s->roles[0]].managed && w->maintenance == 0,
                                 .may_stop = sim_service_may_stop(w, coordinator, service)};
@@ -379,6 +379,7 @@ static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t no
         sim_baseline_describe(w, coordinator, i, &row);
         marks[i] = (uint8_t)((marks[i] & LISTED_IN_MARK) |
                              (marks[i] & START_FAILED ? START_FAILED | NOTED_FAILED : 0) |
+                             (sim_fail_count(w, i, node) > 0 ? NOTED_MONITOR : 0) |
                              (cau_note_is_down(&row) ? NOTED_DOWN : 0));
     }
 }
@@ -418,21 +419,24 @@ void sim_baseline_touch_all(struct sim_world *w)
     }
 }
 
-static struct cau_service_history history_of(uint8_t flags)
+static struct cau_service_history history_of(const struct sim_world *w, uint32_t service,
+                                             uint32_t node)
 {
-    return (struct cau_service_history){
-        .failure = flags & START_FAILED ? CAU_FAILURE_START : CAU_FAILURE_NONE,
-        .noted_failure = flags & NOTED_FAILED ? CAU_FAILURE_START : CAU_FAILURE_NONE,
-        .was_down = (flags & NOTED_DOWN) != 0};
+    uint8_t flags = sim_failures_of(w, node)[service];
+
+    return (struct cau_service_history){.failure = (uint8_t)sim_failure_kind(w, service, node),
+                                        .noted_failure = flags & NOTED_FAILED ? CAU_FAILURE_START
+                                                         : flags & NOTED_MONITOR
+                                                             ? CAU_FAILURE_MONITOR
+                                                             : CAU_FAILURE_NONE,
+                                        .was_down = (flags & NOTED_DOWN) != 0};
 }
 
 static void add_failures(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
 {
-    const uint8_t *marks = sim_failures_of(w, facts->node);
-
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
-        if (marks[i] & START_FAILED) {
-            const struct cau_service_history history = history_of(marks[i]);
+        if (sim_fail_count(w, i, facts->node) > 0) {
+            const struct cau_service_history history = history_of(w, i, facts->node);
             struct cau_service row;
 
             sim_baseline_describe(w, coordinator, i, &row);
@@ -446,10 +450,10 @@ bool sim_baseline_newly_failed(struct sim_world *w, uint32_t coordinator, uint32
 {
     const struct node *n = &nodes(w)[node];
 
-    if (!n->has_failures || n->noted_at == 0 || !notes_apply(w, coordinator)) {
+    if (n->fail_counts == 0 || n->noted_at == 0 || !notes_apply(w, coordinator)) {
         return false;
     }
-    const struct cau_service_history history = history_of(sim_failures_of(w, node)[service]);
+    const struct cau_service_history history = history_of(w, service, node);
     struct cau_service row;
 
     sim_baseline_describe(w, coordinator, service, &row);
@@ -528,7 +532,7 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
             cau_facts_add_recovery(ret, &row, &recovery);
         }
     }
-    if (n->has_failures) {
+    if (n->fail_counts > 0) {
         add_failures(w, coordinator, ret);
     }
     if (w->any_stranded && n->standby == CAU_STANDBY_OURS) {

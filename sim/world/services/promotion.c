@@ -186,10 +186,12 @@ bool sim_promotion_strands_follower(const struct sim_world *w, uint32_t role)
     const struct scenario *s = w->scenario;
     uint32_t node = roles(w)[role].node != NONE ? roles(w)[role].node : s->roles[role].node;
 
-    bool may_be_banned = nodes(w)[node].has_failures || sim_is_impaired(w, node, IMPAIRED_HOSTING);
+    bool may_be_banned = w->has_service_events || nodes(w)[node].has_failures ||
+                         sim_is_impaired(w, node, IMPAIRED_HOSTING);
 
     for (uint32_t i = 0; may_be_banned && i < s->role_count; i++) {
-        if (sim_role_followed(w, i) == s->roles[role].service && !sim_role_allowed(w, i, node)) {
+        if (sim_role_followed(w, i) == s->roles[role].service &&
+            sim_service_exists(w, s->roles[i].service) && !sim_role_allowed(w, i, node)) {
             return true;
         }
     }
@@ -361,7 +363,8 @@ static bool is_stable(struct sim_world *w, const struct scenario_service *servic
 
         if (r->away_from != NONE || r->go_home || r->outranks ||
             (r->phase != REPLICA_UNPROMOTED &&
-             (nodes(w)[r->node].has_failures || !stays_promoted(w, service->roles[i])))) {
+             (w->has_service_events || nodes(w)[r->node].has_failures ||
+              !stays_promoted(w, service->roles[i])))) {
             return false;
         }
         primaries += r->phase != REPLICA_UNPROMOTED;

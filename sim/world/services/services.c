@@ -1,4 +1,4 @@
-/* How many instances of each service run, are promoted, and could be; and which starts have failed.
+/* How many instances of each service run, are promoted, and could be.
  * The counts follow each change of a role, so that nothing is counted anew for a view. */
 #include "sim/world/truth.h"
 
@@ -89,6 +89,21 @@ static void update_instance(struct sim_world *w, uint32_t role, uint8_t counted)
     }
 }
 
+static bool is_serving(const struct sim_world *w, uint32_t service)
+{
+    return sim_service_up(w, service) && sim_service_has_minimum(w, service);
+}
+
+void sim_service_update_availability(struct sim_world *w, uint32_t index)
+{
+    struct service *service = &services(w)[index];
+
+    w->services_available -= service->available;
+    service->available =
+        w->scenario->services[index].guarded && (service->absent || is_serving(w, index));
+    w->services_available += service->available;
+}
+
 void sim_service_recount(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
@@ -110,15 +125,12 @@ void sim_service_recount(struct sim_world *w, uint32_t role)
     service->now.promoted += change(before, now, COUNTS_PROMOTED);
     service->now.ready += change(before, now, COUNTS_READY);
     service->current += change(before, now, COUNTS_CURRENT);
-    bool available = sim_service_up(w, s->service) && sim_service_has_minimum(w, s->service);
-
-    w->services_available -= service->available;
-    service->available = available && w->scenario->services[s->service].guarded;
-    w->services_available += service->available;
-    if (available) {
+    sim_service_update_availability(w, s->service);
+    if (is_serving(w, s->service)) {
         service->failed = false;
     } else {
-        service->failed |= r->state == SIM_ROLE_LOST || nodes(w)[r->node].power != SIM_ON;
+        service->failed |=
+            r->failed || r->state == SIM_ROLE_LOST || nodes(w)[r->node].power != SIM_ON;
         service->down_at = was_up ? ++w->sequence : service->down_at;
     }
     if (s->promotable || !s->managed) {
@@ -163,59 +175,5 @@ void sim_services_describe_outages(const struct sim_world *w, uint32_t coordinat
         view->electing |= s->services[i].guarded && !sim_service_up(w, i) &&
                           services(w)[i].now.running > 0 &&
                           sim_service_elects_late(w, coordinator, i);
-    }
-}
-
-/* ---- failed starts ---- */
-
-bool sim_service_is_broken_on(const struct sim_world *w, uint32_t service, uint32_t node)
-{
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        const struct scenario_update *update = &w->scenario->updates[u];
-
-        for (uint32_t i = 0; i < update->break_count; i++) {
-            if (update->breaks[i] == service && sim_world_update_harms(w, node, u)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node)
-{
-    const struct scenario_role *s = &w->scenario->roles[role];
-
-    if (!w->starts_can_fail || !((roles(w)[role].replaced && !s->rejoins) ||
-                                 sim_service_is_broken_on(w, s->service, node))) {
-        return false;
-    }
-    sim_failures_of(w, node)[s->service] |= START_FAILED;
-    nodes(w)[node].has_failures = true;
-    sim_touch(w, node);
-    sim_happen_node(w, SIM_START_FAILED, node, role);
-    if (!sim_service_up(w, s->service)) {
-        services(w)[s->service].failed = true;
-        sim_happen_node(w, SIM_SERVICE_CHANGED, node, s->service);
-    }
-    return true;
-}
-
-void sim_failures_clear(struct sim_world *w, uint32_t node)
-{
-    for (uint32_t i = 0; nodes(w)[node].has_failures && i < w->scenario->service_count; i++) {
-        sim_failures_of(w, node)[i] &= (uint8_t)~START_FAILED;
-    }
-    nodes(w)[node].has_failures = false;
-}
-
-void sim_failures_clean_up(struct sim_world *w, uint32_t node)
-{
-    if (nodes(w)[node].has_failures) {
-        sim_failures_clear(w, node);
-        w->membership++; /* roles may go elsewhere now */
-        sim_roles_disturb(w, node);
-        sim_touch(w, node);
-        sim_happen_node(w, SIM_CLEANED_UP, node, 0);
     }
 }

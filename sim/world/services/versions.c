@@ -86,6 +86,10 @@ static void begin_harm(struct sim_world *w, uint32_t node, const struct scenario
     if (update->fate == FATE_CRASHES && !update->restart) {
         sim_version_schedule_crash(w, node);
     }
+    for (uint32_t i = nodes(w)[node].first_role; update->destabilize_count > 0 && i != NONE;
+         i = roles(w)[i].next) {
+        sim_instability_schedule(w, i);
+    }
     sim_impair(w, node, update->impairs, update->impairs_for);
     nodes(w)[node].killed |= update->fate == FATE_KILLS;
     nodes(w)[node].bad_kernel |= update->fate == FATE_FALLS_BACK;

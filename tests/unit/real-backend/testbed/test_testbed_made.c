@@ -54,6 +54,10 @@ static const struct {
     {"maintenance", NULL, NULL},
     {"ineligible", NULL, NULL},
     {"old_kernel", NULL, NULL},
+    {"failed_monitor", NULL, NULL},
+    {"ban", NULL, NULL},
+    {"add_resource", NULL, NULL},
+    {"delete_resource", NULL, NULL},
 };
 
 static void same_text(const char *is, const char *expected)

@@ -15,6 +15,7 @@ static struct rig rig; /* large; each test makes it anew */
  */
 
 #define SOON "\"at\":\"10s\""
+#define WEB  ",\"services\":[\"web\"]"
 #define ON2  SOON ",\"nodes\":[\"node2\"]"
 
 /* The least that makes each kind happen in a plain run, and the word by which the event_log tells
@@ -41,6 +42,10 @@ static const struct {
     [FAULT_MAINTENANCE] = {SOON, "maintenance"},
     [FAULT_INELIGIBLE] = {ON2, "ineligible"},
     [FAULT_OLD_KERNEL] = {ON2, "kernel_pinned"},
+    [FAULT_FAILED_MONITOR] = {"\"at\":\"1s\"" WEB, "monitor_failed"},
+    [FAULT_BAN] = {ON2 WEB, "banned"},
+    [FAULT_ADD_RESOURCE] = {SOON WEB, "resource_added"},
+    [FAULT_DELETE_RESOURCE] = {SOON WEB, "resource_deleted"},
 };
 
 static struct scenario *with_fault(const char *kind, const char *members)
@@ -53,6 +58,7 @@ static struct scenario *with_fault(const char *kind, const char *members)
              "\"ffsplit\",\"votes\":1}}},\"sites\":[{\"name\":\"a\"},{\"name\":\"b\"}],"
              "\"nodes\":[{\"name\":\"node1\"},{\"name\":\"node2\"},{\"name\":\"node3\","
              "\"site\":\"b\"}],\"updates\":[{\"id\":\"k\",\"restart\":true}],"
+             "\"roles\":[{\"name\":\"web\",\"node\":\"node2\"}],"
              "\"policy\":{\"force\":true},\"faults\":[{\"kind\":\"%s\",%s}]}",
              kind, members);
     s = scenario_read(text, strlen(text), NULL, &why);
