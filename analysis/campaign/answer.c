@@ -83,7 +83,8 @@ static void append_sweep(struct cau_text *text, const struct report *report)
     }
 }
 
-/* A campaign stores plain runs, of which few may have a bad update. */
+/* A sweep and a campaign of an earlier version have only plain runs, of which few may have a bad
+ * update. */
 static void append_few_bad_updates(struct cau_text *text, const struct report *report)
 {
     const struct choice_row *row = &report->cells->row;
@@ -110,21 +111,26 @@ void report_append_answer(struct cau_text *text, const struct report *report)
     } else {
         append_one_cell(text, report);
     }
-    append_few_bad_updates(text, report);
+    if (!report->weighted) {
+        append_few_bad_updates(text, report);
+    }
 }
 
 /* ---- findings ---- */
 
 static void append_runs(struct cau_text *text, const struct report *report)
 {
-    uint64_t runs = 0, aborted = 0, least = UINT64_MAX, most = 0;
+    uint64_t runs = 0, added = 0, aborted = 0, least = UINT64_MAX, most = 0;
+    double unnoticed = 0;
     const struct report_cell *worst = report->cells;
     enum summary_event risk = report->risk;
     char buf[3][MEASURE_TEXT_MAX];
     for (const struct report_cell *cell = worst; cell < report->cells + report->cell_count;
          cell++) {
         runs += cell->summary.runs;
-        aborted += cell->summary.hits[SUMMARY_NOT_THROUGH];
+        added += cell->summary.added;
+        aborted += cell->summary.aborted;
+        unnoticed = fmax(unnoticed, cell->summary.events[risk].high);
         least = cell->summary.runs < least ? cell->summary.runs : least;
         most = cell->summary.runs > most ? cell->summary.runs : most;
         worst = cell->summary.events[risk].value > worst->summary.events[risk].value ? cell : worst;
@@ -136,11 +142,21 @@ static void append_runs(struct cau_text *text, const struct report *report)
     }
     cau_text_printf(text, ". Aborted: %" PRIu64 "%s.\n", aborted,
                     aborted > 0 ? "; they count as never finishing" : "");
+    if (added > 0) {
+        cau_text_printf(text,
+                        "Weighted: %" PRIu64 " more runs were simulated for rare bad updates; "
+                        "each kind counts by its rate.\n",
+                        added);
+    }
     const struct summary *s = &worst->summary;
     if (s->hits[risk] > 0) {
-        cau_text_printf(text, "With %s, %s%s in %" PRIu64 " of %" PRIu64 " runs", worst->row.name,
+        CAU_OWNED char *share =
+            worst->row.strata != NULL
+                ? xasprintf("%s of the", measure_percent(s->events[risk].value, buf[2]))
+                : xasprintf("%" PRIu64 " of %" PRIu64, s->hits[risk], s->runs);
+        cau_text_printf(text, "With %s, %s%s in %s runs", worst->row.name,
                         summary_event_phrases[risk], report->cell_count > 1 ? " most often:" : "",
-                        s->hits[risk], s->runs);
+                        share);
         cau_text_printf(text,
                         least >= SAMPLE_MIN ? " (95 %% confidence interval: %s to %s).\n" : ".\n",
                         measure_percent(s->events[risk].low, buf[0]),
@@ -149,8 +165,7 @@ static void append_runs(struct cau_text *text, const struct report *report)
         cau_text_printf(text,
                         "There is no run in which %s; with %" PRIu64 " runs, a rate of up to %s "
                         "can go unnoticed (95 %% confidence interval).\n",
-                        summary_event_phrases[risk], least,
-                        measure_percent(stats_wilson(0, least, SUMMARY_CONFIDENCE).high, buf[2]));
+                        summary_event_phrases[risk], least, measure_percent(unnoticed, buf[2]));
     }
 }
 
@@ -207,7 +222,7 @@ static void append_violations(struct cau_text *text, const struct choice_row *ca
     for (size_t k = 0; k < candidate->case_count; k++) {
         const struct summary *cell = &report_cell_of(candidate, k)->summary;
         broken += cell->broken;
-        runs += cell->runs;
+        runs += cell->runs + cell->added;
         first = first == NULL && cell->broken > 0 ? cell : first;
     }
     if (first != NULL) {

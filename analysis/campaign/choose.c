@@ -30,6 +30,7 @@ void report_measure(struct report *report, struct report_cell *cell,
         results->rows[0].result.of[RESULT_FIRST_WITH_AFTERMATH] == RESULT_NONE;
     struct choice_row *row = &cell->row;
     row->runs = results->count;
+    row->strata = results->strata;
     for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
         row->values[c] = report_alloc(report, row->runs, sizeof *row->values[c]);
         for (size_t i = 0; i < row->runs; i++) {
@@ -68,10 +69,10 @@ static void average(struct choice_row *row)
     row->figures[MEASURE_DURATION] = report_median(durations, row->case_count);
 }
 
-static void add_worst_runs(struct choice_worst *worst, const struct choice_row *cell)
+static void add_worst_runs(struct choice_worst *worst, const struct choice_row *cell, size_t plain)
 {
     worst->known = true;
-    for (size_t i = 0; i < cell->runs; i++) {
+    for (size_t i = 0; i < plain; i++) {
         if (cell->values[MEASURE_SERVICE_LOST][i] == 0) {
             worst->downtime = fmax(worst->downtime, cell->values[MEASURE_DOWNTIME][i]);
         }
@@ -127,7 +128,7 @@ static void add_to_candidate(struct report *report, struct report_cell *cell)
     cell->row.settings = row->settings;
     row->preferred |= (int64_t)cell->summary.cell == report->current_cell;
     *RUN_APPEND(report->memory, row->cases, row->case_count) = &cell->row;
-    add_worst_runs(&row->worst, &cell->row);
+    add_worst_runs(&row->worst, &cell->row, cell->summary.runs);
     cell->candidate = (size_t)(row - report->candidates);
 }
 

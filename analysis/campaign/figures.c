@@ -71,7 +71,7 @@ static void cells_data(FILE *to, const struct report *report)
         report_print_interval(to, &s->length[SUMMARY_P90], NONE);
         report_print_interval(to, &s->events[report->risk], NONE);
         for (int o = 0; o < RESULT_OUTCOMES; o++) {
-            report_print_number(to, (double)s->outcomes[o] / (double)s->runs, NONE);
+            report_print_number(to, s->shares[o], NONE);
         }
         fputc('\n', to);
     }
@@ -99,7 +99,9 @@ static bool has_failures(const struct report *report)
 {
     bool any = false;
     for (size_t i = 0; i < report->cell_count && i < ROWS_MAX; i++) {
-        any |= report->cells[i].summary.outcomes[RESULT_SUCCEEDED] < report->cells[i].summary.runs;
+        for (int o = RESULT_SUCCEEDED + 1; o < RESULT_OUTCOMES; o++) {
+            any |= report->cells[i].summary.shares[o] > 0;
+        }
     }
     return any;
 }

@@ -103,8 +103,11 @@ struct output *report_output(const struct report *report)
         output_item(out, "%s %s: %s", info->title[0], info->title[1], info->meaning);
     }
     output_paragraph(
-        out, "summary.csv and comparison.csv have the figures with their confidence intervals, "
-             "results.csv has each run, and figures/ has each picture with its data.");
+        out,
+        "summary.csv and comparison.csv have the figures with their confidence intervals, "
+        "%s, and figures/ has each picture with its data.",
+        report->weighted ? "weighted.csv has each run with its weight"
+                         : "results.csv has each run");
     return out;
 }
 

@@ -20,9 +20,10 @@ void *report_alloc(const struct report *report, size_t count, size_t size)
 /* The quantiles of a cell after 64, 128, ... runs and after all. NaN: nothing to draw. */
 static void add_convergence(struct report *report, FILE *csv, const struct result_cell *cell)
 {
-    for (size_t n = FIRST_LOOK; n < 2 * cell->count || n == FIRST_LOOK; n *= 2) {
+    size_t plain = cell->count - cell->added;
+    for (size_t n = FIRST_LOOK; n < 2 * plain || n == FIRST_LOOK; n *= 2) {
         struct stats_interval lengths[SUMMARY_QUANTILES];
-        size_t runs = n < cell->count ? n : cell->count;
+        size_t runs = n < plain ? n : plain;
         summary_lengths(cell, runs, lengths);
         fprintf(csv, "%zu,%s,%zu", report->cell_count, cell->policy, runs);
         report_print_interval(csv, &lengths[SUMMARY_P50], "NaN");
@@ -97,13 +98,14 @@ static void read_plan(struct report *report)
     }
 }
 
-/* Reads the results.csv in `report->dir`. */
+/* Reads the runs in `report->dir`. */
 static int read_results(struct report *report, char **reterr_why)
 {
     struct results results;
     int rc = results_open(&results, report->dir, report->memory, reterr_why);
     if (rc == 0) {
         report->factors = results.factors;
+        report->weighted = results.weighted;
         report->factor_count = results.factor_count;
         rc = read_cells(report, &results, reterr_why);
     }

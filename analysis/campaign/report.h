@@ -1,4 +1,4 @@
-/* The report of a campaign: the answer, tables and pictures, made from its results.csv.
+/* The report of a campaign: the answer, tables and pictures, made from its runs (results.h).
  *
  * A factor is an option, which the user chooses (policy.*, settings.*), or a condition, which the
  * user has to live with. The candidates are the policies, with each combination of the options.
@@ -56,6 +56,7 @@ struct report {
     const char *assumed;    /* which of its failure rates are examples, or NULL */
     int64_t current_cell;   /* the number of a cell with the current policy; < 0: none has it */
     bool has_bad_updates;   /* the first cell gives them a rate */
+    bool weighted;          /* runs were added for them where that was needed */
     bool is_checked;        /* `caucus campaign check` has accepted the plan */
     bool without_aftermath; /* see RESULT_FIRST_WITH_AFTERMATH */
     bool has_strength;

@@ -2,11 +2,15 @@
 
 #include "core/util/csv.h"
 #include "core/util/owned.h"
+#include "sim/study/stats/weighted.h"
 
 #include <errno.h>
+#include <inttypes.h>
+#include <math.h>
 #include <unistd.h>
 
-#define FIELDS_MAX 2000
+#define FIELDS_MAX       2000
+#define WEIGHT_TOLERANCE 1e-4 /* a kind of bad update may be too rare to have a run */
 
 struct results_file {
     struct run_memory *memory;
@@ -16,6 +20,7 @@ struct results_file {
     char *fields[FIELDS_MAX]; /* in `line` */
     size_t field_count, width;
     size_t run, weather, places[RESULT_COLUMNS]; /* of the columns */
+    size_t stratum, added, weight;               /* likewise, in weighted.csv */
     uint64_t cell;                               /* the last one */
     bool begun;
     bool read; /* there is a line that was not taken yet */
@@ -146,6 +151,12 @@ static int take_head(struct results *results, char **reterr_why)
     rc = rc == 0 ? need(f, "seed", &seed, reterr_why) : rc;
     rc = rc == 0 ? need(f, "run", &f->run, reterr_why) : rc;
     rc = rc == 0 ? need(f, "weather", &f->weather, reterr_why) : rc;
+    if (rc == 0 && results->weighted &&
+        (need(f, WEIGHTED_STRATUM, &f->stratum, reterr_why) != 0 ||
+         need(f, WEIGHTED_ADDED, &f->added, reterr_why) != 0 ||
+         need(f, WEIGHTED_WEIGHT, &f->weight, reterr_why) != 0)) {
+        return -EINVAL;
+    }
     for (size_t i = 0; rc == 0 && i < RESULT_COLUMNS; i++) {
         const char *name = result_columns[i].name;
         CAU_OWNED char *renamed = xasprintf("%s" RESULT_SUFFIX, name);
@@ -182,7 +193,11 @@ int results_open(struct results *results, const char *dir, struct run_memory *me
     *results = (struct results){.file = f};
     f->memory = memory;
     f->width = FIELDS_MAX;
-    f->path = xasprintf("%s/results.csv", dir);
+    f->path = xasprintf("%s/" WEIGHTED_FILE, dir);
+    results->weighted = access(f->path, F_OK) == 0;
+    if (!results->weighted) {
+        cau_replace(&f->path, xasprintf("%s/results.csv", dir));
+    }
     f->file = fopen(f->path, "re");
     if (f->file == NULL) {
         int error = errno;
@@ -265,6 +280,56 @@ static int take_row(struct results_file *f, struct result_cell *cell, char **ret
     return rc == 0 ? check_row(f, cell, reterr_why) : rc;
 }
 
+/* Parses the last fields of the row that was just read, and adds it to its stratum. */
+static int parse_weight(const struct results_file *f, struct result_cell *cell,
+                        struct stats_strata *strata, char **reterr_why)
+{
+    static const char *const names[STATS_STRATA_MAX] = {WEIGHTED_STRATUM_NAMES};
+    uint8_t stratum = 0;
+    while (stratum < STATS_STRATA_MAX && !streq(names[stratum], f->fields[f->stratum])) {
+        stratum++;
+    }
+    if (stratum == STATS_STRATA_MAX) {
+        return refuse(f, WEIGHTED_STRATUM, f->fields[f->stratum], reterr_why);
+    }
+    bool added = cell->count > 1 && streq(f->fields[f->added], "1");
+    if (!added && (cell->added > 0 || !streq(f->fields[f->added], "0"))) {
+        return refuse(f, WEIGHTED_ADDED, f->fields[f->added], reterr_why);
+    }
+    char *end = NULL;
+    double weight = strtod(f->fields[f->weight], &end);
+    if (end == f->fields[f->weight] || *end != '\0' || !(weight >= 0 && weight <= 1)) {
+        return refuse(f, WEIGHTED_WEIGHT, f->fields[f->weight], reterr_why);
+    }
+    cell->rows[cell->count - 1].stratum = stratum;
+    cell->added += added;
+    strata->weights[stratum] = weight * ++strata->sizes[stratum];
+    return 0;
+}
+
+/* Gives the cell its strata, unless all its runs are in one. */
+static int keep_strata(const struct results_file *f, struct result_cell *cell,
+                       struct stats_strata strata, char **reterr_why)
+{
+    double sum = 0;
+    for (size_t k = 0; k < STATS_STRATA_MAX; k++) {
+        sum += strata.weights[k];
+    }
+    if (fabs(sum - 1) > WEIGHT_TOLERANCE) {
+        *reterr_why =
+            xasprintf("%s: the weights of cell %" PRIu64 " must add up to 1", f->path, cell->cell);
+        return -EINVAL;
+    }
+    if (strata.sizes[cell->rows[0].stratum] < cell->count) {
+        strata.of = run_memory_get(f->memory, cell->count);
+        for (size_t i = 0; i < cell->count; i++) {
+            strata.of[i] = cell->rows[i].stratum;
+        }
+        cell->strata = memcpy(run_memory_get(f->memory, sizeof strata), &strata, sizeof strata);
+    }
+    return 0;
+}
+
 int results_next(struct results *results, struct result_cell *cell, char **reterr_why)
 {
     struct results_file *f = results->file;
@@ -279,12 +344,20 @@ int results_next(struct results *results, struct result_cell *cell, char **reter
     const char **names = copy_fields(f, 1, 1 + results->factor_count);
     cell->policy = names[0];
     cell->values = names + 1;
-    cell->count = 0;
+    cell->count = cell->added = 0;
+    cell->strata = NULL;
+    struct stats_strata strata = {0};
     f->begun = true;
     f->cell = cell->cell;
     while (rc == 0 && strtoull(f->fields[0], NULL, 10) == cell->cell) {
         rc = take_row(f, cell, reterr_why);
+        if (rc == 0 && results->weighted) {
+            rc = parse_weight(f, cell, &strata, reterr_why);
+        }
         rc = rc == 0 ? read_line(f, reterr_why) : rc;
     }
-    return rc > 0 ? 0 : rc;
+    if (rc < 0) {
+        return rc;
+    }
+    return results->weighted ? keep_strata(f, cell, strata, reterr_why) : 0;
 }

@@ -57,32 +57,47 @@ static uint64_t run_that_took(const struct result_cell *cell, double minutes)
 
 static void count(const struct result_cell *cell, struct summary *ret)
 {
+    const struct stats_strata *strata = cell->strata;
+    uint32_t hits[SUMMARY_EVENTS][STATS_STRATA_MAX] = {0};
     for (size_t i = 0; i < cell->count; i++) {
         const struct result_row *row = &cell->rows[i];
         uint32_t events = summary_events(&row->result);
-        ret->outcomes[row->result.of[RESULT_OUTCOME]]++;
+        uint8_t k = strata != NULL ? strata->of[i] : 0;
+        ret->outcomes[row->result.of[RESULT_OUTCOME]] += i < ret->runs;
+        ret->aborted += i < ret->runs ? events >> SUMMARY_NOT_THROUGH & 1 : 0;
+        ret->shares[row->result.of[RESULT_OUTCOME]] +=
+            strata != NULL ? strata->weights[k] / strata->sizes[k] : 1 / (double)cell->count;
         if (row->result.of[RESULT_VIOLATIONS] > 0 && ret->broken++ == 0) {
             ret->broken_run = (uint64_t)row->run;
         }
         for (int e = 0; e < SUMMARY_EVENTS; e++) {
             ret->hits[e] += events >> e & 1;
+            hits[e][k] += events >> e & 1;
         }
     }
     for (int e = 0; e < SUMMARY_EVENTS; e++) {
-        ret->events[e] = stats_wilson(ret->hits[e], cell->count, SUMMARY_CONFIDENCE);
+        ret->events[e] = strata != NULL
+                             ? stats_stratified_share(hits[e], strata, SUMMARY_CONFIDENCE)
+                             : stats_wilson(ret->hits[e], cell->count, SUMMARY_CONFIDENCE);
     }
 }
 
-/* Of the values that were measured; it overwrites the others. One value gives no interval. */
-static struct stats_interval mean_of(double *values, size_t all)
+/* Of the finite values; it overwrites the others. One value gives no interval. */
+static struct stats_interval mean_of(double *values, size_t all, const struct stats_strata *strata)
 {
+    CAU_OWNED float *by_run = xcalloc(all + 1, sizeof *by_run);
     size_t count = 0;
     for (size_t i = 0; i < all; i++) {
+        by_run[i] = (float)values[i];
         values[count] = values[i];
-        count += isnan(values[i]) ? 0 : 1;
+        count += isfinite(values[i]) ? 1 : 0;
     }
-    return count >= 2 ? stats_mean(values, count, SUMMARY_CONFIDENCE)
-                      : (struct stats_interval){count == 1 ? values[0] : NAN, -INFINITY, INFINITY};
+    if (count < 2) {
+        return (struct stats_interval){count == 1 ? values[0] : NAN, -INFINITY, INFINITY};
+    }
+    return strata != NULL
+               ? stats_interval_of(stats_stratified_mean(by_run, all, strata), SUMMARY_CONFIDENCE)
+               : stats_mean(values, count, SUMMARY_CONFIDENCE);
 }
 
 void summary_lengths(const struct result_cell *cell, size_t count,
@@ -101,21 +116,22 @@ void summary_lengths(const struct result_cell *cell, size_t count,
 void summary_make(const struct result_cell *cell, struct summary *ret)
 {
     CAU_OWNED double *values = xcalloc(cell->count, sizeof *values);
-    *ret = (struct summary){.cell = cell->cell, .runs = cell->count};
+    size_t plain = cell->count - cell->added;
+    *ret = (struct summary){.cell = cell->cell, .runs = plain, .added = cell->added};
     count(cell, ret);
     for (size_t m = 0; m < RESULT_COLUMNS; m++) {
         for (size_t i = 0; i < cell->count; i++) {
             values[i] = number_of(&cell->rows[i], NULL, m);
         }
-        ret->means[m] = mean_of(values, cell->count);
+        ret->means[m] = mean_of(values, cell->count, cell->strata);
     }
-    summary_lengths(cell, cell->count, ret->length);
-    for (size_t i = 0; i < cell->count; i++) {
+    summary_lengths(cell, plain, ret->length);
+    for (size_t i = 0; i < plain; i++) {
         values[i] = took(&cell->rows[i]);
     }
-    double middle = stats_quantile(values, cell->count, 0.5, SUMMARY_CONFIDENCE).value;
+    double middle = stats_quantile(values, plain, 0.5, SUMMARY_CONFIDENCE).value;
     ret->median_run = run_that_took(cell, middle);
-    ret->worst_run = run_that_took(cell, values[cell->count - 1]); /* they are in order now */
+    ret->worst_run = run_that_took(cell, values[plain - 1]); /* they are in order now */
 }
 
 /* ---- pairs ---- */
@@ -140,15 +156,40 @@ static size_t pair_up(const struct result_cell *a, const struct result_cell *b, 
     return count;
 }
 
-static struct stats_interval event_of(const struct pair *pairs, size_t count, int event)
+/* Returns the strata of the pairs in `ret`, whose `of` must have space; or NULL for a plain sample.
+ * The policies of a point have the same rates of bad updates. */
+static const struct stats_strata *strata_of(const struct result_cell *cell,
+                                            const struct pair *pairs, size_t count,
+                                            struct stats_strata *ret)
 {
-    uint64_t only_a = 0, only_b = 0;
+    if (cell->strata == NULL) {
+        return NULL;
+    }
+    memcpy(ret->weights, cell->strata->weights, sizeof ret->weights);
+    for (size_t i = 0; i < count; i++) {
+        ret->of[i] = pairs[i].a->stratum;
+        ret->sizes[ret->of[i]]++;
+    }
+    return ret;
+}
+
+static struct stats_interval event_of(const struct pair *pairs, size_t count,
+                                      const struct stats_strata *strata, int event)
+{
+    uint32_t only_a[STATS_STRATA_MAX] = {0}, only_b[STATS_STRATA_MAX] = {0};
     for (size_t i = 0; i < count; i++) {
         uint32_t a = summary_events(&pairs[i].a->result), b = summary_events(&pairs[i].b->result);
-        only_a += (a & ~b) >> event & 1;
-        only_b += (b & ~a) >> event & 1;
+        uint8_t k = strata != NULL ? strata->of[i] : 0;
+        only_a[k] += (a & ~b) >> event & 1;
+        only_b[k] += (b & ~a) >> event & 1;
     }
-    return stats_paired_proportions(only_a, only_b, count, SUMMARY_CONFIDENCE);
+    if (strata == NULL) {
+        return stats_paired_proportions(only_a[0], only_b[0], count, SUMMARY_CONFIDENCE);
+    }
+    /* The two cases exclude each other, so their errors are not independent, and add up. */
+    struct stats_interval a = stats_stratified_share(only_a, strata, SUMMARY_CONFIDENCE);
+    struct stats_interval b = stats_stratified_share(only_b, strata, SUMMARY_CONFIDENCE);
+    return (struct stats_interval){a.value - b.value, a.low - b.high, a.high - b.low};
 }
 
 void comparison_make(const struct result_cell *cell, const struct result_cell *other,
@@ -156,22 +197,25 @@ void comparison_make(const struct result_cell *cell, const struct result_cell *o
 {
     CAU_OWNED struct pair *pairs = xcalloc(cell->count, sizeof *pairs);
     CAU_OWNED double *values = xcalloc(cell->count, sizeof *values);
+    CAU_OWNED uint8_t *stratum_of = xmalloc(cell->count);
     *ret = (struct comparison){.pairs = pair_up(cell, other, pairs)};
     if (ret->pairs < 2) {
         return;
     }
+    struct stats_strata paired = {.of = stratum_of};
+    const struct stats_strata *strata = strata_of(cell, pairs, ret->pairs, &paired);
     for (size_t i = 0; i < ret->pairs; i++) {
-        values[ret->through] = length_of(pairs[i].a) - length_of(pairs[i].b);
-        ret->through += isfinite(values[ret->through]) ? 1 : 0;
+        values[i] = length_of(pairs[i].a) - length_of(pairs[i].b);
+        ret->through += isfinite(values[i]) ? 1 : 0;
     }
-    ret->length = mean_of(values, ret->through);
+    ret->length = mean_of(values, ret->pairs, strata);
     for (int e = 0; e < SUMMARY_EVENTS; e++) {
-        ret->events[e] = event_of(pairs, ret->pairs, e);
+        ret->events[e] = event_of(pairs, ret->pairs, strata, e);
     }
     for (size_t m = 0; m < RESULT_COLUMNS; m++) {
         for (size_t i = 0; i < ret->pairs; i++) {
             values[i] = number_of(pairs[i].a, pairs[i].b, m);
         }
-        ret->means[m] = mean_of(values, ret->pairs);
+        ret->means[m] = mean_of(values, ret->pairs, strata);
     }
 }

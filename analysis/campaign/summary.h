@@ -1,5 +1,6 @@
 /* What the runs of a cell say, and how sure that is; and what a policy changes under the same
- * random conditions. All intervals have 95 %. */
+ * random conditions. All intervals have 95 %. Probabilities and means weight each stratum by its
+ * rate, and percentiles come from the plain runs, as in a forecast. */
 #ifndef CAMPAIGN_SUMMARY_H
 #define CAMPAIGN_SUMMARY_H
 
@@ -20,11 +21,12 @@ extern const char *const summary_event_phrases[SUMMARY_EVENTS]; /* "quorum is lo
 enum summary_quantile { SUMMARY_P50, SUMMARY_P90, SUMMARY_P99, SUMMARY_QUANTILES };
 
 struct summary {
-    uint64_t cell, runs;
-    uint64_t outcomes[RESULT_OUTCOMES];
-    uint64_t hits[SUMMARY_EVENTS];
+    uint64_t cell, runs, added;                  /* `runs` are the plain ones */
+    uint64_t outcomes[RESULT_OUTCOMES], aborted; /* of the plain runs */
+    double shares[RESULT_OUTCOMES];              /* the probabilities of the outcomes */
+    uint64_t hits[SUMMARY_EVENTS];               /* in all runs */
     uint64_t broken, broken_run; /* runs in which an invariant was, and the first of them */
-    struct stats_interval events[SUMMARY_EVENTS];    /* Wilson */
+    struct stats_interval events[SUMMARY_EVENTS];    /* Wilson, in a plain sample */
     struct stats_interval length[SUMMARY_QUANTILES]; /* minutes; INFINITY: it gave up or did
                                                       * not end */
     struct stats_interval means[RESULT_COLUMNS];     /* of columns that have one */

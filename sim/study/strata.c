@@ -9,10 +9,9 @@
 #include <sys/param.h>
 
 /* However rare it is, a stratum gets this share of the plain runs, within these bounds. */
-#define SHARE_MIN   (1.0 / 16)
-#define SMALLEST    16
-#define ENOUGH      1000
-#define SCANNED_MAX 20000000u /* later run numbers; a rarer kind stays short of runs */
+#define SHARE_MIN (1.0 / 16)
+#define SMALLEST  16
+#define ENOUGH    1000
 
 _Static_assert(BAD_KINDS < STATS_STRATA_MAX, "a stratum for each kind, and one for none");
 
@@ -51,7 +50,8 @@ void sim_strata_init(struct sim_strata *ret, const struct scenario *scenario, ui
     }
     stats->of = xreallocarray(stats->of, plain + missing + 1, sizeof *stats->of);
     ret->later = xcalloc(missing + 1, sizeof *ret->later);
-    for (uint32_t run = plain; ret->total < plain + missing && run < plain + SCANNED_MAX; run++) {
+    for (uint32_t run = plain; ret->total < plain + missing && run < plain + SIM_STRATA_SCANNED_MAX;
+         run++) {
         enum scenario_bad_kind kind = sim_bad_kind_of(scenario, seed, first + run);
         if (stats->sizes[kind] < wanted[kind]) {
             stats->sizes[kind]++;

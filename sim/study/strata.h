@@ -10,6 +10,8 @@
 #include "scenarios/format/scenario.h"
 #include "sim/study/stats/stats.h"
 
+#define SIM_STRATA_SCANNED_MAX 20000000u /* later run numbers; a rarer kind stays short of runs */
+
 /* A stratum is an enum scenario_bad_kind, or BAD_KINDS for no bad update. */
 struct sim_strata {
     struct stats_strata stats; /* its `of` is owned */

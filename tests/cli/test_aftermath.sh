@@ -50,11 +50,11 @@ scenario close '.bad_updates = {crashes: 0.0016, crash_delay: "30m"}'
 ends 0 forecast close.json --runs 20000 --require 'P(quorum_lost)<0.19%' --format json
 holds '.Requirements[0].Detail | test("about 0[.]16 %")'
 
-echo "a campaign whose runs have no bad update says so"
-jq -n '{campaign: 1, scenario: "rare.json", runs: 20, factors: [{name: "soak", path: "policy.soak", values: ["0s", "1h"]}]}' >plan.json
+echo "a sweep, which gets no added runs, says if it has no bad update"
+jq -n '{campaign: 1, scenario: "rare.json", runs: 1, factors: [{name: "soak", path: "policy.soak", values: ["0s", "1h"]}]}' >plan.json
 ends 0 campaign plan.json --out few
-ends 0 campaign report few
-want "the answer itself must warn: $(cat out)" grep -q '^Keep .*[.] A bad update occurs in only 0 of' out
+ends 0 campaign report few --format json
+holds '.Answer | test("A bad update occurs in only 0 of")'
 
 echo "haste hides nothing"
 ends 0 forecast late.json --runs 200 --vary soak=0m,10m --format json

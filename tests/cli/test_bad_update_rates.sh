@@ -115,11 +115,10 @@ campaign() { # NAME VALUES [FILTER]
     ends 0 campaign plan.json --out "$1.campaign"
     ends 0 campaign report "$1.campaign" --format json
 }
-# Its runs are a plain sample, in which only the higher rate has enough bad updates.
-jq '.updates[0].failure = 0.002 | .bad_updates.fails = "0.2%"' trade.json >rare.json
+# The scenario and the answers are those of forecast above.
 campaign rare 1,7
-is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,true,false]'
-is '[(.Answer | test("Keep max_failed_nodes=7")), (.Findings | test("At ten times the assumed rates, max_failed_nodes=1 is"))]' '[true,true]'
+is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,false,true]'
+is '[(.Answer | test("Keep max_failed_nodes=7")), (.Findings | test("At a tenth of the assumed rates, max_failed_nodes=1 is"))]' '[true,true]'
 want "its chart must mark the current policy" grep -q -F '=7 (current)' rare.campaign/figures/tradeoff.svg
 campaign rate 0,2 '.runs = 200'
 is '.Findings | test("Gain of max_failed_nodes=0 instead of 2: a bad update harms fewer nodes .1.00 against 3.00")' true

@@ -4,6 +4,7 @@
 # were measured without the aftermath, so they are never mixed with today's.
 . tests/golden/rig.sh
 scenario=$PWD/scenarios/a-bad-night.json
+released=$PWD/tests/released
 # shellcheck disable=SC2034 # rig.sh's
 cd "$tmp"
 
@@ -91,8 +92,39 @@ want "earlier parts are merged: the same runs" [ "$(old_columns earlier)" = "$(c
 ends 65 campaign merge mixed old1 part2
 want "but not with today's: $(cat err)" grep -q 'would mix' err
 ends 65 campaign merge also-mixed part1 old2
+cp old/summary.csv old/campaign.html old1
 campaign plan.json --out old1 --shard 1/2 --jobs 1
+want "the report of the earlier runs is removed" [ ! -e old1/summary.csv -a ! -e old1/campaign.html ]
 campaign merge both old1 part2
 want "unless their command is repeated" cmp new/results.csv both/results.csv
+
+echo "campaigns that released versions have stored"
+# split VERSION: its campaign in the parts VERSION.0 and VERSION.1
+split() {
+    for part in 0 1; do
+        cp -r "$released/$1/campaign" "$1.$part"
+        rm "$1.$part/results.csv"
+        /usr/bin/python3 -c "import sqlite3; sqlite3.connect('$1.$part/results.db').executescript('delete from runs where run % 2 = $part')"
+    done
+}
+for version in d4bfd33 1bbd10a 255a3ab3 01855ae4 a5afe180; do
+    split $version
+    campaign merge $version $version.0 $version.1
+    stored=$released/$version/campaign/results.csv
+    width=$(awk -F, '{ print NF; exit }' "$stored")
+    want "$version: the merged runs are the stored ones" [ "$(cut -d, -f1-"$width" $version/results.csv)" = "$(cat "$stored")" ]
+    want "$version: no run of today is added" [ ! -e $version/weighted.csv -a ! -e $version/tenth-of-rates ]
+    want "$version: the note says what was not checked" grep -q 'were not simulated again' err
+done
+cp -r a5afe180.1 fewer-columns
+downgrade fewer-columns 0
+ends 65 campaign merge two-versions a5afe180.0 fewer-columns
+want "parts of two earlier versions are refused: $(cat err)" grep -q 'two earlier versions' err
+
+cp -r "$released/a5afe180/campaign" stored
+campaign verify stored --format json
+is '[.Same, .EarlierVersion, .CsvDiffers, (.NotCompared | contains(["digest", "nodes_lost"]))]' '[true,true,false,true]'
+/usr/bin/python3 -c "import sqlite3; sqlite3.connect('stored/results.db').executescript('update runs set restarts = 9')"
+ends 1 campaign verify stored 0 0
 
 finish "campaigns of an earlier version: $checks checks"

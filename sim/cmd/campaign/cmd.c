@@ -85,6 +85,9 @@ static int finish(struct open_campaign *c, const char *dir, const struct work_en
     cau_wrap_stream(&stdout);
     printf("%" PRIu64 " runs of %" PRIu32 " cell%s are in %s, %" PRIu64 " of them new\n", end->in,
            c->design.cells, c->design.cells == 1 ? "" : "s", dir, end->made);
+    if (end->added > 0) {
+        printf("%" PRIu64 " runs were added for rare bad updates\n", end->added);
+    }
     if (end->found > 0) {
         printf("%" PRIu64
                " runs of the compared tools have a safety violation; see the column violations\n",
@@ -140,6 +143,24 @@ static int check_same_meaning(struct open_campaign *c, const char *dir, bool add
                     dir);
 }
 
+/* Parts of an earlier version cannot be reproduced, so only their columns show which version it
+ * was. `columns` are those of the part in `dir`. */
+static int check_same_columns(struct open_campaign *c, const char *dir, int columns)
+{
+    char *why = NULL;
+    int merged = store_measured_columns(c->store, &why);
+    if (merged < 0) {
+        return campaign_fail(why);
+    }
+    if (merged > 0 && merged != columns) {
+        return cau_fail("campaign", CAU_EXIT_INPUT,
+                        "%s: would mix runs of two earlier versions; repeat the command of each "
+                        "part, and merge into a new directory",
+                        dir);
+    }
+    return 0;
+}
+
 static char *shard_name(const struct request *request)
 {
     return xasprintf("%" PRIu32 "/%" PRIu32, request->parts.shard, request->parts.shards);
@@ -191,7 +212,7 @@ static int open_out(struct open_campaign *c, const struct request *request, bool
                         request->out, is, word);
     }
     code = check_same_meaning(c, request->out, adds_aftermath);
-    return code != 0 ? code : campaign_check_sample(c, request->out);
+    return code != 0 || !adds_aftermath ? code : campaign_check_sample(c, request->out);
 }
 
 static int merge(const char *dir, char **parts);
@@ -230,12 +251,23 @@ static int conclude(const char *dir, uint32_t jobs)
 {
     CAU_AT_END(campaign_close) struct open_campaign c = {0};
     char *why = NULL;
-    int code = campaign_open_plan(&c, dir);
+    int code = campaign_open(&c, dir);
     if (code != 0) {
         return code;
     }
+    int earlier = store_has_runs(c.store, false, &why);
+    store_close(c.store);
+    c.store = NULL;
+    if (earlier < 0) {
+        return campaign_fail(why);
+    }
+    if (earlier > 0) {
+        cau_say("campaign", "note: an earlier version made these runs, so they were not simulated "
+                            "again to check that all parts come from the same version");
+    }
     sim_catch_signals();
-    int rc = strength_run(dir, &c.design, jobs, &sim_stop_signal, &why);
+    /* Runs at other rates would count harm that the earlier ones do not. */
+    int rc = earlier > 0 ? 0 : strength_run(dir, &c.design, jobs, &sim_stop_signal, &why);
     if (rc > 0) {
         cau_say("campaign", "interrupted at other failure rates; repeat the command to resume");
         return sim_end_by_signal();
@@ -403,18 +435,25 @@ static int merge_part(struct open_campaign *c, const struct request *request, co
         return cau_fail("campaign", CAU_EXIT_INPUT, "%s: %s", db, strerror(errno));
     }
     int code = campaign_open(&part, dir);
-    code = code == 0 ? campaign_check_sample(&part, dir) : code;
-    int earlier = code == 0 ? store_has_runs(part.store, false, &why) : 0;
-    int later = code == 0 && earlier == 0 ? store_has_runs(part.store, true, &why) : 0;
-    if (earlier < 0 || later < 0 ||
-        (code == 0 && folder_make(request->out, part.campaign, &why) != 0)) {
+    int columns = code == 0 ? store_measured_columns(part.store, &why) : 0;
+    int earlier = columns > 0 ? store_has_runs(part.store, false, &why) : columns;
+    if (earlier < 0) {
+        code = campaign_fail(why);
+    }
+    if (code == 0 && earlier == 0) {
+        code = campaign_check_sample(&part, dir);
+    }
+    if (code == 0 && folder_make(request->out, part.campaign, &why) != 0) {
         code = campaign_fail(why);
     }
     campaign_close(&part); /* a store is locked while it is open */
     if (code == 0 && c->store == NULL) {
         code = open_out(c, request, earlier == 0);
-    } else if (code == 0 && earlier + later > 0) {
+    } else if (code == 0 && columns > 0) {
         code = check_same_meaning(c, request->out, earlier == 0);
+    }
+    if (code == 0 && earlier > 0) {
+        code = check_same_columns(c, dir, columns);
     }
     if (code == 0 && store_merge(c->store, db, &why) != 0) {
         code = campaign_fail(why);
@@ -500,7 +539,8 @@ static const struct cau_command command = {
         "To compare a few values of one option, `caucus forecast --vary` is simpler.\n\nPLAN is a "
         "JSON file, or - for standard input; its format is described in scenarios/KEYS.md. Results "
         "are collected in DIR/results.db. When all runs are done, they are also written to "
-        "DIR/results.csv, and `report` follows unless --shard is given. To resume after an "
+        "DIR/results.csv, and `report` follows unless --shard is given. Runs are added for rare "
+        "bad updates; DIR/weighted.csv has all runs with their weights. To resume after an "
         "interruption, repeat the command. The results do not "
         "depend on interruptions or on how the work is divided.",
     CAU_FLAGS(flag_list),
@@ -516,7 +556,8 @@ static const struct cau_command command = {
         "\t--force replaces a simulated run in RUNDIR.\n"
         "\t--no-charts omits the page and charts.\n"
         "verify\tSimulates one run again, or one run of each cell, and checks that the result is "
-        "identical to that in results.db. Without CELL, it also checks results.csv.\n"
+        "identical to that in results.db. Without CELL, it also checks the CSV tables. For runs of "
+        "an earlier version, it names the columns that it cannot compare.\n"
         "columns\tDescribes the columns of results.csv.\n"
         "deciders\tLists the other tools that Caucus can be compared with, and their settings.\n"
         "report\tRecommends a policy and draws charts.\n"

@@ -59,9 +59,11 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const struct rep
     if (code != 0) {
         return code;
     }
-    if (run >= c.campaign->runs) {
-        return cau_usage_error("campaign", "RUN: must be 0..%" PRIu32 ", is %" PRIu64,
-                               c.campaign->runs - 1, run);
+    uint32_t runs = c.campaign->runs;
+    runs += run >= runs && design_has_strata(&c.design) ? SIM_STRATA_SCANNED_MAX : 0;
+    if (run >= runs) {
+        return cau_usage_error("campaign", "RUN: must be 0..%" PRIu32 ", is %" PRIu64, runs - 1,
+                               run);
     }
     CAU_OWNED char *path = xasprintf("%s/.cell-%" PRIu32 ".json", dir, cell);
     int rc = cau_file_replace(path, 0644, scenario, strlen(scenario));
@@ -108,7 +110,7 @@ int campaign_cmd_repeat(char **words)
     struct repeat to = {0};
     uint64_t place[2] = {0, 0};
     if (!cau_whole_read(words[1], 0, UINT32_MAX, &place[0]) ||
-        !cau_whole_read(words[2], 0, CAMPAIGN_RUNS_MAX, &place[1])) {
+        !cau_whole_read(words[2], 0, UINT32_MAX, &place[1])) {
         return cau_usage_error("campaign", "CELL RUN: must be two whole numbers");
     }
     int code = cau_flags_read(&command, &to, words + 3);

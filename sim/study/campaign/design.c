@@ -298,15 +298,23 @@ struct scenario *design_scenario(const struct design *design, uint32_t cell, cha
     return scenario;
 }
 
+/* As design_scenario, at the design's multiple of the failure rates. */
+static struct scenario *scaled_scenario(const struct design *design, uint32_t cell,
+                                        char **reterr_why)
+{
+    struct scenario *scenario = design_scenario(design, cell, reterr_why);
+    if (scenario != NULL && islessgreater(design->rate_factor, 1)) {
+        scenario_scale_rates(scenario, design->rate_factor);
+    }
+    return scenario;
+}
+
 bool design_open(const struct design *design, uint32_t cell, struct rival_decider *room,
                  struct sim_cell *ret, char **reterr_why)
 {
-    ret->scenario = design_scenario(design, cell, reterr_why);
+    ret->scenario = scaled_scenario(design, cell, reterr_why);
     const struct rival_decider *decider =
         ret->scenario == NULL ? NULL : design_decider(design, cell, room, reterr_why);
-    if (decider != NULL && islessgreater(design->rate_factor, 1)) {
-        scenario_scale_rates(ret->scenario, design->rate_factor);
-    }
     if (decider != NULL) {
         ret->decider = rival_decider_ops(decider);
         ret->first = design_weather(design, cell, 0);
@@ -317,6 +325,31 @@ bool design_open(const struct design *design, uint32_t cell, struct rival_decide
 uint64_t design_weather(const struct design *design, uint32_t cell, uint64_t run)
 {
     return design->campaign->weather == CAMPAIGN_COMMON ? run : (uint64_t)cell << 32 | run;
+}
+
+bool design_has_strata(const struct design *design)
+{
+    bool found = false;
+    for (uint32_t cell = 0; design->campaign->runs > 1 && !found && cell < design->cells; cell++) {
+        CAU_OWNED char *why = NULL;
+        struct scenario *scenario = design_scenario(design, cell, &why);
+        found = scenario != NULL && scenario_bad_rate(scenario) > 0;
+        scenario_free(scenario);
+    }
+    return found;
+}
+
+int design_strata(const struct design *design, uint32_t cell, uint32_t plain,
+                  struct sim_strata *ret, char **reterr_why)
+{
+    struct scenario *scenario = scaled_scenario(design, cell, reterr_why);
+    if (scenario == NULL) {
+        return -EINVAL;
+    }
+    sim_strata_clear(ret);
+    sim_strata_init(ret, scenario, design->campaign->seed, design_weather(design, cell, 0), plain);
+    scenario_free(scenario);
+    return 0;
 }
 
 /* ---- does each factor matter? ---- */

@@ -50,6 +50,15 @@ bool design_open(const struct design *design, uint32_t cell, struct rival_decide
 /* The weather of run `run` of a cell: the number to be given as --run. */
 uint64_t design_weather(const struct design *design, uint32_t cell, uint64_t run);
 
+/* Returns whether any cell has random bad updates, and therefore gets added runs. A plan with one
+ * run in each cell is a sweep, and gets none. */
+bool design_has_strata(const struct design *design);
+
+/* Chooses the runs that are added to the `plain` ones of a cell. Returns 0, or < 0 with a message
+ * (malloc'd). `ret` must be zero or hold earlier strata, which are freed. */
+int design_strata(const struct design *design, uint32_t cell, uint32_t plain,
+                  struct sim_strata *ret, char **reterr_why);
+
 /* Can every cell be run, and does each factor make a difference? 0, or < 0 with a sentence
  * (malloc'd). */
 int design_check(const struct design *design, char **reterr_why);

@@ -7,6 +7,7 @@
 #include "core/util/json.h"
 #include "core/util/owned.h"
 #include "sim/study/stats/choice.h"
+#include "sim/study/stats/weighted.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -162,9 +163,12 @@ static int move_into(const char *from, const char *to, const char *name, char **
 int folder_set_aside(const char *path, const struct campaign *campaign, char **reterr_why)
 {
     const char *const names[] = {sim_rate_scales[0].folder, sim_rate_scales[1].folder,
-                                 "results.csv", FOLDER_DB};
+                                 "results.csv", WEIGHTED_FILE, FOLDER_DB};
     CAU_OWNED char *earlier = xasprintf("%s/" FOLDER_EARLIER, path);
     int rc = folder_make(earlier, campaign, reterr_why);
+    if (rc == 0) {
+        cau_output_remove(path, CAU_OUTPUT_CAMPAIGN_REPORT);
+    }
     for (size_t i = 0; rc == 0 && i < ARRAY_SIZE(names); i++) {
         rc = move_into(path, earlier, names[i], reterr_why);
     }
@@ -183,14 +187,16 @@ struct store *folder_store(const char *path, char **reterr_why)
     return store_open(name, reterr_why);
 }
 
-/* ---- results.csv ---- */
+/* ---- results.csv and weighted.csv ---- */
 
 struct writer {
     size_t columns; /* of the results */
     FILE *file;
     const struct design *design;
-    struct cau_text *cell; /* the first fields of a row, which depend only on its cell */
-    uint32_t of;           /* that cell */
+    struct cau_text *cell;           /* the first fields of a row, which depend only on its cell */
+    uint32_t of;                     /* that cell */
+    const struct sim_strata *strata; /* of that cell; NULL for results.csv */
+    uint32_t index;                  /* of the next row in `strata` */
 };
 
 static void begin_cell(struct writer *writer, uint32_t cell)
@@ -210,9 +216,23 @@ static void begin_cell(struct writer *writer, uint32_t cell)
     writer->of = cell;
 }
 
+static void write_weight(FILE *file, const struct sim_strata *strata, uint32_t index)
+{
+    static const char *const names[] = {WEIGHTED_STRATUM_NAMES};
+    _Static_assert(ARRAY_SIZE(names) == BAD_KINDS + 1, "a name for each stratum");
+    uint8_t stratum = strata->stats.of[index];
+    fprintf(file, ",%s,%d,%.15g", names[stratum], index >= strata->plain,
+            strata->stats.weights[stratum] / strata->stats.sizes[stratum]);
+}
+
 static int write_row(void *ctx, uint32_t cell, uint64_t run, const struct result *row)
 {
     struct writer *writer = ctx;
+    const struct sim_strata *strata = writer->strata;
+    if (strata != NULL &&
+        (writer->index == strata->total || run != sim_strata_run(strata, writer->index))) {
+        return 1;
+    }
     if (writer->cell->size == 0 || writer->of != cell) {
         begin_cell(writer, cell);
     }
@@ -222,8 +242,32 @@ static int write_row(void *ctx, uint32_t cell, uint64_t run, const struct result
         fputc(',', writer->file);
         result_print(writer->file, (enum result_column)i, row->of[i]);
     }
+    if (strata != NULL) {
+        write_weight(writer->file, strata, writer->index++);
+    }
     fputc('\n', writer->file);
     return 0;
+}
+
+static int write_weighted_cell(struct writer writer, struct store *store, uint32_t cell,
+                               char **reterr_why)
+{
+    CAU_AT_END(sim_strata_clear) struct sim_strata strata = {0};
+    int64_t plain = store_count(store, cell, reterr_why);
+    if (plain < 0 || design_strata(writer.design, cell, (uint32_t)plain, &strata, reterr_why) < 0) {
+        return -EIO;
+    }
+    writer.strata = &strata;
+    int rc = store_each(store, cell, write_row, &writer, reterr_why);
+    if (rc == 0) {
+        rc = store_each(store_added(store), cell, write_row, &writer, reterr_why);
+    }
+    if (rc > 0 || (rc == 0 && writer.index < strata.total)) {
+        *reterr_why =
+            xasprintf(FOLDER_DB ": the runs of cell %" PRIu32 " are not those of its plan", cell);
+        return -EINVAL;
+    }
+    return rc;
 }
 
 static void write_head(FILE *file, const struct campaign *campaign, size_t columns)
@@ -240,12 +284,11 @@ static void write_head(FILE *file, const struct campaign *campaign, size_t colum
             fputs(taken ? RESULT_SUFFIX : "", file);
         }
     }
-    fputc('\n', file);
 }
 
 /* Leaves no file if it fails. */
 static int write_part(const char *path, const struct design *design, struct store *store,
-                      size_t columns, char **reterr_why)
+                      size_t columns, bool weighted, char **reterr_why)
 {
     if ((*reterr_why = cau_output_check_file(path, "cell,policy,*")) != NULL) {
         return -EEXIST;
@@ -258,7 +301,11 @@ static int write_part(const char *path, const struct design *design, struct stor
         return -EIO;
     }
     write_head(file, design->campaign, columns);
-    int rc = store_each(store, STORE_ALL, write_row, &writer, reterr_why);
+    fputs(weighted ? "," WEIGHTED_STRATUM "," WEIGHTED_ADDED "," WEIGHTED_WEIGHT "\n" : "\n", file);
+    int rc = weighted ? 0 : store_each(store, STORE_ALL, write_row, &writer, reterr_why);
+    for (uint32_t i = 0; weighted && rc == 0 && i < design->cells; i++) {
+        rc = write_weighted_cell(writer, store, i, reterr_why);
+    }
     bool written = ferror(file) == 0 && fflush(file) == 0 && fsync(fileno(file)) == 0;
     written = fclose(file) == 0 && written;
     if (rc == 0 && !written) {
@@ -272,20 +319,27 @@ static int write_part(const char *path, const struct design *design, struct stor
 }
 
 /* An earlier version wrote fewer, the digest at least. */
-static size_t columns_in(const char *csv)
+static size_t columns_in(const char *csv, bool weighted)
 {
     const char *last = strstr(csv, ",weather,");
     size_t count = 0;
     while (last != NULL && (last = strpbrk(last + 1, ",\n")) != NULL && *last == ',') {
         count++;
     }
+    count -= weighted && count > 3 ? 3 : 0;
     return count > RESULT_DIGEST && count < RESULT_COLUMNS ? count : RESULT_COLUMNS;
 }
 
-int folder_check_results(const char *path, const struct design *design, struct store *store,
-                         char **reterr_why)
+static const char *table_name(bool weighted)
 {
-    CAU_OWNED char *name = xasprintf("%s/results.csv", path);
+    return weighted ? WEIGHTED_FILE : "results.csv";
+}
+
+/* Returns 1 if the table exists and differs from the store, 0 if not, or < 0. */
+static int check_table(const char *path, const struct design *design, struct store *store,
+                       bool weighted, char **reterr_why)
+{
+    CAU_OWNED char *name = xasprintf("%s/%s", path, table_name(weighted));
     CAU_OWNED char *part = xasprintf("%s/results.part", path);
     size_t is_size = 0, should_size = 0;
     *reterr_why = NULL;
@@ -293,7 +347,8 @@ int folder_check_results(const char *path, const struct design *design, struct s
         return 0;
     }
     CAU_OWNED char *is = cau_read_file(name, &is_size, reterr_why);
-    if (is == NULL || write_part(part, design, store, columns_in(is), reterr_why) != 0) {
+    if (is == NULL ||
+        write_part(part, design, store, columns_in(is, weighted), weighted, reterr_why) != 0) {
         return -EIO;
     }
     CAU_OWNED char *should = cau_read_file(part, &should_size, reterr_why);
@@ -301,16 +356,39 @@ int folder_check_results(const char *path, const struct design *design, struct s
     return should == NULL ? -EIO : is_size != should_size || memcmp(is, should, is_size) != 0;
 }
 
-int folder_results(const char *path, const struct design *design, struct store *store,
-                   char **reterr_why)
+int folder_check_results(const char *path, const struct design *design, struct store *store,
+                         const char **ret_differs, char **reterr_why)
 {
-    CAU_OWNED char *name = xasprintf("%s/results.csv", path);
+    int rc = 0;
+    for (int weighted = 0; rc == 0 && weighted <= 1; weighted++) {
+        rc = check_table(path, design, store, weighted, reterr_why);
+        *ret_differs = rc > 0 ? table_name(weighted) : NULL;
+    }
+    return rc < 0 ? rc : 0;
+}
+
+static int write_table(const char *path, const struct design *design, struct store *store,
+                       bool weighted, char **reterr_why)
+{
+    CAU_OWNED char *name = xasprintf("%s/%s", path, table_name(weighted));
     CAU_OWNED char *part = xasprintf("%s/results.part", path);
-    *reterr_why = NULL;
-    int rc = write_part(part, design, store, RESULT_COLUMNS, reterr_why);
+    int rc = write_part(part, design, store, RESULT_COLUMNS, weighted, reterr_why);
     if (rc == 0 && rename(part, name) != 0) {
         *reterr_why = xasprintf("%s: %s", name, strerror(errno));
         rc = -EIO;
     }
     return rc;
+}
+
+/* results.csv comes last, because it shows that the campaign is complete. */
+int folder_results(const char *path, const struct design *design, struct store *store,
+                   char **reterr_why)
+{
+    *reterr_why = NULL;
+    int earlier = store_has_runs(store, false, reterr_why);
+    if (earlier < 0 || (earlier == 0 && design_has_strata(design) &&
+                        write_table(path, design, store, true, reterr_why) != 0)) {
+        return -EIO;
+    }
+    return write_table(path, design, store, false, reterr_why);
 }

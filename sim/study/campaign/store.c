@@ -14,7 +14,9 @@ struct store {
     sqlite3 *db;
     sqlite3_stmt *insert;
     char *path;
-    unsigned pending; /* rows of the transaction that is open */
+    const char *table;
+    struct store *added; /* shares `db` and `path`; NULL in that handle itself */
+    unsigned pending;    /* rows of the transaction that is open */
 };
 
 static int fail(struct store *store, char **reterr_why)
@@ -37,11 +39,21 @@ static int prepare(struct store *store, const char *sql, sqlite3_stmt **ret, cha
     return rc == SQLITE_OK ? 0 : fail(store, reterr_why);
 }
 
+/* Prepares "SELECT columns FROM table clauses". */
+static int prepare_select(struct store *store, const char *columns, const char *clauses,
+                          sqlite3_stmt **ret, char **reterr_why)
+{
+    CAU_OWNED char *sql = xasprintf("SELECT %s FROM %s %s", columns, store->table, clauses);
+    return prepare(store, sql, ret, reterr_why);
+}
+
 static int make_tables(struct store *store, char **reterr_why)
 {
     CAU_TEXT(sql);
-    cau_text_say(&sql, "CREATE TABLE IF NOT EXISTS words(name TEXT PRIMARY KEY, value TEXT);"
-                       "CREATE TABLE IF NOT EXISTS runs(cell INTEGER, run INTEGER,");
+    cau_text_printf(&sql,
+                    "CREATE TABLE IF NOT EXISTS words(name TEXT PRIMARY KEY, value TEXT);"
+                    "CREATE TABLE IF NOT EXISTS %s(cell INTEGER, run INTEGER,",
+                    store->table);
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
         cau_text_printf(&sql, "%s INTEGER,", result_columns[i].name);
     }
@@ -54,13 +66,13 @@ static int make_tables(struct store *store, char **reterr_why)
 static int add_columns(struct store *store, char **reterr_why)
 {
     sqlite3_stmt *select = NULL;
-    int rc = prepare(store, "SELECT * FROM runs", &select, reterr_why);
+    int rc = prepare_select(store, "*", "", &select, reterr_why);
     int there = sqlite3_column_count(select) - 2;
     sqlite3_finalize(select);
     for (int i = there; rc == 0 && there > RESULT_DIGEST && i < RESULT_COLUMNS; i++) {
         CAU_OWNED char *sql =
-            xasprintf("ALTER TABLE runs ADD %s INTEGER DEFAULT %s", result_columns[i].name,
-                      i < RESULT_FIRST_OPTIONAL ? "0" : "NULL");
+            xasprintf("ALTER TABLE %s ADD %s INTEGER DEFAULT %s", store->table,
+                      result_columns[i].name, i < RESULT_FIRST_OPTIONAL ? "0" : "NULL");
         rc = execute(store, sql, reterr_why);
     }
     return rc;
@@ -69,12 +81,18 @@ static int add_columns(struct store *store, char **reterr_why)
 static int prepare_insert(struct store *store, char **reterr_why)
 {
     CAU_TEXT(text);
-    cau_text_say(&text, "INSERT OR REPLACE INTO runs VALUES(?,?");
+    cau_text_printf(&text, "INSERT OR REPLACE INTO %s VALUES(?,?", store->table);
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
         cau_text_say(&text, ",?");
     }
     cau_text_say(&text, ")");
     return prepare(store, text.data, &store->insert, reterr_why);
+}
+
+static bool open_table(struct store *store, char **reterr_why)
+{
+    return make_tables(store, reterr_why) == 0 && add_columns(store, reterr_why) == 0 &&
+           prepare_insert(store, reterr_why) == 0;
 }
 
 struct store *store_open(const char *path, char **reterr_why)
@@ -90,8 +108,10 @@ struct store *store_open(const char *path, char **reterr_why)
                      "PRAGMA synchronous=NORMAL;",
                      reterr_why);
     }
-    if (rc != 0 || make_tables(store, reterr_why) != 0 || add_columns(store, reterr_why) != 0 ||
-        prepare_insert(store, reterr_why) != 0) {
+    store->table = "runs";
+    store->added = xcalloc(1, sizeof *store->added);
+    *store->added = (struct store){.db = store->db, .path = store->path, .table = "added_runs"};
+    if (rc != 0 || !open_table(store, reterr_why) || !open_table(store->added, reterr_why)) {
         store_close(store);
         return NULL;
     }
@@ -102,10 +122,17 @@ void store_close(struct store *store)
 {
     if (store != NULL) {
         sqlite3_finalize(store->insert);
+        sqlite3_finalize(store->added->insert);
         sqlite3_close(store->db);
+        free(store->added);
         free(store->path);
     }
     free(store);
+}
+
+struct store *store_added(struct store *store)
+{
+    return store->added;
 }
 
 /* ---- rows ---- */
@@ -165,9 +192,8 @@ int store_each(struct store *store, uint32_t cell,
                void *ctx, char **reterr_why)
 {
     sqlite3_stmt *select = NULL;
-    const char *sql = cell == STORE_ALL ? "SELECT * FROM runs ORDER BY cell, run"
-                                        : "SELECT * FROM runs WHERE cell = ? ORDER BY run";
-    int rc = prepare(store, sql, &select, reterr_why), step = SQLITE_DONE;
+    const char *clauses = cell == STORE_ALL ? "ORDER BY cell, run" : "WHERE cell = ? ORDER BY run";
+    int rc = prepare_select(store, "*", clauses, &select, reterr_why), step = SQLITE_DONE;
     if (rc == 0 && cell != STORE_ALL) {
         sqlite3_bind_int64(select, 1, cell);
     }
@@ -187,7 +213,7 @@ int store_get(struct store *store, uint32_t cell, uint64_t run, struct result *r
               char **reterr_why)
 {
     sqlite3_stmt *select = NULL;
-    int rc = prepare(store, "SELECT * FROM runs WHERE cell = ? AND run = ?", &select, reterr_why);
+    int rc = prepare_select(store, "*", "WHERE cell = ? AND run = ?", &select, reterr_why);
     if (rc == 0) {
         sqlite3_bind_int64(select, 1, cell);
         sqlite3_bind_int64(select, 2, (int64_t)run);
@@ -204,10 +230,10 @@ int store_get(struct store *store, uint32_t cell, uint64_t run, struct result *r
 int store_pick(struct store *store, uint32_t cell, uint64_t *ret_run, char **reterr_why)
 {
     sqlite3_stmt *select = NULL;
-    int rc = prepare(store,
-                     "SELECT run FROM runs WHERE cell = ?1 ORDER BY run LIMIT 1 OFFSET "
-                     "?1 % max(1, (SELECT count(*) FROM runs WHERE cell = ?1))",
-                     &select, reterr_why);
+    CAU_OWNED char *clauses = xasprintf("WHERE cell = ?1 ORDER BY run LIMIT 1 OFFSET "
+                                        "?1 %% max(1, (SELECT count(*) FROM %s WHERE cell = ?1))",
+                                        store->table);
+    int rc = prepare_select(store, "run", clauses, &select, reterr_why);
     if (rc == 0) {
         sqlite3_bind_int64(select, 1, cell);
         int step = sqlite3_step(select);
@@ -218,15 +244,28 @@ int store_pick(struct store *store, uint32_t cell, uint64_t *ret_run, char **ret
     return rc;
 }
 
-/* ---- the whole ---- */
-
-int store_has_runs(struct store *store, bool with_aftermath, char **reterr_why)
+int64_t store_count(struct store *store, uint32_t cell, char **reterr_why)
 {
     sqlite3_stmt *select = NULL;
-    CAU_OWNED char *sql = xasprintf("SELECT 1 FROM runs WHERE %s IS %s LIMIT 1",
-                                    result_columns[RESULT_FIRST_WITH_AFTERMATH].name,
-                                    with_aftermath ? "NOT NULL" : "NULL");
-    int rc = prepare(store, sql, &select, reterr_why);
+    int64_t count = prepare_select(store, "count(*)", "WHERE cell = ?", &select, reterr_why);
+    if (count == 0) {
+        sqlite3_bind_int64(select, 1, cell);
+        count = sqlite3_step(select) == SQLITE_ROW ? sqlite3_column_int64(select, 0)
+                                                   : fail(store, reterr_why);
+    }
+    sqlite3_finalize(select);
+    return count;
+}
+
+/* ---- the whole ---- */
+
+/* Returns 1 if a run has a value in the column (or, for false, lacks one), 0 if none, or < 0. */
+static int has_run(struct store *store, int column, bool with_value, char **reterr_why)
+{
+    sqlite3_stmt *select = NULL;
+    CAU_OWNED char *clauses = xasprintf("WHERE %s IS %s LIMIT 1", result_columns[column].name,
+                                        with_value ? "NOT NULL" : "NULL");
+    int rc = prepare_select(store, "1", clauses, &select, reterr_why);
     if (rc == 0) {
         int step = sqlite3_step(select);
         rc = step == SQLITE_ROW ? 1 : step == SQLITE_DONE ? 0 : fail(store, reterr_why);
@@ -235,13 +274,29 @@ int store_has_runs(struct store *store, bool with_aftermath, char **reterr_why)
     return rc;
 }
 
+int store_has_runs(struct store *store, bool with_aftermath, char **reterr_why)
+{
+    return has_run(store, RESULT_FIRST_WITH_AFTERMATH, with_aftermath, reterr_why);
+}
+
+int store_measured_columns(struct store *store, char **reterr_why)
+{
+    for (int count = RESULT_COLUMNS; count > 0; count--) {
+        int rc = has_run(store, count - 1, true, reterr_why);
+        if (rc != 0) {
+            return rc < 0 ? rc : count;
+        }
+    }
+    return 0;
+}
+
 /* The columns of both, or a file of another version is taken for one of this. */
 static int same_rows(struct store *store, const char *path, char **reterr_why)
 {
     CAU_TEXT(text);
     sqlite3_stmt *select = NULL;
-    cau_text_say(&text,
-                 "SELECT b.cell, b.run FROM runs a JOIN other.runs b USING(cell, run) WHERE ");
+    cau_text_printf(&text, "SELECT b.cell, b.run FROM %s a JOIN other.%s b USING(cell, run) WHERE ",
+                    store->table, store->table);
     for (size_t i = 0; i < RESULT_COLUMNS; i++) {
         const char *name = result_columns[i].name;
         const char *differs = i < RESULT_FIRST_OPTIONAL ? "IS NOT" : "!="; /* false for a NULL */
@@ -277,7 +332,13 @@ int store_merge(struct store *store, const char *path, char **reterr_why)
     }
     rc = same_rows(store, path, reterr_why);
     if (rc == 0) {
-        rc = execute(store, "INSERT OR IGNORE INTO runs SELECT * FROM other.runs", reterr_why);
+        rc = same_rows(store->added, path, reterr_why);
+    }
+    if (rc == 0) {
+        rc = execute(store,
+                     "INSERT OR IGNORE INTO runs SELECT * FROM other.runs;"
+                     "INSERT OR IGNORE INTO added_runs SELECT * FROM other.added_runs",
+                     reterr_why);
     }
     CAU_OWNED char *ignored = NULL; /* the first failure counts */
     int end = execute(store, "DETACH other", rc == 0 ? reterr_why : &ignored);

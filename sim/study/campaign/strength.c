@@ -5,6 +5,7 @@
 #include "sim/study/campaign/folder.h"
 #include "sim/study/campaign/work.h"
 #include "sim/study/stats/choice.h"
+#include "sim/study/stats/weighted.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -67,7 +68,9 @@ int strength_run(const char *dir, const struct design *design, uint32_t jobs,
     for (size_t i = 0; rc == 0 && i < SIM_RATE_SCALES; i++) {
         CAU_OWNED char *folder = xasprintf("%s/%s", dir, sim_rate_scales[i].folder);
         CAU_OWNED char *results = xasprintf("%s/results.csv", folder);
-        if (access(results, F_OK) != 0) {
+        CAU_OWNED char *weighted = xasprintf("%s/" WEIGHTED_FILE, folder);
+        if (access(results, F_OK) != 0 ||
+            (access(weighted, F_OK) != 0 && design_has_strata(design))) {
             scaled.rate_factor = sim_rate_scales[i].factor;
             work.store = store_open(":memory:", reterr_why);
             rc = work.store != NULL ? write_results(folder, &work, reterr_why) : -EIO;

@@ -33,6 +33,12 @@ struct state {
     uint32_t first;               /* cells below have enough */
     int64_t kept_at, told_at;     /* by the clock */
     struct rival_decider decider; /* in a worker */
+    struct {
+        uint32_t next_cell;
+        struct sim_strata strata; /* of the cell before that one */
+        uint32_t index;           /* of the next run in `strata` */
+        char *why;                /* why the search for missing runs has failed */
+    } added;
 };
 
 /* ---- whose runs ---- */
@@ -210,27 +216,95 @@ static void tell(struct state *state, int64_t now)
     }
 }
 
-static bool took(void *ctx, uint32_t index, uint64_t run, const struct result *row,
-                 char **reterr_why)
+static int store_row(struct state *state, struct store *store, uint32_t cell, uint64_t run,
+                     const struct result *row, char **reterr_why)
 {
-    struct state *state = ctx;
-    struct store *store = state->work->store;
-    struct cell *cell = &state->cells[index];
     int64_t now = state->work->clock->now(state->work->clock->ctx);
-    int rc = 0;
-    note_defects(state, index, run, row);
-    if (row != NULL) {
-        rc = store_add(store, index, run, row, reterr_why);
-        state->end->made++;
-        state->end->in++;
-    }
+    int rc = row != NULL ? store_add(store, cell, run, row, reterr_why) : 0;
+    note_defects(state, cell, run, row);
     if (rc == 0 && now - state->kept_at >= KEEP_NS) {
         rc = store_keep(store, reterr_why);
         state->kept_at = now;
     }
     tell(state, now);
-    cell->in++;
-    return rc == 0 && settle(state, index, reterr_why) == 0;
+    return rc;
+}
+
+static bool took(void *ctx, uint32_t index, uint64_t run, const struct result *row,
+                 char **reterr_why)
+{
+    struct state *state = ctx;
+    state->end->made += row != NULL;
+    state->end->in += row != NULL;
+    state->cells[index].in++;
+    return store_row(state, state->work->store, index, run, row, reterr_why) == 0 &&
+           settle(state, index, reterr_why) == 0;
+}
+
+/* ---- added runs ---- */
+
+/* Moves to the next added run of this shard, in the cells whose number of plain runs is known.
+ * Returns false at the end, or after a failure. */
+static bool advance_added(struct state *state, struct sim_task *ret)
+{
+    const struct design *design = state->work->design;
+    const struct shard shard = state->work->shard;
+    struct sim_strata *strata = &state->added.strata;
+    while (state->added.why == NULL) {
+        while (state->added.index < strata->total) {
+            uint32_t cell = state->added.next_cell - 1, index = state->added.index++;
+            uint32_t part = cell + (by_cells(state) ? 0 : (index - strata->plain) / BLOCK);
+            if (part % shard.count == shard.index - 1) {
+                *ret = (struct sim_task){
+                    .cell = cell, .first = sim_strata_run(strata, index), .count = 1};
+                return true;
+            }
+        }
+        if (state->added.next_cell == design->cells) {
+            break;
+        }
+        uint32_t cell = state->added.next_cell++, plain = state->cells[cell].target;
+        bool known = !by_cells(state) || (is_ours(state, cell, 0) && state->cells[cell].enough);
+        if (known && design_strata(design, cell, plain, strata, &state->added.why) == 0) {
+            state->added.index = plain;
+        }
+    }
+    return false;
+}
+
+/* Returns the next added run that is not stored yet, and counts those that are. */
+static bool next_added(void *ctx, struct sim_task *ret)
+{
+    struct state *state = ctx;
+    struct store *store = store_added(state->work->store);
+    while (advance_added(state, ret)) {
+        struct result row;
+        int rc = store_get(store, ret->cell, ret->first, &row, &state->added.why);
+        if (rc != 0) {
+            return rc > 0;
+        }
+        state->end->added++;
+        note_defects(state, ret->cell, ret->first, &row);
+    }
+    return false;
+}
+
+static bool took_added(void *ctx, uint32_t cell, uint64_t run, const struct result *row,
+                       char **reterr_why)
+{
+    struct state *state = ctx;
+    state->end->added += row != NULL;
+    return store_row(state, store_added(state->work->store), cell, run, row, reterr_why) == 0;
+}
+
+/* Returns `rc`, or the failure of next_added if there was no other. */
+static int added_result(const struct state *state, int rc, char **reterr_why)
+{
+    if (rc < 0 || state->added.why == NULL) {
+        return rc;
+    }
+    *reterr_why = xstrdup(state->added.why);
+    return -EIO;
 }
 
 /* ---- the whole ---- */
@@ -281,6 +355,8 @@ static void end_state(struct state *state)
         free(state->cells[i].had);
     }
     free(state->cells);
+    free(state->added.why);
+    sim_strata_clear(&state->added.strata);
 }
 
 int work_missing(const struct work *work, struct work_end *ret, uint64_t *ret_missing,
@@ -292,7 +368,22 @@ int work_missing(const struct work *work, struct work_end *ret, uint64_t *ret_mi
     for (uint32_t i = 0; rc == 0 && i < work->design->cells; i++) {
         *ret_missing += state.cells[i].enough ? 0u : state.cells[i].here - state.cells[i].in;
     }
-    return rc;
+    int earlier = rc == 0 ? store_has_runs(work->store, false, reterr_why) : rc;
+    if (earlier != 0 || !design_has_strata(work->design)) {
+        return earlier < 0 ? earlier : 0;
+    }
+    for (struct sim_task task; next_added(&state, &task);) {
+        ++*ret_missing;
+    }
+    return added_result(&state, 0, reterr_why);
+}
+
+static int sample_into(struct store *store, const struct sim_sample *sample, char **reterr_why)
+{
+    int rc = sim_sample_run(sample, reterr_why);
+    CAU_OWNED char *ignored = NULL; /* the first failure counts */
+    int kept = store_keep(store, rc >= 0 ? reterr_why : &ignored);
+    return rc >= 0 && kept != 0 ? kept : rc;
 }
 
 int work_run(const struct work *work, struct work_end *ret, char **reterr_why)
@@ -302,16 +393,20 @@ int work_run(const struct work *work, struct work_end *ret, char **reterr_why)
     if (rc != 0) {
         return rc;
     }
-    const struct sim_sample sample = {.ctx = &state,
-                                      .engine = campaign_engine(state.campaign),
-                                      .seed = state.campaign->seed,
-                                      .jobs = work->jobs,
-                                      .stop = work->stop,
-                                      .next = next,
-                                      .open = open_cell,
-                                      .took = took};
-    rc = sim_sample_run(&sample, reterr_why);
-    CAU_OWNED char *ignored = NULL; /* the first failure counts */
-    int kept = store_keep(work->store, rc >= 0 ? reterr_why : &ignored);
-    return rc >= 0 && kept != 0 ? kept : rc;
+    struct sim_sample sample = {.ctx = &state,
+                                .engine = campaign_engine(state.campaign),
+                                .seed = state.campaign->seed,
+                                .jobs = work->jobs,
+                                .stop = work->stop,
+                                .next = next,
+                                .open = open_cell,
+                                .took = took};
+    rc = sample_into(work->store, &sample, reterr_why);
+    if (rc != 0 || ret->died > 0 || !design_has_strata(work->design)) {
+        return rc;
+    }
+    sample.next = next_added;
+    sample.took = took_added;
+    rc = sample_into(store_added(work->store), &sample, reterr_why);
+    return added_result(&state, rc, reterr_why);
 }

@@ -1,4 +1,5 @@
-/* Makes the runs of a campaign that are not there yet. */
+/* Makes the runs of a campaign that are not there yet: the plain ones, and then those that are
+ * added for rare bad updates. */
 #ifndef CAMPAIGN_WORK_H
 #define CAMPAIGN_WORK_H
 
@@ -28,6 +29,7 @@ struct work {
 
 struct work_end {
     uint64_t in, made; /* rows of this shard now, and of them made here */
+    uint64_t added;    /* its added runs, which those two do not count */
     uint64_t died;     /* runs whose process died: a defect of Caucus */
     uint64_t broken;   /* runs of the core in which an invariant was: likewise */
     uint64_t found;    /* runs of a rival in which one was */
@@ -40,7 +42,7 @@ struct work_end {
 int work_run(const struct work *work, struct work_end *ret, char **reterr_why);
 
 /* How many runs of this shard are not there yet, as far as is known: a rule that has not judged yet
- * may want more. Makes none. */
+ * may want more. Makes none. A store of runs without their aftermath lacks no added runs. */
 int work_missing(const struct work *work, struct work_end *ret, uint64_t *ret_missing,
                  char **reterr_why);
 

@@ -57,15 +57,23 @@ void choice_average(struct choice_row *row)
     }
 }
 
+/* The strata of a row, in which a plain sample is one stratum. */
+static struct stats_strata strata_of(const struct choice_row *row)
+{
+    return row->strata != NULL
+               ? *row->strata
+               : (struct stats_strata){.weights = {1}, .sizes = {(uint32_t)row->runs}};
+}
+
 static struct stats_interval share_interval(const struct choice_row *row, size_t criterion,
                                             double confidence)
 {
-    const struct stats_strata plain = {.weights = {1}, .sizes = {(uint32_t)row->runs}};
+    const struct stats_strata strata = strata_of(row);
     uint32_t hits[STATS_STRATA_MAX] = {0};
     for (size_t i = 0; i < row->runs; i++) {
         hits[row->strata != NULL ? row->strata->of[i] : 0] += row->values[criterion][i] > 0;
     }
-    return stats_stratified_share(hits, row->strata != NULL ? row->strata : &plain, confidence);
+    return stats_stratified_share(hits, &strata, confidence);
 }
 
 /* Runs that all have the same count of nodes do not show that it never differs. The error therefore
@@ -145,30 +153,96 @@ static const struct choice_row *case_of(const struct choice_row *row, size_t ind
     return row->cases != NULL ? row->cases[index] : row;
 }
 
-/* Runs with the same number have the same random conditions in all cases, so their differences are
- * averaged over the cases and count as one observation. A pair in which a run has no such figure
- * makes no difference. */
+static bool have_same_weights(const struct choice_row *row, size_t cases)
+{
+    const struct stats_strata first = strata_of(case_of(row, 0));
+    for (size_t c = 1; c < cases; c++) {
+        const struct stats_strata other = strata_of(case_of(row, c));
+        for (size_t k = 0; k < STATS_STRATA_MAX; k++) {
+            if (fabs(first.weights[k] - other.weights[k]) > 1e-9 * first.weights[k]) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* Copies the first sizes[k] values of each stratum k of a row, one stratum after another. */
+static void sort_by_stratum(const struct choice_row *row, size_t criterion, const uint32_t *sizes,
+                            float *ret)
+{
+    size_t next[STATS_STRATA_MAX], end[STATS_STRATA_MAX];
+    for (size_t k = 0; k < STATS_STRATA_MAX; k++) {
+        next[k] = k > 0 ? end[k - 1] : 0;
+        end[k] = next[k] + sizes[k];
+    }
+    for (size_t i = 0; i < row->runs; i++) {
+        uint8_t k = row->strata != NULL ? row->strata->of[i] : 0;
+        if (next[k] < end[k]) {
+            ret[next[k]++] = row->values[criterion][i];
+        }
+    }
+}
+
+/* Estimates a - b over `cases` cases from `first` on, whose strata have the same weights. A pair
+ * has the same random conditions in all of them, so its differences are averaged and count as one
+ * observation. A pair in which a run has no such figure makes no difference. */
+static struct stats_estimate paired_difference(const struct choice_row *a,
+                                               const struct choice_row *b, size_t criterion,
+                                               size_t first, size_t cases)
+{
+    struct stats_strata pairs = strata_of(case_of(a, first));
+    for (size_t c = first; c < first + cases; c++) {
+        const struct stats_strata of_a = strata_of(case_of(a, c)), of_b = strata_of(case_of(b, c));
+        for (size_t k = 0; k < STATS_STRATA_MAX; k++) {
+            pairs.sizes[k] =
+                (uint32_t)smaller(pairs.sizes[k], smaller(of_a.sizes[k], of_b.sizes[k]));
+        }
+    }
+    size_t most = case_of(a, first)->runs, count = 0;
+    CAU_OWNED uint8_t *stratum_of = xmalloc(most);
+    CAU_OWNED float *differences = xcalloc(3 * most, sizeof *differences);
+    float *of_a = differences + most, *of_b = of_a + most;
+    for (uint8_t k = 0; k < STATS_STRATA_MAX; k++) {
+        memset(stratum_of + count, k, pairs.sizes[k]);
+        count += pairs.sizes[k];
+    }
+    for (size_t c = first; c < first + cases; c++) {
+        sort_by_stratum(case_of(a, c), criterion, pairs.sizes, of_a);
+        sort_by_stratum(case_of(b, c), criterion, pairs.sizes, of_b);
+        for (size_t i = 0; i < count; i++) {
+            float more = of_a[i] - of_b[i];
+            differences[i] += isfinite(more) ? more / (float)cases : 0;
+        }
+    }
+    pairs.of = stratum_of;
+    return stats_stratified_mean(differences, count, &pairs);
+}
+
 struct stats_interval choice_difference(const struct choice_row *a, const struct choice_row *b,
                                         size_t criterion, double confidence)
 {
     size_t cases = a->cases != NULL ? smaller(a->case_count, b->case_count) : 1;
-    size_t runs = case_of(a, 0)->values[criterion] != NULL ? case_of(a, 0)->runs : 0;
-    for (size_t k = 0; k < cases; k++) {
-        runs = smaller(runs, smaller(case_of(a, k)->runs, case_of(b, k)->runs));
+    if (case_of(a, 0)->values[criterion] == NULL || case_of(a, 0)->runs == 0 ||
+        case_of(b, 0)->runs == 0) {
+        double exact = a->means[criterion] - b->means[criterion];
+        return (struct stats_interval){exact, exact, exact};
     }
-    CAU_OWNED float *differences = xcalloc(runs + 1, sizeof *differences);
-    for (size_t k = 0; k < cases; k++) {
-        for (size_t i = 0; i < runs; i++) {
-            float more = case_of(a, k)->values[criterion][i] - case_of(b, k)->values[criterion][i];
-            differences[i] += isfinite(more) ? more / (float)cases : 0;
-        }
+    /* One run for each case is a sweep, not a sample: its error is 0. */
+    if (have_same_weights(a, cases)) {
+        return stats_interval_of(paired_difference(a, b, criterion, 0, cases), confidence);
     }
-    if (runs > 1) {
-        return stats_interval_of(stats_stratified_mean(differences, runs, a->strata), confidence);
+    /* Cases with different rates of bad updates share runs across their strata. The mean of their
+     * margins holds however much their errors are correlated. */
+    struct stats_interval mean = {0};
+    for (size_t c = 0; c < cases; c++) {
+        struct stats_interval one =
+            stats_interval_of(paired_difference(a, b, criterion, c, 1), confidence);
+        mean.value += one.value / (double)cases;
+        mean.low += one.low / (double)cases;
+        mean.high += one.high / (double)cases;
     }
-    /* One run for each case is a sweep, not a sample. */
-    double exact = runs == 1 ? differences[0] : a->means[criterion] - b->means[criterion];
-    return (struct stats_interval){exact, exact, exact};
+    return mean;
 }
 
 static bool is_comparable(const struct choice *choice, const struct choice_row *a,

@@ -24,13 +24,13 @@ struct choice_worst {
 
 struct choice_row {
     const char *name;
-    const char *const *settings;     /* its value of each of the choice's `options` */
-    double means[CHOICE_CRITERIA];   /* of the duration: over the runs that finish */
-    double figures[CHOICE_CRITERIA]; /* as they are shown; NAN: not measured */
-    double errors[CHOICE_CRITERIA];  /* the standard errors of the means, by choice_average */
-    float *values[CHOICE_CRITERIA];  /* by run; runs with the same number are compared as a pair */
-    size_t runs;                     /* 0: the means are exact, or those of `cases` */
-    const struct stats_strata *strata; /* of the runs, the same in all rows; NULL: a plain sample */
+    const char *const *settings;       /* its value of each of the choice's `options` */
+    double means[CHOICE_CRITERIA];     /* of the duration: over the runs that finish */
+    double figures[CHOICE_CRITERIA];   /* as they are shown; NAN: not measured */
+    double errors[CHOICE_CRITERIA];    /* the standard errors of the means, by choice_average */
+    float *values[CHOICE_CRITERIA];    /* by run; see choice_difference for their pairs */
+    size_t runs;                       /* 0: the means are exact, or those of `cases` */
+    const struct stats_strata *strata; /* of the runs; NULL: a plain sample */
     struct choice_row **cases;         /* the rows that this one averages, or NULL */
     size_t case_count;
     struct choice_worst worst;
@@ -84,7 +84,8 @@ static inline bool choice_is_harm(size_t criterion)
 struct stats_interval choice_interval(const struct choice_row *row, size_t criterion,
                                       double confidence);
 
-/* The difference of the means, a - b, from paired runs. */
+/* The difference of the means, a - b, from paired runs: the nth run of a stratum in `a` and in `b`.
+ * The strata of both rows must have the same weights, case by case. */
 struct stats_interval choice_difference(const struct choice_row *a, const struct choice_row *b,
                                         size_t criterion, double confidence);
 
