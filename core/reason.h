@@ -35,6 +35,7 @@ enum cau_reason_flag {
 
     CAU_REASON_FINAL = 1 << 13, /* a refusal that does not pass by itself in an idle cluster */
     CAU_REASON_UNRECOVERED = 1 << 14, /* as an error: the wait after its return has failed */
+    CAU_REASON_REMARK = 1 << 15,      /* it is reported like an error, but fails nothing */
 };
 
 /* What a returned node lacks [SPEC 9.11]: first the reason of a wait, then that of a stop. */

@@ -27,6 +27,7 @@
 #define CAU_NOT_NOW_MS      60000  /* until whoever said "not now" is asked again */
 #define CAU_QUIET_MS        15000  /* a wait for a measurement that is shorter is not reported */
 #define CAU_FAILOVER_MS     600000 /* at the closing look, for a failover that is under way */
+#define CAU_OBSERVATION_MS  600000 /* for a service that has recovered to fail again */
 #define CAU_LEFT_TRIES      3      /* resumes of a node that failed while it was out */
 
 /* An irreversible action passes the barrier: guard, lock write, fresh view, guard again. */
@@ -87,7 +88,13 @@ enum cau_watch {
 };
 
 /* Why the watch has yet to judge a node. No further node starts meanwhile [SPEC 11.1]. */
-enum cau_doubt { CAU_DOUBT_NONE, CAU_DOUBT_DOWN, CAU_DOUBT_RETURN, CAU_DOUBT_SERVICES };
+enum cau_doubt {
+    CAU_DOUBT_NONE,
+    CAU_DOUBT_DOWN,
+    CAU_DOUBT_RETURN,
+    CAU_DOUBT_SERVICES,
+    CAU_DOUBT_OBSERVING, /* a service has recovered from one failure [SPEC 9.17] */
+};
 
 /* The steps of the closing look [SPEC 11.5]. */
 enum cau_closing {
@@ -226,6 +233,18 @@ struct cau_node_mark {
     bool inherited; /* it is set for abandoned_run */
 };
 
+/* What this coordinator has seen happen to the node's services [SPEC 9.17, 9.18]. */
+struct cau_node_incidents {
+    cau_msec failed_at;       /* as in the facts */
+    uint32_t failed_service;  /* the last one that has failed its monitor once, or 0 */
+    uint32_t changed_service; /* with `change`: the last one that was reported */
+    uint8_t change;
+    uint8_t failures; /* of any service */
+    bool observing;   /* the period of observation has yet to pass */
+    bool repeated;    /* failed_service counts as failed */
+    uint8_t reserved[4];
+};
+
 /* Its place in the lists of base/queue.c. */
 struct cau_node_queue {
     cau_msec timer;   /* when to advance it again */
@@ -245,6 +264,7 @@ struct cau_node {
     struct cau_node_step step;
     struct cau_node_attempt attempt;
     struct cau_node_epoch epoch;
+    struct cau_node_incidents incidents;
     struct cau_node_mark mark;
     struct cau_node_stored stored;
     struct cau_node_local local;
@@ -509,6 +529,22 @@ static inline bool cau_is_up(const struct cau_node *node)
 static inline bool cau_in_sight(const struct cau_core *core, const struct cau_node *node)
 {
     return core->observer_count > 0 && node->gone_since == CAU_NEVER;
+}
+static inline bool cau_services_in_doubt(const struct cau_node *node)
+{
+    return node->epoch.doubt == CAU_DOUBT_SERVICES || node->epoch.doubt == CAU_DOUBT_OBSERVING;
+}
+static inline cau_msec cau_observation_ms(const struct cau_core *core)
+{
+    return cau_msec_min(core->plan.policy.recover_limit_ms, CAU_OBSERVATION_MS);
+}
+/* Returns the service that has failed on the node in a way that stops the run, or 0. */
+static inline uint32_t cau_failed_service(const struct cau_node *node)
+{
+    if (node->facts.service_failed != 0) {
+        return node->facts.service_failed;
+    }
+    return node->incidents.repeated ? node->incidents.failed_service : 0;
 }
 static inline bool cau_lock_held(const struct cau_core *core)
 {

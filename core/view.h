@@ -21,18 +21,19 @@ enum cau_standby {
 };
 
 struct cau_node_facts {
-    uint64_t boot_id;        /* differs after each boot; 0 = not known */
-    uint64_t lock_mark;      /* cau_lock_mark of the lock in the node's own copy of the store, as of
-                              * the last OBSERVE after a claim of ours; 0 = free, or not known */
-    uint64_t services;       /* cau_service_bit() of each guarded service that is active on it;
-                              * may be 0 unless the policy has CAU_CANARY_AUTO */
-    cau_msec fenced_at;      /* when the cluster last switched it off, UTC; 0 = not known to have */
-    uint32_t node;           /* index in the plan */
-    uint32_t roles;          /* roles active on it */
-    uint32_t roles_promoted; /* those of them in the promoted role */
-    uint32_t roles_away;     /* roles drained from it by us and not yet back */
-    uint32_t feature_set;    /* CRM feature set of the running cluster software, as
-                              * major * 10^6 + minor * 10^3 + patch; 0 = not known */
+    uint64_t boot_id;   /* differs after each boot; 0 = not known */
+    uint64_t lock_mark; /* cau_lock_mark of the lock in the node's own copy of the store, as of
+                         * the last OBSERVE after a claim of ours; 0 = free, or not known */
+    uint64_t services;  /* cau_service_bit() of each guarded service that is active on it;
+                         * may be 0 unless the policy has CAU_CANARY_AUTO */
+    cau_msec fenced_at; /* when the cluster last switched it off, UTC; 0 = not known to have */
+    cau_msec monitor_failed_at; /* of monitor_failed, by the cluster's clock; 0 = not known */
+    uint32_t node;              /* index in the plan */
+    uint32_t roles;             /* roles active on it */
+    uint32_t roles_promoted;    /* those of them in the promoted role */
+    uint32_t roles_away;        /* roles drained from it by us and not yet back */
+    uint32_t feature_set;       /* CRM feature set of the running cluster software, as
+                                 * major * 10^6 + minor * 10^3 + patch; 0 = not known */
     /* Services [SPEC 9]. Each service_* is the id of the first service of which it is true, or 0.
      * "Its note" is what the services looked like just before this run drained the node. */
     uint32_t role_fixed;      /* unmanaged or blocked, and active on it */
@@ -40,7 +41,9 @@ struct cau_node_facts {
     uint32_t service_short;   /* has fewer running or promoted instances than in its note */
     uint32_t replica_short;   /* has fewer that could be promoted */
     uint32_t instance_lost;   /* its own instance is gone or worse than in its note */
-    uint32_t service_failed;  /* has failed on it, which is not in its note */
+    uint32_t service_failed;  /* since its note, has failed to start on it, or failed twice */
+    uint32_t monitor_failed;  /* has failed its monitor on it once since then; the latest one */
+    uint32_t changed_service; /* that `change` is about */
     uint32_t service_waiting; /* is down, and would run if we ended the node's standby */
     uint32_t service_monitored; /* promotable and in its note, with the longest monitor interval: */
     uint32_t monitor_ms;        /* its promotion scores may be this old */
@@ -56,6 +59,7 @@ struct cau_node_facts {
     uint8_t evidence;    /* enum cau_mark_evidence: see services/evidence.h */
     uint8_t lacks; /* enum cau_reason: what it could do before its drain, and cannot [SPEC 9.11] */
     uint8_t refusal; /* enum cau_reason: in a dry run, the guard's verdict on its drain */
+    uint8_t change;  /* enum cau_reason: what an administrator has done to a service [SPEC 9.18] */
     uint8_t kind;    /* enum cau_node_kind */
     uint8_t standby; /* enum cau_standby */
     bool reachable;  /* the coordinator can talk to the node itself */
@@ -73,7 +77,11 @@ struct cau_node_facts {
     bool still_behind;    /* a replica on it is behind, as it was before its drain */
     bool old_kernel;      /* it has booted since a newer kernel was installed, but not into that */
     bool shut_down;       /* it is known that its latest exit from the membership was orderly */
-    uint8_t zero[3];      /* in place of padding: facts are compared as bytes */
+    bool still_down;      /* monitor_failed has not come up again anywhere */
+    bool mark_by_monitor; /* the mark's service had started, and failed only later */
+    bool mark_deleted;    /* all services that the mark is about have been deleted */
+    bool fix_installed;   /* a suspect is replaced by a version that is no suspect itself */
+    uint8_t zero[6];      /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

@@ -17,8 +17,9 @@ void cau_watch_begin(const struct cau_core *core, struct cau_node *node)
 
 void cau_watch_set_doubt(struct cau_core *core, struct cau_node *node, enum cau_doubt doubt)
 {
-    core->lock.tell |= node->stored.in_doubt != (doubt == CAU_DOUBT_SERVICES);
-    node->stored.in_doubt = doubt == CAU_DOUBT_SERVICES;
+    bool about_services = doubt == CAU_DOUBT_SERVICES || doubt == CAU_DOUBT_OBSERVING;
+    core->lock.tell |= node->stored.in_doubt != about_services;
+    node->stored.in_doubt = about_services;
     if (node->epoch.doubt != doubt) {
         core->doubt_count += (uint32_t)(doubt != CAU_DOUBT_NONE);
         core->doubt_count -= (uint32_t)(node->epoch.doubt != CAU_DOUBT_NONE);

@@ -33,6 +33,9 @@ static const char *activity_of(uint8_t state, const struct cau_record *record)
     if (record->revised) {
         return "has failed after its turn";
     }
+    if (cau_reason_has(record->why, CAU_REASON_REMARK)) {
+        return "note";
+    }
     if (state == CAU_NODE_SUCCEEDED && record->why != CAU_WHY_NONE) {
         return "was updated, but is in doubt";
     }

@@ -78,7 +78,9 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     }
     bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0 &&
                            facts->evidence_service == facts->mark_service;
-    bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere;
+    /* The guard tries a fix when a drain brings the service to the node, as with any update. */
+    bool awaits_service = facts->fix_installed && facts->evidence_service != 0;
+    bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere || awaits_service;
     /* What another node has shown does not hold once a rollback has undone a part. */
     tried &= mark.why != CAU_WHY_SERVICE_FAILED || mark.service != 0 ||
              facts->suspects != CAU_SUSPECTS_MIXED;

@@ -89,7 +89,7 @@ static bool enter_post_gate(struct cau_core *core, struct cau_node *node, struct
         return false;
     }
     node->attempt.watched = !failed && node->stored.begun && cau_canary_is_last(core, node);
-    bool in_doubt = node->epoch.doubt == CAU_DOUBT_SERVICES; /* it waits there [SPEC 11.1] */
+    bool in_doubt = cau_services_in_doubt(node); /* it waits there [SPEC 11.1] */
     if (!node->attempt.watched && !core->plan.policy.gates && !tried && !in_doubt) {
         return false;
     }
@@ -106,7 +106,7 @@ static void record_checks(const struct cau_core *core, struct cau_node *node)
     bool script_due = policy->post_script && node->stored.pre_done;
     bool gates_due = policy->gates && !node->attempt.gates_passed;
     if (!script_due && !gates_due && !node->attempt.check_skipped && !cau_is_suspended(node) &&
-        !node->epoch.dropped && node->epoch.doubt != CAU_DOUBT_SERVICES) {
+        !node->epoch.dropped && !cau_services_in_doubt(node)) {
         node->stored.unchecked = false;
     }
     node->stored.passed = node->error == CAU_WHY_NONE && !node->stored.unchecked;

@@ -38,7 +38,7 @@ static void answered_after(struct cau_core *core, struct cau_node *node, bool op
         node->step.limit = cau_msec_min(end, core->now + CAU_NOT_NOW_MS);
         node->step.phase = CAU_PHASE_PAUSE;
         node->step.inactive_since = CAU_NEVER; /* a later wait for evidence begins anew */
-    } else if (open && node->epoch.doubt == CAU_DOUBT_SERVICES) {
+    } else if (open && cau_services_in_doubt(node)) {
         node->step.phase = CAU_PHASE_READY; /* they are asked again if the node recovers */
     } else if (open) {
         if (!cau_trial_waits(core, node, ret)) {
@@ -75,7 +75,7 @@ void cau_gate_advance(struct cau_core *core, struct cau_node *node, struct cau_a
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
         return;
     }
-    if (after && (!cau_in_sight(core, node) || node->epoch.doubt == CAU_DOUBT_SERVICES)) {
+    if (after && (!cau_in_sight(core, node) || cau_services_in_doubt(node))) {
         node->step.limit = CAU_NEVER; /* it either recovers or fails */
         node->step.phase = CAU_PHASE_READY;
         return;

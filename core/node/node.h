@@ -13,6 +13,8 @@ bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_ac
 void cau_trial_judge(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 /* Once it has its result: clears its mark, or stops the run. */
 void cau_trial_conclude(struct cau_core *core, struct cau_node *node);
+/* After its result: clears a mark that it has kept, once a drain has brought the service there. */
+void cau_trial_follow_up(struct cau_core *core, struct cau_node *node);
 
 /* ---- attempt_end.c ---- */
 void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_reason why,
@@ -78,8 +80,14 @@ enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct
 bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *node);
 /* Extends the pause of a node that waits for a spare copy, if another node is asking to drain. */
 bool cau_service_extend_pause(struct cau_core *core, struct cau_node *node);
+/* Is the run in a state in which a new failure on this node counts? */
+bool cau_service_judges_failures(const struct cau_core *core, const struct cau_node *node);
 /* Whenever a node is looked at: new failed starts, and services that need it back. */
 void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+
+/* ---- incidents.c ---- */
+/* Whenever a node is looked at: counts failed monitors, and reports an administrator's changes. */
+void cau_incidents_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 
 /* ---- service_return.c ---- */
 /* A view shows the node back in service. */

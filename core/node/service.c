@@ -120,7 +120,7 @@ void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
 }
 
 /* Only a node with a note has the fact. A successor may not know that it was drained. */
-static bool judges_failed_start(const struct cau_core *core, const struct cau_node *node)
+bool cau_service_judges_failures(const struct cau_core *core, const struct cau_node *node)
 {
     return !node->epoch.failure_reported && core->plan.policy.recover_limit_ms > 0 &&
            cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
@@ -133,8 +133,8 @@ static void stop_for_lost_service(struct cau_core *core, uint32_t service)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *other = cau_node_at(core, i);
-        if (other->facts.service_failed != 0 && judges_failed_start(core, other)) {
-            cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, other->facts.service_failed);
+        if (cau_failed_service(other) != 0 && cau_service_judges_failures(core, other)) {
+            cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, cau_failed_service(other));
             return;
         }
     }
@@ -190,11 +190,11 @@ enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct
 static void check_failed_start(struct cau_core *core, struct cau_node *node,
                                struct cau_actions *ret)
 {
-    if (!judges_failed_start(core, node)) {
+    if (!cau_service_judges_failures(core, node)) {
         return;
     }
     node->epoch.failure_reported = true;
-    node->service = node->facts.service_failed;
+    node->service = cau_failed_service(node);
     cau_service_stop_run(core, CAU_WHY_SERVICE_FAILED, node->service);
     cau_mark_broken(core, node, CAU_WHY_SERVICE_FAILED, node->service, 0);
     if (cau_final(node->state)) {
@@ -238,7 +238,7 @@ static void return_early(struct cau_core *core, struct cau_node *node, struct ca
 
 void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    if (node->facts.service_failed != 0) {
+    if (cau_failed_service(node) != 0) {
         check_failed_start(core, node, ret);
     }
     if (node->facts.service_waiting != 0) {

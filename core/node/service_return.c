@@ -179,7 +179,9 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     }
     /* After a stop, only a replica that runs is still given time to catch up. */
     if (overdue || (idle && cau_stopping(core) && facts->service_short != 0)) {
-        fail_recovery(core, node, CAU_WHY_SERVICE_NOT_RECOVERED, missing, ret);
+        bool failed = missing != 0 && missing == facts->monitor_failed;
+        fail_recovery(core, node, failed ? CAU_WHY_SERVICE_FAILED : CAU_WHY_SERVICE_NOT_RECOVERED,
+                      missing, ret);
         return true;
     }
     cau_service_wait(

@@ -2,8 +2,26 @@
  * the mark [SPEC 10.4, 10.5]. */
 #include "core/node/node.h"
 
+/* A service that keeps failing runs well for a while after each start. */
+static bool observe(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    cau_msec end = node->since + cau_observation_ms(core);
+    if (!facts->mark_by_monitor || facts->mark_deleted || facts->suspects == CAU_SUSPECTS_UNDONE ||
+        !cau_marks_enforced(core) || core->now >= end) {
+        return false;
+    }
+    cau_service_wait(core, node, CAU_WHY_OBSERVING, facts->mark_service, ret);
+    node->step.phase = CAU_PHASE_READY;
+    node->step.limit = end;
+    return true;
+}
+
 bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (node->local.on_trial && cau_trial_evidence(core, node) == CAU_EVIDENCE_GOOD) {
+        return observe(core, node, ret);
+    }
     if (!node->local.on_trial || cau_trial_evidence(core, node) != CAU_EVIDENCE_PENDING) {
         return false;
     }
@@ -87,6 +105,21 @@ static void fail_trial(struct cau_core *core, struct cau_node *node)
                          node->facts.evidence_service);
 }
 
+/* Other nodes must not get a suspect that this one no longer has, or has not tried its service
+ * with. */
+static bool success_ends_mark(const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (facts->mark_deleted || facts->suspects == CAU_SUSPECTS_REPLACED) {
+        return true;
+    }
+    bool shown_elsewhere =
+        cau_mark_of(node).service == 0 && facts->evidence_service == facts->mark_service;
+    bool untried = facts->fix_installed && facts->evidence == CAU_EVIDENCE_UNTRIED &&
+                   facts->evidence_service != 0 && !shown_elsewhere;
+    return facts->suspects == CAU_SUSPECTS_INSTALLED && !untried;
+}
+
 void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
 {
     /* A dry run assumes that what it would install cures the node. */
@@ -102,12 +135,37 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
         if (node->why != CAU_WHY_EXCLUDED) {
             fail_trial(core, node);
         }
-    } else if (!cau_stopping(core) && node->facts.suspects != CAU_SUSPECTS_UNDONE &&
-               node->facts.suspects != CAU_SUSPECTS_MIXED) {
+    } else if (!cau_stopping(core) && success_ends_mark(node)) {
         if (node->facts.evidence == CAU_EVIDENCE_GOOD &&
             cau_mark_of(node).why == CAU_WHY_SERVICE_FAILED) {
             share_evidence(core, node);
         }
         clear_mark(core, node);
+    }
+}
+
+static bool has_passed_with_mark(const struct cau_node *node)
+{
+    return node->local.on_trial && node->status == CAU_STATUS_SUCCEEDED && cau_final(node->state) &&
+           node->facts.suspects == CAU_SUSPECTS_INSTALLED && cau_mark_of(node).why != CAU_WHY_NONE;
+}
+
+void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    bool at_rest = core->idle && core->quorate && core->settled && core->observer_count > 0;
+    if (!has_passed_with_mark(node) || facts->evidence != CAU_EVIDENCE_GOOD ||
+        facts->mark_by_monitor || !at_rest || cau_stopping(core) || !cau_marks_enforced(core) ||
+        !cau_service_judges_failures(core, node) || core->closing == CAU_CLOSING_LISTING) {
+        return;
+    }
+    uint32_t service = facts->mark_service;
+    clear_mark(core, node);
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        if (has_passed_with_mark(other) && other->facts.evidence == CAU_EVIDENCE_UNTRIED &&
+            other->facts.evidence_service == service) {
+            clear_mark(core, other);
+        }
     }
 }

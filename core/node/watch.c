@@ -103,12 +103,24 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
     if (facts->lacks != CAU_WHY_NONE && (!lost || facts->lacks != CAU_WHY_NODE_UNVERIFIED)) {
         return (enum cau_reason)facts->lacks;
     }
+    bool not_repaired =
+        facts->still_down || (lost && facts->instance_lost == facts->monitor_failed);
+    if (node->incidents.observing && not_repaired) {
+        return CAU_WHY_SERVICE_FAILED;
+    }
     return lost ? CAU_WHY_SERVICE_NOT_RECOVERED : CAU_WHY_NONE;
+}
+
+static bool is_observed(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->incidents.observing && !node->epoch.failure_reported && !node->local.unrecovered &&
+           !cau_stopping(core);
 }
 
 static void name_lost_service(struct cau_node *node, enum cau_reason why)
 {
     node->service = why == CAU_WHY_SERVICE_NOT_RECOVERED ? node->facts.instance_lost
+                    : why == CAU_WHY_SERVICE_FAILED      ? node->facts.monitor_failed
                                                          : node->facts.lacks_service;
 }
 
@@ -178,7 +190,10 @@ static enum cau_doubt find_doubt(const struct cau_core *core, const struct cau_n
         if (!is_in_cluster(node) || is_silent_canary(core, node)) {
             return CAU_DOUBT_DOWN;
         }
-        return service_loss(core, node) != CAU_WHY_NONE ? CAU_DOUBT_SERVICES : CAU_DOUBT_NONE;
+        if (service_loss(core, node) != CAU_WHY_NONE) {
+            return CAU_DOUBT_SERVICES;
+        }
+        return is_observed(core, node) ? CAU_DOUBT_OBSERVING : CAU_DOUBT_NONE;
     case CAU_WATCH_CRASHED:
         return cau_stopping(core) ? CAU_DOUBT_NONE : CAU_DOUBT_RETURN;
     case CAU_WATCH_OFF:
@@ -200,7 +215,11 @@ static void report_doubt(struct cau_core *core, struct cau_node *node, struct ca
     } else if (node->epoch.doubt == CAU_DOUBT_SERVICES && lasts) {
         why = service_loss(core, node);
         name_lost_service(node, why);
-        why = why == CAU_WHY_SERVICE_NOT_RECOVERED ? CAU_WHY_SERVICE_RECOVERING : why;
+        bool may_recover = why == CAU_WHY_SERVICE_NOT_RECOVERED || why == CAU_WHY_SERVICE_FAILED;
+        why = may_recover ? CAU_WHY_SERVICE_RECOVERING : why;
+    } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING && lasts) {
+        why = CAU_WHY_OBSERVING;
+        node->service = node->incidents.failed_service;
     }
     if (why != CAU_WHY_NONE && why != node->epoch.doubt_reported) {
         cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
@@ -236,6 +255,8 @@ void cau_watch_advance(struct cau_core *core, struct cau_node *node, struct cau_
             fail_for_crash(core, node, ret);
         } else if (node->epoch.doubt == CAU_DOUBT_RETURN) {
             count_as_lost(core, node);
+        } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING) {
+            node->incidents.observing = false;
         } else {
             fail_for_services(core, node, ret);
         }

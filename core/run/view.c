@@ -183,6 +183,9 @@ void cau_take_view(struct cau_core *core, const struct cau_view *view)
     core->observer_count = view->observer_count;
     cau_touch_active(core);
     touch_watched(core);
+    for (uint32_t i = 0; view->idle && !core->idle && i < core->trial_count; i++) {
+        cau_touch(core, cau_node_at(core, cau_order(core)[i])); /* its evidence counts only now */
+    }
     if (view->observer_count == 0) {
         return;
     }

@@ -1,6 +1,8 @@
 /* See evidence.h. */
 #include "core/services/evidence.h"
 
+#define EARLIER_NIGHT_MS ((cau_msec)12 * 3600 * 1000)
+
 static void lower(struct cau_node_facts *facts, enum cau_mark_evidence evidence, uint32_t service)
 {
     if (evidence < facts->evidence) {
@@ -16,9 +18,21 @@ bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service)
             why == CAU_WHY_KERNEL_FAILED);
 }
 
-void cau_evidence_begin(struct cau_node_facts *facts, bool service_exists)
+enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t own,
+                                      const struct cau_failures *failures, cau_msec now)
 {
-    facts->evidence = service_exists ? CAU_EVIDENCE_GOOD : CAU_EVIDENCE_UNTRIED;
+    struct cau_failures survived = cau_note_failures(service, own, *failures);
+    bool runs = (own & CAU_INSTANCE_RUNNING) && survived.kind != CAU_FAILURE_START;
+    bool is_old = failures->last != 0 && now - failures->last >= EARLIER_NIGHT_MS;
+    return runs && is_old ? CAU_FAILURE_NONE : (enum cau_failure)failures->kind;
+}
+
+void cau_evidence_begin(struct cau_node_facts *facts)
+{
+    facts->mark_deleted =
+        facts->mark_service != 0 &&
+        (facts->mark == CAU_WHY_SERVICE_FAILED || facts->mark == CAU_WHY_SERVICE_NOT_RECOVERED);
+    facts->evidence = CAU_EVIDENCE_GOOD;
     facts->evidence_service = 0;
 }
 
@@ -55,6 +69,7 @@ static enum cau_mark_evidence judge_marked_service(uint8_t mark, const struct ca
 void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_service *service,
                               const struct cau_service_evidence *seen)
 {
+    facts->mark_deleted &= service->id != facts->mark_service && !seen->also_failed;
     if (cau_mark_is_about(facts->mark, facts->mark_service, service->id)) {
         lower(facts, judge_marked_service(facts->mark, service, seen), service->id);
         return;
@@ -107,5 +122,8 @@ void cau_evidence_add_kernel(struct cau_node_facts *facts, enum cau_fact runs_ne
         lower(facts, CAU_EVIDENCE_FAILED, 0); /* whatever else was rolled back */
     } else if (about_boot && runs_newest != CAU_FACT_GOOD) {
         lower(facts, CAU_EVIDENCE_UNTRIED, 0);
+        if (facts->evidence == CAU_EVIDENCE_UNTRIED) {
+            facts->evidence_service = 0; /* an untried service must not hide it */
+        }
     }
 }

@@ -10,7 +10,7 @@
 /* One service, as it concerns the marked node. */
 struct cau_service_evidence {
     uint8_t own;           /* enum cau_instance: on the node, now */
-    uint8_t failure;       /* enum cau_failure: on record there */
+    uint8_t failure;       /* cau_evidence_failure() */
     bool promotion_failed; /* that is what the mark was set for */
     bool also_failed;      /* the mark lists it beside the service that it is about */
     bool had_no_score;     /* the mark lists it for cau_note_lacks_score() */
@@ -25,9 +25,14 @@ bool cau_note_lacks_score(const struct cau_service *service, const struct cau_se
  * stores a mark lists in it every other service that has failed there since the node's drain. */
 bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service);
 
-/* `service_exists`: the cluster still has the service that the mark names, if it names one. */
-void cau_evidence_begin(struct cau_node_facts *facts, bool service_exists);
+/* Returns the failure on record that still counts against a service on a node: none, if it runs
+ * there and has not failed since an earlier night. */
+enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t own,
+                                      const struct cau_failures *failures, cau_msec now);
 
+void cau_evidence_begin(struct cau_node_facts *facts);
+
+/* Add every service that the configuration has. */
 void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_service *service,
                               const struct cau_service_evidence *seen);
 

@@ -1,4 +1,4 @@
-/* Reduces the state of all services to the facts of one node [SPEC 9.3 to 9.5]. */
+/* Reduces the state of all services to the facts of one node [SPEC 9.3 to 9.5, 9.17, 9.18]. */
 #include "core/services/services.h"
 
 /* An address is down because its database is, so a promotable service replaces any other. */
@@ -25,6 +25,9 @@ void cau_facts_add_recovery(struct cau_node_facts *facts, const struct cau_servi
     set_fact(&facts->instance_lost,
              service->configured > 1 && !leaderless && (recovery->own_missing || worse), service);
     facts->still_behind |= recovery->still_behind;
+    if (recovery->disabled) {
+        cau_facts_add_change(facts, CAU_WHY_SERVICE_DISABLED, service->id);
+    }
     /* Also without a monitor: the fact keeps the primary's node from being drained [SPEC 9.2]. */
     if (service->promotable && recovery->expected.running > 0 &&
         (facts->service_monitored == 0 || service->monitor_ms > facts->monitor_ms)) {
@@ -33,17 +36,39 @@ void cau_facts_add_recovery(struct cau_node_facts *facts, const struct cau_servi
     }
 }
 
-bool cau_service_newly_failed(const struct cau_service *service,
-                              const struct cau_service_history *history)
+void cau_facts_add_change(struct cau_node_facts *facts, enum cau_reason change, uint32_t service)
 {
-    return history->failure > history->noted_failure && !history->was_down &&
-           cau_service_is_guarded(service);
+    /* The other kinds concern the whole cluster, so another node may report them. */
+    if (facts->change == CAU_WHY_NONE ||
+        (change == CAU_WHY_SERVICE_BANNED && facts->change != change)) {
+        facts->change = (uint8_t)change;
+        facts->changed_service = service;
+    }
+}
+
+static void add_failed_monitor(struct cau_node_facts *facts, const struct cau_service *service,
+                               const struct cau_service_history *history)
+{
+    /* The count and the time are stored apart, so the time may still be that of an old failure. */
+    cau_msec at =
+        history->failures.last > history->noted_failures.last ? history->failures.last : 0;
+    if (facts->monitor_failed == 0 || at > facts->monitor_failed_at) {
+        facts->monitor_failed = service->id;
+        facts->monitor_failed_at = at;
+        facts->still_down = !cau_service_is_up(service, &service->now) && !service->may_stop;
+    }
 }
 
 void cau_facts_add_failure(struct cau_node_facts *facts, const struct cau_service *service,
                            const struct cau_service_history *history)
 {
-    set_fact(&facts->service_failed, cau_service_newly_failed(service, history), service);
+    if (cau_service_keeps_failing(service, history)) {
+        set_fact(&facts->service_failed, true, service);
+    } else if (cau_service_newly_failed(service, history)) {
+        add_failed_monitor(facts, service, history);
+    } else if (history->added && history->failures.kind != CAU_FAILURE_NONE && service->serves) {
+        cau_facts_add_change(facts, CAU_WHY_SERVICE_ADDED, service->id);
+    }
 }
 
 bool cau_service_is_stranded(const struct cau_service *service,
@@ -53,7 +78,8 @@ bool cau_service_is_stranded(const struct cau_service *service,
     bool recovers = service->electing || cau_service_is_up(service, &service->planned) ||
                     service->planned.running > service->now.running;
     return !cau_service_is_up(service, &service->now) && !recovers && !service->may_stop &&
-           cau_service_is_guarded(service) && (!history->was_down || history->noted_up);
+           cau_service_is_guarded(service) && !history->added &&
+           (!history->was_down || history->noted_up);
 }
 
 void cau_facts_add_stranded(struct cau_node_facts *facts, const struct cau_service *service,

@@ -42,6 +42,21 @@ bool cau_hosts_noted_up(const struct cau_hosts *hosts)
     return false;
 }
 
+bool cau_hosts_lost_to_ban(const struct cau_hosts *hosts, uint32_t node)
+{
+    if (!hosts->describe(hosts, node).banned || instance_on(hosts, node) != 0) {
+        return false;
+    }
+    for (uint32_t i = 0; (i = next_noted(hosts, i)) < hosts->node_count; i++) {
+        struct cau_host host = hosts->describe(hosts, i);
+        if (host.noted_levels != NULL ? cau_levels_get(host.noted_levels, node) >= CAU_HOST_RUNNING
+                                      : i == node && host.note.counts.running > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void cau_hosts_budget(struct cau_budget *budget, const struct cau_hosts *hosts, uint32_t node)
 {
     budget->own = instance_on(hosts, node);
@@ -69,8 +84,8 @@ struct cau_service_note cau_hosts_note(const struct cau_hosts *hosts, uint32_t n
             cau_hosts_recovery(&recovery, hosts, i);
         }
         struct cau_note_host now = {.instance = hosts->instances[i],
-                                    .in_service = host.in_service,
-                                    .held = host.held,
+                                    .in_service = host.in_service && !host.banned,
+                                    .held = host.held || host.banned,
                                     .planned = cau_levels_get(planned, i) >= CAU_HOST_RUNNING,
                                     .missing = recovery.own_missing};
         cau_levels_add(levels, i, cau_note_add_host(&note, hosts->service, &now));
@@ -98,7 +113,7 @@ static void add_peers(struct cau_peer_changes *changes, const struct cau_hosts *
                                     .own_note =
                                         (uint8_t)cau_instance_level(hosts->service, host.note.own),
                                     .drained_later = host.sequence > own->sequence,
-                                    .in_service = host.in_service};
+                                    .in_service = host.in_service && !host.banned};
             cau_peer_changes_add(changes, hosts->service, &peer);
         }
     }
@@ -113,6 +128,11 @@ void cau_hosts_recovery(struct cau_recovery *ret, const struct cau_hosts *hosts,
     }
     for (uint32_t i = 0; i < own.removed; i++) {
         cau_peer_changes_add(&changes, hosts->service, &(struct cau_peer){.noted = CAU_HOST_READY});
+    }
+    if (own.banned && own.note.own != 0) { /* its instance is excused like that of another node */
+        struct cau_peer self = {.noted = (uint8_t)cau_instance_level(hosts->service, own.note.own)};
+        cau_peer_changes_add(&changes, hosts->service, &self);
+        own.note.own = 0;
     }
     cau_recovery_judge(ret, hosts->service, &own.note, instance_on(hosts, node), &changes);
 }

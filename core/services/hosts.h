@@ -37,6 +37,7 @@ struct cau_host {
     bool was_down;
     bool held; /* in standby by this run */
     bool in_service;
+    bool banned; /* an administrator keeps the service, or one that it needs, off the node */
 };
 
 struct cau_hosts {
@@ -58,6 +59,9 @@ struct cau_counts cau_hosts_held(const struct cau_hosts *hosts);
 
 /* Returns cau_service_history.noted_up. */
 bool cau_hosts_noted_up(const struct cau_hosts *hosts);
+
+/* Does a ban keep the service off a node on which some note of this run has it? [SPEC 9.18] */
+bool cau_hosts_lost_to_ban(const struct cau_hosts *hosts, uint32_t node);
 
 /* Completes the budget for a drain of the node. */
 void cau_hosts_budget(struct cau_budget *budget, const struct cau_hosts *hosts, uint32_t node);

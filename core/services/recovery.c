@@ -58,6 +58,8 @@ void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *serv
         ret->lacks_instances = true;
     }
     if (note->counts.running == 0 || !cau_service_is_guarded(service)) {
+        ret->disabled = note->counts.running > 0 && service->serves && service->stopped &&
+                        service->now.running == 0;
         return;
     }
     /* What other nodes have regained is no replacement for an instance that has left this one. */

@@ -30,6 +30,13 @@ enum cau_host_level {
 /* The worst failure on record for a service on a node. */
 enum cau_failure { CAU_FAILURE_NONE, CAU_FAILURE_MONITOR, CAU_FAILURE_START };
 
+/* What is on record for a service on a node. All zero: nothing. */
+struct cau_failures {
+    cau_msec last;  /* of the latest, by the cluster's clock; 0: not known */
+    uint32_t count; /* at least 1, unless `kind` is CAU_FAILURE_NONE */
+    uint8_t kind;   /* enum cau_failure */
+};
+
 struct cau_counts {
     uint32_t running; /* including the promoted instances */
     uint32_t promoted;
@@ -182,7 +189,7 @@ struct cau_peer {
     uint8_t noted, now;
     uint8_t own_note; /* of its own instance in its own note */
     bool drained_later;
-    bool in_service;
+    bool in_service; /* and no administrator has banned the service from it */
 };
 
 /* How other nodes have changed the counts since a note. It starts as all zero. */
@@ -201,6 +208,7 @@ struct cau_recovery {
     bool own_worse;    /* it runs a replica that is worse than the instance that it had */
     bool own_unknown;  /* of a plain clone: that is only because its answer is missing */
     bool still_behind; /* its own replica lags, which is not waited for */
+    bool disabled;     /* it is in the note, but an administrator has stopped it since */
 };
 
 /* Compares the service with the note. `own` is the node's instance now. */
@@ -208,17 +216,32 @@ void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *serv
                         const struct cau_service_note *note, uint8_t own,
                         const struct cau_peer_changes *changes);
 
-/* ---- facts.c: the facts of a node with a note [SPEC 9.3 to 9.5] ---- */
+/* ---- failures.c: which failures on record are new [SPEC 9.17] ---- */
+
+/* Returns what a note records of the failures on its node. `own` is the node's instance. */
+struct cau_failures cau_note_failures(const struct cau_service *service, uint8_t own,
+                                      struct cau_failures now);
+
+/* The same for a note of an older release, which has only the kind. */
+struct cau_failures cau_note_failures_of_kind(enum cau_failure kind);
 
 /* A service's failures and outages, as they concern one node. */
 struct cau_service_history {
-    uint8_t failure, noted_failure; /* enum cau_failure: on the node, now and at its drain */
-    bool was_down;                  /* cau_note_is_down() at its drain */
-    bool noted_up;                  /* if so: another note of this run has it as up */
+    struct cau_failures failures, noted_failures; /* on the node, now and at its drain */
+    bool was_down;                                /* cau_note_is_down() at its drain */
+    bool noted_up;                                /* if so: another note of this run has it as up */
+    bool added;                                   /* it did not exist at the drain */
 };
 
+/* Has it failed on the node since the drain, once or more? */
 bool cau_service_newly_failed(const struct cau_service *service,
                               const struct cau_service_history *history);
+
+/* Is that more than one failed monitor? */
+bool cau_service_keeps_failing(const struct cau_service *service,
+                               const struct cau_service_history *history);
+
+/* ---- facts.c: the facts of a node with a note [SPEC 9.3 to 9.5, 9.17, 9.18] ---- */
 
 /* Has it gone down, to stay down unless something changes? */
 bool cau_service_is_stranded(const struct cau_service *service,
@@ -229,6 +252,8 @@ void cau_facts_add_recovery(struct cau_node_facts *facts, const struct cau_servi
                             const struct cau_recovery *recovery);
 void cau_facts_add_failure(struct cau_node_facts *facts, const struct cau_service *service,
                            const struct cau_service_history *history);
+/* `change` is ServiceBanned, ServiceDisabled, ServiceDeleted or ServiceAdded. */
+void cau_facts_add_change(struct cau_node_facts *facts, enum cau_reason change, uint32_t service);
 /* For a stranded service. `with_node` is the scheduler's answer with the node back in service. */
 void cau_facts_add_stranded(struct cau_node_facts *facts, const struct cau_service *service,
                             const struct cau_counts *with_node);

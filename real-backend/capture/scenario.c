@@ -3,6 +3,7 @@
  * an administrator knows. */
 #include "real-backend/capture/scenario.h"
 
+#include "core/util/clock.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/snapshot_xml.h"
@@ -299,7 +300,7 @@ static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
     CAU_AT_END(guard_clear) struct guard guard;
     struct cau_node_facts facts = {0};
     guard_init(&guard, &rules, snapshot);
-    marks_fill_facts(&guard, node, CAU_FACT_UNKNOWN, &facts);
+    marks_fill_facts(&guard, node, CAU_FACT_UNKNOWN, clock_wall_ms(), &facts);
     bool repaired =
         facts.evidence == CAU_EVIDENCE_GOOD && (mark->checks & ~CAU_CHECK_AFTER_UNDO) == 0;
     json_put_string(json, "mark", cau_word_reason(mark->why));

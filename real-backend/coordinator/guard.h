@@ -28,9 +28,10 @@ struct guard_rules {
 /* What a note records of one service. */
 struct guard_noted {
     struct cau_service_note note;
-    struct cau_levels *levels; /* as in snapshot.nodes; NULL: it lists no hosts */
-    uint32_t removed;          /* hosts that are no longer in the cluster */
-    uint8_t failure;           /* enum cau_failure, on the note's node */
+    struct cau_levels *levels;    /* as in snapshot.nodes; NULL: it lists no hosts */
+    uint32_t removed;             /* hosts that are no longer in the cluster */
+    struct cau_failures failures; /* on the note's node */
+    bool added;                   /* it did not exist when the note was written */
     bool was_down;
     bool measured; /* its replication had been measured in this run */
 };
@@ -39,12 +40,14 @@ struct guard_note {
     struct guard_noted *services; /* as in snapshot.services; NULL: no note of this run */
     struct readings baseline;     /* what the node could do; empty in an older release's note */
     uint32_t sequence;            /* higher for a later drain */
+    uint32_t deleted;             /* the id of a service in it that no longer exists, or 0 */
 };
 
 enum guard_mark {
     GUARD_STOPPED = 1,  /* an administrator stopped or demoted it, or what it needs */
     GUARD_ELECTING = 2, /* it awaits a late election, its own or that of what it needs */
     GUARD_FOLLOWER = 4, /* cau_drain_verdict.follows_replica */
+    GUARD_BANNED = 8,   /* an administrator has banned it from a node, or what it needs there */
 };
 
 /* One snapshot, prepared for the questions below. It borrows the rules and the snapshot. */
@@ -55,6 +58,7 @@ struct guard {
     struct cau_service *rows;  /* as in snapshot.services */
     uint8_t *instances;        /* see guard_instance() */
     struct cau_levels *levels; /* the same as levels */
+    uint8_t *bans;             /* GUARD_BANNED for each node, then each service */
     bool others_out;           /* for guard_judge(): as in cau_action */
 };
 
@@ -131,6 +135,7 @@ uint8_t guard_instance(const struct guard *guard, uint32_t node, uint32_t index)
 uint8_t guard_describe_instance(const struct guard *guard, const struct service *service,
                                 const struct service_instance *instance);
 enum cau_failure guard_failure(const struct service *service, const char *node);
+struct cau_failures guard_failures(const struct service *service, const char *node);
 
 /* Must the run wait for the replica on that node? `ret_detail` may be NULL; it gets NULL, or a
  * malloc'd phrase such as "the replica on node2 is not connected to the primary". */

@@ -31,9 +31,12 @@ struct service_instance {
     bool managed, blocked;
 };
 
-/* What the agent reported with the last failure on a host. */
-struct service_exit_reason {
-    char *host, *text;
+/* A failed start, promotion or monitor that a host has on record. */
+struct service_failure {
+    char *host;
+    char *exit_reason; /* what the agent reported */
+    cau_msec last;     /* by the host's clock; 0: not recorded */
+    uint32_t count;    /* of failed monitors, and at least 1 */
 };
 
 struct service {
@@ -48,8 +51,8 @@ struct service {
     char *promotion_failed_on; /* those of `failed_on` where it was the promotion */
     char *any_failure_on;      /* hosts with any failed operation on record */
     struct service_instance *instances;
-    struct service_exit_reason *exit_reasons;
-    uint32_t instance_count, exit_reason_count;
+    struct service_failure *failures;
+    uint32_t instance_count, failure_count;
     uint32_t configured; /* instances, including the stopped ones */
     uint8_t kind;        /* enum service_kind */
     bool guarded;   /* not a fencing device, an orphan, a clone like ping, or Caucus' own role */

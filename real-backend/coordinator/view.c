@@ -540,7 +540,8 @@ static void join_facts(struct real_view *view, struct cau_view *fresh)
         if (in != NULL) {
             guard_facts(&guard, in, &seen->in_service, facts);
             facts->hold_releasable = guard_hold_is_releasable(&guard, in);
-            marks_fill_facts(&guard, in, seen->kernel_waits ? CAU_FACT_BAD : CAU_FACT_GOOD, facts);
+            marks_fill_facts(&guard, in, seen->kernel_waits ? CAU_FACT_BAD : CAU_FACT_GOOD,
+                             fresh->seen_at, facts);
             departure_on_snapshot(&seen->departure, in, seen->up && seen->looked);
             facts->clean = facts->clean && !departure_awaits_fencing(&seen->departure);
         }

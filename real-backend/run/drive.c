@@ -436,6 +436,32 @@ int run_prepare(struct run *run)
     return code;
 }
 
+/* Messages name a service by its id, also one that an administrator adds during the run. */
+static void learn_service_name(struct run *run, const char *name)
+{
+    struct cau_names *names = &run->names;
+    if (cau_name_service(names, cau_service_id(name)) != NULL) {
+        return;
+    }
+    for (uint32_t i = run->service_names.count; i < names->service_count; i++) {
+        strv_add(&run->service_names, names->services[i]);
+    }
+    strv_add(&run->service_names, name);
+    names->services = (const char *const *)run->service_names.list;
+    names->service_count = run->service_names.count;
+}
+
+static void on_snapshot(void *ctx, const struct guard *guard, cau_msec seen_at)
+{
+    const struct services *services = &guard->snapshot->services;
+    for (uint32_t i = 0; i < services->count; i++) {
+        if (services->list[i].failure_count > 0) {
+            learn_service_name(ctx, services->list[i].name);
+        }
+    }
+    run_downtime_look(ctx, guard, seen_at);
+}
+
 int run_connect(struct run *run)
 {
     const struct scenario_plugin *restarter =
@@ -464,7 +490,7 @@ int run_connect(struct run *run)
         .at_risk = preflight_on_risk,
         .on_reply = run_left_out_on_reply,
         .beat = show,
-        .looked = run_downtime_look,
+        .looked = on_snapshot,
         .add_suspects = run_add_suspects,
         .rolls_back = rollback_target(&run->scenario->options),
         .selection = run->selection,
@@ -567,6 +593,7 @@ void run_done(struct run *run)
     free(run->forecast);
     free(run->forecast_text);
     free(run->selection);
+    strv_clear(&run->service_names);
     run_courses_done(&run->courses);
     free(run->journal);
     free(run->report);

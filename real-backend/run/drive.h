@@ -39,6 +39,7 @@ struct run {
     size_t journal_size;
     struct cau_plan plan;
     struct cau_names names;
+    struct strv service_names; /* behind `names`, once a service has been added during the run */
     struct real_texts *texts;
     char *pre_script, *post_script;
     const char **sites; /* by node; the names are the scenario's */

@@ -96,7 +96,7 @@ struct role_queue { /* see wish.c */
 struct mark {
     uint32_t run, service;
     uint8_t why, checks;
-    bool changed;
+    bool changed, by_monitor;
 };
 
 struct node {
@@ -259,12 +259,14 @@ struct service {
 /* What Pacemaker knows of a service on a node. */
 struct service_record {
     cau_msec last_failure; /* by the cluster's clock; 0: none is on record */
+    cau_msec noted_last;   /* these three are the cau_failures of the node's note */
+    uint32_t noted_count, noted_kind;
     uint32_t fail_count;
     uint32_t bans; /* faults that keep it off the node */
     uint32_t timer_expiry;
 };
 
-enum { START_FAILED = 1, NOTED_FAILED = 2, NOTED_DOWN = 4, LISTED_IN_MARK = 8, NOTED_MONITOR = 16 };
+enum { START_FAILED = 1, NOTED_ABSENT = 2, NOTED_DOWN = 4, LISTED_IN_MARK = 8 };
 
 enum op_state {
     OP_FREE,
@@ -554,6 +556,14 @@ static inline enum cau_failure sim_failure_kind(const struct sim_world *w, uint3
     }
     return sim_failures_of(w, node)[service] & START_FAILED ? CAU_FAILURE_START
                                                             : CAU_FAILURE_MONITOR;
+}
+
+static inline struct cau_failures sim_failures_on_record(const struct sim_world *w,
+                                                         uint32_t service, uint32_t node)
+{
+    return (struct cau_failures){.last = sim_last_failure(w, service, node),
+                                 .count = sim_fail_count(w, service, node),
+                                 .kind = (uint8_t)sim_failure_kind(w, service, node)};
 }
 
 /* Has an administrator banned the service from the node? */

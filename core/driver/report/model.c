@@ -39,6 +39,13 @@ static uint32_t count_of(const cJSON *result, const char *key)
     return count > 0 && count < UINT32_MAX ? (uint32_t)count : 0;
 }
 
+const char *cau_report_remark(const cJSON *error)
+{
+    int why =
+        cau_word_value(&cau_words_reason, json_get_string(error, "FullyQualifiedErrorId", ""));
+    return cau_reason_has(why, CAU_REASON_REMARK) ? json_get_string(error, "Message", NULL) : NULL;
+}
+
 /* Returns the message of the node's first transient error with this reason, or NULL. */
 static const char *find_transient(const cJSON *result, uint8_t why)
 {
@@ -60,6 +67,7 @@ static struct cau_node_result node_of(const cJSON *result)
         .suspended = json_get_string(result, "NodeSuspendedDuration", ""),
         .error = cau_report_error(result),
         .service_failure = find_transient(result, CAU_WHY_SERVICE_FAILED),
+        .transient_errors = json_get(result, "TransientInstallErrors"),
         .roles_away = find_transient(result, CAU_WHY_FAILBACK_INCOMPLETE) != NULL,
         .attempts = count_of(result, "Attempts"),
         .restarts = count_of(result, "Restarts"),

@@ -25,7 +25,8 @@ struct cau_node_result {
     const char *name, *status, *suspended; /* the last one is a duration */
     const char *state;                     /* the last one that it entered */
     struct cau_report_message error;
-    const char *service_failure; /* a service failed on it, perhaps after its result; or NULL */
+    const char *service_failure;   /* a service failed on it, perhaps after its result; or NULL */
+    const cJSON *transient_errors; /* among them the remarks: see cau_report_remark() */
     uint32_t attempts, restarts, succeeded, failed; /* the last two count updates */
     uint32_t conditions;                            /* enum cau_condition */
     bool restart_pending, left_suspended;
@@ -54,6 +55,10 @@ struct cau_report {
     struct cau_downtime downtime;
     struct cau_left_out left_out;
 };
+
+/* Returns the message of a transient error that has failed nothing, such as MonitorFailed. NULL for
+ * any other. */
+const char *cau_report_remark(const cJSON *error);
 
 /* A report that is freed at the end of its block. */
 #define CAU_REPORT CAU_AT_END(cau_report_clear) struct cau_report

@@ -144,6 +144,14 @@ static void add_remarks(struct details *details, const struct cau_node_result *n
             add_detail(details, node->name, remarks[i].text);
         }
     }
+    STRV messages = {0}; /* a successor repeats them */
+    JSON_FOR_EACH (error, node->transient_errors) {
+        const char *message = cau_report_remark(error);
+        if (message != NULL && !strv_contains(&messages, message)) {
+            strv_add(&messages, message);
+            add_detail(details, node->name, message);
+        }
+    }
 }
 
 /* What the name of its error does not tell, or NULL. */

@@ -16,13 +16,15 @@ static bool needs_promotion(const struct mark *mark, const char *service)
 }
 
 static void add_service(const struct guard *guard, const struct mark *mark, uint32_t index,
-                        struct cau_node_facts *facts)
+                        cau_msec now, struct cau_node_facts *facts)
 {
     const struct service *service = &guard->snapshot->services.list[index];
     const struct service_instance *own = service_instance_on(service, mark->node);
+    uint8_t instance = own != NULL ? guard_describe_instance(guard, service, own) : 0;
+    struct cau_failures failures = guard_failures(service, mark->node);
     const struct cau_service_evidence seen = {
-        .own = own != NULL ? guard_describe_instance(guard, service, own) : 0,
-        .failure = (uint8_t)guard_failure(service, mark->node),
+        .own = instance,
+        .failure = (uint8_t)cau_evidence_failure(&guard->rows[index], instance, &failures, now),
         .promotion_failed = needs_promotion(mark, service->name),
         .had_no_score = strv_contains(&mark->unscored, service->name),
         .also_failed = strv_contains(&mark->also_failed, service->name)};
@@ -30,7 +32,7 @@ static void add_service(const struct guard *guard, const struct mark *mark, uint
 }
 
 void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
-                      enum cau_fact runs_newest, struct cau_node_facts *facts)
+                      enum cau_fact runs_newest, cau_msec now, struct cau_node_facts *facts)
 {
     const struct services *services = &guard->snapshot->services;
     const struct mark *mark = marks_find(guard->rules->marks, node->name);
@@ -41,10 +43,13 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
     facts->mark_service = *mark->service != '\0' ? cau_service_id(mark->service) : 0;
     facts->mark_checks = mark->checks;
     facts->suspects = (uint8_t)mark_summarize(mark);
-    cau_evidence_begin(facts,
-                       facts->mark_service == 0 || services_find(services, mark->service) != NULL);
+    facts->fix_installed = mark_has_fix(guard->rules->marks, mark);
+    facts->mark_by_monitor = mark->by_monitor;
+    cau_evidence_begin(facts);
     for (uint32_t i = 0; i < services->count; i++) {
-        add_service(guard, mark, i, facts);
+        if (!services->list[i].orphan) {
+            add_service(guard, mark, i, now, facts);
+        }
     }
     CAU_AT_END(losses_clear) struct losses losses = {0};
     capabilities_compare(&losses, guard, (uint32_t)(node - guard->snapshot->nodes));
@@ -100,7 +105,7 @@ void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
 static bool needs_baseline(const struct mark *mark)
 {
     struct cau_node_facts facts = {.mark = mark->why};
-    cau_evidence_begin(&facts, true);
+    cau_evidence_begin(&facts);
     for (int capability = 0; capability < CAU_CAPABILITIES; capability++) {
         cau_evidence_add_capability(&facts, (enum cau_capability)capability, CAU_FACT_BAD);
     }
@@ -130,6 +135,8 @@ void mark_record_cause(struct mark *mark, const struct guard *guard, uint32_t se
         if (guard->rows[i].id == service_id) {
             cau_replace(&mark->service, xstrdup(service->name));
             mark->promotion |= unpromoted;
+            mark->by_monitor |= mark->why == CAU_WHY_SERVICE_FAILED &&
+                                guard_failure(service, mark->node) == CAU_FAILURE_MONITOR;
         }
         if (node != NULL && guard_newly_failed(guard, node, i) &&
             !cau_mark_is_about(mark->why, service_id, guard->rows[i].id)) {

@@ -129,6 +129,22 @@ enum cau_suspects mark_summarize(const struct mark *mark)
     return replaced && !remains ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
 }
 
+bool mark_has_fix(const struct marks *marks, const struct mark *mark)
+{
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        bool fixed = mark_state(mark, i) == WIRE_SUSPECT_REPLACED;
+        for (uint32_t k = 0; fixed && k < marks->update_count; k++) {
+            enum wire_suspect state = mark_state(mark, k);
+            fixed = state == WIRE_SUSPECT_NONE || state == WIRE_SUSPECT_REPLACED ||
+                    !streq(marks->updates[k].name, marks->updates[i].name);
+        }
+        if (fixed) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- updates ---- */
 
 static bool is_same_package(const struct suspect *suspect, const struct wire_update *update)

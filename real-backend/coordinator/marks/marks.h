@@ -6,9 +6,9 @@
  *     {"version": 1, "rollback": "RUNID NODE...", "selection": "Query=...;Exclude=...",
  *      "approved": "DIGEST", "plan": "DIGEST",
  *      "updates": [{"plugin", "id", "name", "version"}],
- *      "marks": [{"node", "reason", "service", "run", "since", "checks", "promotion", "unknown",
- *                 "baseline", "states", "also_failed": "NAME...", "also_unpromoted": "NAME...",
- *                 "unscored": "NAME..."}]}
+ *      "marks": [{"node", "reason", "service", "run", "since", "checks", "promotion", "by_monitor",
+ *                 "unknown", "baseline", "states", "also_failed": "NAME...",
+ *                 "also_unpromoted": "NAME...", "unscored": "NAME..."}]}
  *
  * Nodes share the list of updates. `states` has an enum wire_suspect for each, in upper case if the
  * package was new on that node. No string in the structs is NULL, unless its comment allows it. */
@@ -38,6 +38,7 @@ struct mark {
     cau_msec since;
     uint8_t why, checks; /* as in cau_mark_change */
     bool promotion;      /* the service started, but was not promoted */
+    bool by_monitor;     /* it started, and failed its monitor later */
     bool unknown;        /* any update may be a suspect */
     /* For advice; not stored. */
     struct strv
@@ -88,6 +89,9 @@ enum wire_suspect mark_state(const struct mark *mark, uint32_t update);
 uint32_t mark_count_suspects(const struct mark *mark);
 enum cau_suspects mark_summarize(const struct mark *mark);
 
+/* Returns cau_node_facts.fix_installed. */
+bool mark_has_fix(const struct marks *marks, const struct mark *mark);
+
 /* Adds a suspect, or confirms one. `added`: the node had no version of the package before. */
 void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugin,
                        const struct wire_update *update, enum wire_suspect state, bool added);
@@ -114,7 +118,7 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
 /* Sets the facts about a node's mark, if guard->rules->marks has one. `runs_newest` is about its
  * kernel. */
 void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
-                      enum cau_fact runs_newest, struct cau_node_facts *facts);
+                      enum cau_fact runs_newest, cau_msec now, struct cau_node_facts *facts);
 
 /* Sets mark->moves. */
 void mark_find_moves(struct mark *mark, const struct snapshot *snapshot);

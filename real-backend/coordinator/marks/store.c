@@ -33,6 +33,7 @@ static bool parse_mark(struct marks *marks, const cJSON *json)
     mark->why = (uint8_t)why;
     mark->checks = (uint8_t)json_get_int(json, "checks", 0);
     mark->promotion = json_get_bool(json, "promotion");
+    mark->by_monitor = json_get_bool(json, "by_monitor");
     mark->unknown = json_get_bool(json, "unknown");
     return true;
 }
@@ -122,6 +123,9 @@ static void put_mark(struct json_writer *json, const struct mark *mark, const bo
     json_put_int(json, "since", mark->since);
     json_put_uint(json, "checks", mark->checks);
     json_put_bool(json, "promotion", mark->promotion);
+    if (mark->by_monitor) {
+        json_put_bool(json, "by_monitor", true);
+    }
     json_put_bool(json, "unknown", mark->unknown);
     json_put_string(json, "baseline", mark->baseline);
     json_put_string(json, "states", states.data);

@@ -53,6 +53,18 @@ enum cau_failure guard_failure(const struct service *service, const char *node)
     return snapshot_has_word(service->crashed_on, node) ? CAU_FAILURE_MONITOR : CAU_FAILURE_NONE;
 }
 
+struct cau_failures guard_failures(const struct service *service, const char *node)
+{
+    struct cau_failures all = {.kind = (uint8_t)guard_failure(service, node)};
+    for (uint32_t i = 0; i < service->failure_count; i++) {
+        if (streq(service->failures[i].host, node)) {
+            all.count += service->failures[i].count;
+            all.last = cau_msec_max(all.last, service->failures[i].last);
+        }
+    }
+    return all;
+}
+
 struct cau_counts guard_count_in(const struct services *what_if, const struct service *service)
 {
     struct service_counts counts = service_count(services_find(what_if, service->name));
@@ -93,6 +105,11 @@ static struct cau_levels *levels_of(const struct guard *guard, uint32_t index)
     return &guard->levels[index * CAU_LEVELS_COUNT(guard->snapshot->node_count)];
 }
 
+static uint8_t *bans_of(const struct guard *guard, uint32_t node)
+{
+    return &guard->bans[(size_t)node * guard->snapshot->services.count];
+}
+
 static struct cau_host describe_host(const struct cau_hosts *hosts, uint32_t node)
 {
     const struct guard *guard = hosts->backend;
@@ -105,7 +122,8 @@ static struct cau_host describe_host(const struct cau_hosts *hosts, uint32_t nod
                              noted->removed,
                              noted->was_down,
                              guard_holds(guard, node),
-                             guard_is_in_service(&guard->snapshot->nodes[node])};
+                             guard_is_in_service(&guard->snapshot->nodes[node]),
+                             bans_of(guard, node)[hosts->index] != 0};
 }
 
 struct cau_hosts guard_hosts(const struct guard *guard, uint32_t index)
@@ -160,6 +178,39 @@ void guard_mark_with_dependents(const struct services *services, uint32_t index,
              k < services->count; k++) {
             if (service_is_named(&services->list[k], tie->dependent)) {
                 guard_mark_with_dependents(services, k, marks, mark);
+            }
+        }
+    }
+}
+
+/* Other rules read node attributes, which an update can change. crm_resource writes a ban with a
+ * lifetime as a rule too. */
+static bool is_banned_by_hand(const struct snapshot *snapshot, const struct service *service,
+                              const char *node)
+{
+    for (uint32_t i = 0; i < snapshot->services.obstacle_count; i++) {
+        const struct service_obstacle *ban = &snapshot->services.obstacles[i];
+        if (starts_with(ban->id, "cli-ban-") && !ban->promotion_only && streq(ban->node, node) &&
+            service_is_named(service, ban->resource)) {
+            return true;
+        }
+    }
+    return snapshot_is_banned(snapshot, service, node);
+}
+
+/* Only a node that crm_mon lists with a ban is looked at. */
+static void find_bans(struct guard *guard)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct services *services = &snapshot->services;
+    for (uint32_t i = 0; i < services->obstacle_count; i++) {
+        const struct service_obstacle *ban = &services->obstacles[i];
+        const struct snapshot_node *node = snapshot_find_node(snapshot, ban->node);
+        for (uint32_t k = 0; node != NULL && k < services->count; k++) {
+            if (service_is_named(&services->list[k], ban->resource) &&
+                is_banned_by_hand(snapshot, &services->list[k], node->name)) {
+                guard_mark_with_dependents(
+                    services, k, bans_of(guard, (uint32_t)(node - snapshot->nodes)), GUARD_BANNED);
             }
         }
     }
@@ -272,8 +323,10 @@ void guard_init(struct guard *ret, const struct guard_rules *rules, const struct
         .notes = xcalloc(snapshot->node_count + 1, sizeof *ret->notes),
         .rows = xcalloc(count + 1, sizeof *ret->rows),
         .instances = xcalloc(count + 1, snapshot->node_count + 1),
+        .bans = xcalloc(count + 1, snapshot->node_count + 1),
         .levels = xcalloc(count * CAU_LEVELS_COUNT(snapshot->node_count) + 1, sizeof *ret->levels)};
     guard_notes_parse(ret);
+    find_bans(ret);
     for (uint32_t i = 0; i < count; i++) {
         fill_row(ret, i);
     }
@@ -294,5 +347,6 @@ void guard_clear(struct guard *guard)
     free(guard->rows);
     free(guard->instances);
     free(guard->levels);
+    free(guard->bans);
     *guard = (struct guard){0};
 }

@@ -31,8 +31,9 @@ static struct cau_service_history history_of(const struct guard *guard,
     const struct guard_noted *own = &note_of(guard, node)->services[index];
     struct cau_hosts hosts = guard_hosts(guard, index);
     return (struct cau_service_history){
-        .failure = (uint8_t)guard_failure(&guard->snapshot->services.list[index], node->name),
-        .noted_failure = own->failure,
+        .failures = guard_failures(&guard->snapshot->services.list[index], node->name),
+        .noted_failures = own->failures,
+        .added = own->added,
         .was_down = own->was_down,
         .noted_up = own->was_down && cau_hosts_noted_up(&hosts)};
 }
@@ -83,6 +84,19 @@ static void add_capabilities(const struct guard *guard, uint32_t node, struct ca
     }
 }
 
+static void add_changes(const struct guard *guard, uint32_t node, struct cau_node_facts *facts)
+{
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        struct cau_hosts hosts = guard_hosts(guard, i);
+        if (cau_hosts_lost_to_ban(&hosts, node)) {
+            cau_facts_add_change(facts, CAU_WHY_SERVICE_BANNED, guard->rows[i].id);
+        }
+    }
+    if (guard->notes[node].deleted != 0) {
+        cau_facts_add_change(facts, CAU_WHY_SERVICE_DELETED, guard->notes[node].deleted);
+    }
+}
+
 void guard_facts(const struct guard *guard, const struct snapshot_node *node,
                  const struct services *in_service, struct cau_node_facts *facts)
 {
@@ -99,6 +113,7 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
             cau_facts_add_stranded(facts, row, &with_node);
         }
     }
+    add_changes(guard, index_of(guard, node), facts);
     if (note_of(guard, node)->services != NULL) {
         add_capabilities(guard, index_of(guard, node), facts);
     }
@@ -209,7 +224,7 @@ void guard_explain(const struct guard *guard, const struct snapshot_node *node,
         cau_text_item(text, "; ", "%s ", services->list[i].name);
         if (!failed) {
             append_shortage(guard, node, i, &recovery, text);
-        } else if (history.failure == CAU_FAILURE_START) {
+        } else if (history.failures.kind == CAU_FAILURE_START) {
             cau_text_printf(text, "failed to start%s on %s",
                             guard->rows[i].promotable ? " or to be promoted" : "", node->name);
         } else {

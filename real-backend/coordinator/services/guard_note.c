@@ -9,13 +9,14 @@
  *                        r running, p promoted, s scored, b behind. NODES are the hosts whose
  *                        replica could not be promoted, and other nodes that may get an
  *                        instance of their own back
- *     !NAME              it had failed to start on this node already
- *     ~NAME              its monitor had failed on this node already
+ *     !NAME/COUNT/TIME   it could not start on this node: cau_failures, with seconds
+ *     ~NAME/COUNT/TIME   it had other failures on record there
+ *     *DIGESTS           four hexadecimal digits for each guarded service that existed
  *     -NAME              it was down
  *     =NAME              its replication had been measured in this run
  *     ^KIND:NAME=STATE   the node's baseline: see readings.h and capabilities.h
  *
- * Older releases neither write nor read the words with @, +, = and ^. */
+ * Older releases neither write nor read the words with @, +, *, = and ^, nor COUNT and TIME. */
 #include "real-backend/coordinator/guard.h"
 
 #include "core/caucus.h"
@@ -25,6 +26,7 @@
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/replication.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -120,6 +122,36 @@ static void append_baseline(const struct guard *guard, uint32_t node, struct cau
                    text);
 }
 
+/* If two names have the same digest, a new service is judged like one that existed. */
+static void print_digest(char digits[5], const struct service *service)
+{
+    snprintf(digits, 5, "%04x", cau_service_id(service->name) & 0xffffu);
+}
+
+static void append_digests(const struct services *services, struct cau_text *text)
+{
+    cau_text_say(text, " *");
+    for (uint32_t i = 0; i < services->count; i++) {
+        char digits[5];
+        print_digest(digits, &services->list[i]);
+        cau_text_say(text, services->list[i].guarded ? digits : "");
+    }
+}
+
+static void append_failures(const struct guard *guard, uint32_t index, const char *node,
+                            struct cau_text *text)
+{
+    const struct service *service = &guard->snapshot->services.list[index];
+    const struct service_instance *own = service_instance_on(service, node);
+    struct cau_failures noted = cau_note_failures(
+        &guard->rows[index], own != NULL ? guard_describe_instance(guard, service, own) : 0,
+        guard_failures(service, node));
+    if (noted.kind != CAU_FAILURE_NONE) {
+        cau_text_printf(text, " %c%s/%u/%lld", noted.kind == CAU_FAILURE_START ? '!' : '~',
+                        service->name, noted.count, (long long)(noted.last / 1000));
+    }
+}
+
 char *guard_note_print(const struct guard *guard, const struct snapshot_node *node,
                        const struct services *after)
 {
@@ -138,14 +170,13 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
         if (guard_is_measured(guard, service)) {
             cau_text_printf(&text, " =%s", service->name);
         }
-        enum cau_failure failure = guard_failure(service, node->name);
         if (cau_note_is_down(&guard->rows[i])) {
             cau_text_printf(&text, " -%s", service->name);
-        } else if (failure != CAU_FAILURE_NONE) {
-            cau_text_printf(&text, " %c%s", failure == CAU_FAILURE_START ? '!' : '~',
-                            service->name);
+        } else {
+            append_failures(guard, i, node->name, &text);
         }
     }
+    append_digests(&snapshot->services, &text);
     append_baseline(guard, (uint32_t)(node - snapshot->nodes), &text);
     return cau_text_take(&text);
 }
@@ -225,7 +256,33 @@ static uint8_t parse_instance(const char *letters)
     return instance;
 }
 
-/* A word about a service that has been removed since is skipped. */
+static struct cau_failures parse_failures(enum cau_failure kind, char *fields)
+{
+    if (fields == NULL) {
+        return cau_note_failures_of_kind(kind);
+    }
+    uint32_t count = (uint32_t)strtoul(strsep(&fields, "/"), NULL, 10);
+    cau_msec seconds = strtoll(wire_text(fields), NULL, 10);
+    bool dated = seconds > 0 && seconds < INT64_MAX / 2000;
+    return (struct cau_failures){
+        .last = dated ? seconds * 1000 : 0, .count = count, .kind = (uint8_t)kind};
+}
+
+static void parse_digests(struct guard *guard, uint32_t node, const char *digests)
+{
+    const struct services *services = &guard->snapshot->services;
+    size_t size = strlen(digests);
+    for (uint32_t i = 0; i < services->count; i++) {
+        char digits[5];
+        size_t at = 0;
+        print_digest(digits, &services->list[i]);
+        while (at < size && strncmp(digests + at, digits, 4) != 0) {
+            at += 4;
+        }
+        guard->notes[node].services[i].added = at >= size;
+    }
+}
+
 static void parse_word(struct guard *guard, uint32_t node, char *word)
 {
     const struct services *services = &guard->snapshot->services;
@@ -234,12 +291,20 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
         readings_parse_word(&guard->notes[node].baseline, word);
         return;
     }
+    if (sign == '*') {
+        parse_digests(guard, node, word + 1);
+        return;
+    }
     word += sign != '\0' && strchr("@+!~-=", sign) != NULL;
     if (sign == '@') {
         guard->notes[node].sequence = parse_count(&word);
         return;
     }
-    const struct service *service = services_find(services, strsep(&word, "/"));
+    const char *name = strsep(&word, "/");
+    const struct service *service = services_find(services, name);
+    if (sign == *name && word != NULL && (service == NULL || service->orphan)) { /* NAME/R/P/C */
+        guard->notes[node].deleted = cau_service_id(name);
+    }
     if (service == NULL) {
         return;
     }
@@ -249,7 +314,8 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
     } else if (sign == '=') {
         noted->measured = true;
     } else if (sign == '!' || sign == '~') {
-        noted->failure = sign == '!' ? CAU_FAILURE_START : CAU_FAILURE_MONITOR;
+        noted->failures =
+            parse_failures(sign == '!' ? CAU_FAILURE_START : CAU_FAILURE_MONITOR, word);
     } else if (word != NULL && sign == '+') {
         noted->note.own = parse_instance(strsep(&word, "/"));
         parse_levels(guard->snapshot, word, true, noted);

@@ -149,11 +149,11 @@ static void service_clear(struct service *service)
         free(service->instances[i].node);
         free(service->instances[i].host);
     }
-    for (uint32_t i = 0; i < service->exit_reason_count; i++) {
-        free(service->exit_reasons[i].host);
-        free(service->exit_reasons[i].text);
+    for (uint32_t i = 0; i < service->failure_count; i++) {
+        free(service->failures[i].host);
+        free(service->failures[i].exit_reason);
     }
-    free(service->exit_reasons);
+    free(service->failures);
     free(service->instances);
     free(service->name);
     free(service->primitive);

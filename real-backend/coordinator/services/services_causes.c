@@ -133,9 +133,9 @@ bool services_append_obstacles(const struct services *services, const struct ser
 
 const char *service_exit_reason(const struct service *service, const char *host)
 {
-    for (uint32_t i = 0; i < service->exit_reason_count; i++) {
-        if (strcmp(service->exit_reasons[i].host, host) == 0) {
-            return service->exit_reasons[i].text;
+    for (uint32_t i = 0; i < service->failure_count; i++) {
+        if (strcmp(service->failures[i].host, host) == 0) {
+            return service->failures[i].exit_reason;
         }
     }
     return "";

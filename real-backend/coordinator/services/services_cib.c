@@ -176,11 +176,25 @@ static void apply_scores(struct services *services, const struct cib_node *node,
     }
 }
 
+/* Pacemaker counts the failures of each monitor interval in an attribute of its own. It sets them
+ * a moment after it has recorded the failure. */
+static uint32_t count_failed_monitors(const struct cib_node *node, const char *resource)
+{
+    CAU_OWNED char *prefix = xasprintf("fail-count-%s#monitor_", resource);
+    int64_t count = 0;
+    CIB_EACH(pair, node->transient)
+    {
+        count += starts_with(pair->name, prefix) ? cib_score(pair->value, 0) : 0;
+    }
+    return count > 1 ? (uint32_t)count : 1;
+}
+
 /* A probe that finds the resource running (codes 0 and 8) is recorded like a failure, but is none.
  * The codes 190 and 191 mean "degraded": the service still runs. */
-static void apply_failure(struct service *service, const struct cib_result *failure,
-                          const char *host)
+static void apply_failure(struct service *service, const struct cib_node *node,
+                          const struct cib_history *history, const char *host)
 {
+    const struct cib_result *failure = history->last_failure;
     bool degraded = failure->rc == 190 || failure->rc == 191, recurring = failure->interval_ms > 0;
     bool crashed = failure->is_monitor && recurring && !degraded;
     if (recurring || (!degraded && failure->rc != 0 && failure->rc != 8)) {
@@ -192,8 +206,12 @@ static void apply_failure(struct service *service, const struct cib_result *fail
     if (crashed || failure->action == CIB_START || failure->action == CIB_PROMOTE) {
         snapshot_add_word(crashed ? &service->crashed_on : &service->failed_on, host);
         char *reason = cau_redact(wire_text(failure->exit_reason));
-        *ARRAY_APPEND(service->exit_reasons, service->exit_reason_count) =
-            (struct service_exit_reason){xstrdup(host), cau_plain_line(reason)};
+        bool dated = failure->changed_at > 0 && failure->changed_at < INT64_MAX / 2000;
+        *ARRAY_APPEND(service->failures, service->failure_count) =
+            (struct service_failure){.host = xstrdup(host),
+                                     .exit_reason = cau_plain_line(reason),
+                                     .last = dated ? failure->changed_at * 1000 : 0,
+                                     .count = count_failed_monitors(node, history->resource)};
     }
 }
 
@@ -205,7 +223,7 @@ static void apply_failures(struct services *services, const struct cib_node *nod
         struct service *service =
             history->last_failure != NULL ? services_edit(services, history->resource) : NULL;
         if (service != NULL) {
-            apply_failure(service, history->last_failure,
+            apply_failure(service, node, history,
                           guest != NULL && *guest->host != '\0' ? guest->host : node->name);
         }
     }

@@ -229,11 +229,14 @@ static void watch_status(struct run *run, struct watched *node, const struct cau
 {
     bool asked_again = record->why == CAU_WHY_NONE && record->state <= CAU_NODE_PRE_SCRIPT;
     if (record->why == CAU_WHY_WARN_AFTER || record->why == CAU_WHY_FAILBACK_INCOMPLETE ||
+        record->why == CAU_WHY_MONITOR_FAILED ||
         (record->why == CAU_WHY_FENCED && node->held_by != CAU_WHY_FENCED)) {
         post_node(run, NOTICE_ATTENTION, record->node, record->why, "needs attention");
         node->held_by = record->why == CAU_WHY_FENCED ? record->why : node->held_by;
     } else if (record->transient) {
-        node->error = node->error != CAU_WHY_NONE ? node->error : record->why;
+        bool is_first =
+            node->error == CAU_WHY_NONE && !cau_reason_has(record->why, CAU_REASON_REMARK);
+        node->error = is_first ? record->why : node->error;
     } else if (record->retry && node->error != CAU_WHY_NONE) {
         post_node(run, NOTICE_FAILURE, record->node, node->error, "will be retried");
         node->error = CAU_WHY_NONE;

@@ -79,7 +79,8 @@ static struct cau_host describe_unnoted_host(const struct cau_hosts *all, uint32
     const struct node *n = &nodes(w)[node];
 
     return (struct cau_host){.in_service = n->standby == CAU_STANDBY_NO &&
-                                           (n->maintenance ? n->running : sim_eligible(w, node))};
+                                           (n->maintenance ? n->running : sim_eligible(w, node)),
+                             .banned = sim_is_banned(w, all->index, node)};
 }
 
 static struct cau_host describe_host(const struct cau_hosts *all, uint32_t node)
@@ -377,10 +378,17 @@ static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t no
         struct cau_service row;
 
         sim_baseline_describe(w, coordinator, i, &row);
-        marks[i] = (uint8_t)((marks[i] & LISTED_IN_MARK) |
-                             (marks[i] & START_FAILED ? START_FAILED | NOTED_FAILED : 0) |
-                             (sim_fail_count(w, i, node) > 0 ? NOTED_MONITOR : 0) |
-                             (cau_note_is_down(&row) ? NOTED_DOWN : 0));
+        struct cau_failures noted = cau_note_failures(&row, sim_baseline_instance(w, i, node),
+                                                      sim_failures_on_record(w, i, node));
+        struct service_record *record = sim_record_of(w, i, node);
+
+        record->noted_last = noted.last;
+        record->noted_count = noted.count;
+        record->noted_kind = noted.kind;
+        marks[i] = (uint8_t)((marks[i] & (LISTED_IN_MARK | START_FAILED)) |
+                             (!sim_service_exists(w, i) ? NOTED_ABSENT
+                              : cau_note_is_down(&row)  ? NOTED_DOWN
+                                                        : 0));
     }
 }
 
@@ -422,14 +430,14 @@ void sim_baseline_touch_all(struct sim_world *w)
 static struct cau_service_history history_of(const struct sim_world *w, uint32_t service,
                                              uint32_t node)
 {
+    const struct service_record *record = sim_record_of(w, service, node);
     uint8_t flags = sim_failures_of(w, node)[service];
 
-    return (struct cau_service_history){.failure = (uint8_t)sim_failure_kind(w, service, node),
-                                        .noted_failure = flags & NOTED_FAILED ? CAU_FAILURE_START
-                                                         : flags & NOTED_MONITOR
-                                                             ? CAU_FAILURE_MONITOR
-                                                             : CAU_FAILURE_NONE,
-                                        .was_down = (flags & NOTED_DOWN) != 0};
+    return (struct cau_service_history){
+        .failures = sim_failures_on_record(w, service, node),
+        .noted_failures = {record->noted_last, record->noted_count, (uint8_t)record->noted_kind},
+        .was_down = (flags & NOTED_DOWN) != 0,
+        .added = (flags & NOTED_ABSENT) != 0};
 }
 
 static void add_failures(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
@@ -492,6 +500,28 @@ static uint64_t active_services(const struct sim_world *w, uint32_t node)
     return bits;
 }
 
+static void add_changes(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
+{
+    for (uint32_t i = 0; i < w->scenario->service_count; i++) {
+        uint32_t id = w->scenario->services[i].id;
+
+        if (!sim_service_exists(w, i)) {
+            if (sim_baseline_note(w, coordinator, i, facts->node) != NULL) {
+                cau_facts_add_change(facts, CAU_WHY_SERVICE_DELETED, id);
+            }
+        } else if (sim_is_banned(w, i, facts->node)) {
+            struct cau_service row;
+
+            sim_baseline_describe(w, coordinator, i, &row);
+            struct cau_hosts on_nodes = sim_baseline_hosts(w, coordinator, i, &row);
+
+            if (cau_hosts_lost_to_ban(&on_nodes, facts->node)) {
+                cau_facts_add_change(facts, CAU_WHY_SERVICE_BANNED, id);
+            }
+        }
+    }
+}
+
 void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret)
 {
     const struct node *n = &nodes(w)[ret->node];
@@ -512,6 +542,9 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
         sim_what_if_affected(w, ret->node);
         ret->refusal =
             (uint8_t)sim_what_if_out(w, coordinator, ret->node, false, &ret->refusal_service);
+    }
+    if (w->has_service_events) {
+        add_changes(w, coordinator, ret);
     }
     if (n->noted_at == 0 || !notes_apply(w, coordinator)) {
         return;

@@ -107,6 +107,18 @@ static bool had_no_score(const struct sim_world *w, uint32_t service, uint32_t n
     return false;
 }
 
+static bool has_failed_monitor(const struct sim_world *w, uint32_t node, struct mark mark)
+{
+    for (uint32_t i = 0; mark.why == CAU_WHY_SERVICE_FAILED && i < w->scenario->service_count;
+         i++) {
+        if (w->scenario->services[i].id == mark.service) {
+            return nodes(w)[node].mark.by_monitor ||
+                   sim_failure_kind(w, i, node) == CAU_FAILURE_MONITOR;
+        }
+    }
+    return false;
+}
+
 static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node, struct mark mark)
 {
     struct node *n = &nodes(w)[node];
@@ -130,6 +142,7 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
         sim_touch(w, node);
     }
     w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
+    mark.by_monitor = has_failed_monitor(w, node, mark);
     n->mark = mark;
     if (marked != was_marked) {
         list_unscored(w, marked ? coordinator : NONE, node);
@@ -197,6 +210,47 @@ static bool is_assumed_cured(const struct sim_world *w, uint32_t service, uint32
     return s->nodes[node].mark != CAU_WHY_NONE && !sim_service_is_broken_on(w, service, node);
 }
 
+static void add_evidence(struct sim_world *w, uint32_t coordinator, uint32_t service,
+                         struct cau_node_facts *facts)
+{
+    uint32_t node = facts->node;
+    struct cau_failures on_record = sim_failures_on_record(w, service, node);
+    struct cau_service row;
+
+    sim_baseline_describe(w, coordinator, service, &row);
+    if (on_record.kind == CAU_FAILURE_NONE && is_assumed_cured(w, service, node)) {
+        facts->mark_deleted &= row.id != facts->mark_service;
+        return;
+    }
+    uint8_t own = sim_baseline_instance(w, service, node);
+
+    cau_evidence_add_service(
+        facts, &row,
+        &(struct cau_service_evidence){
+            .own = own,
+            .failure = (uint8_t)cau_evidence_failure(&row, own, &on_record, sim_core_time(w)),
+            .had_no_score = had_no_score(w, service, node),
+            .also_failed =
+                w->starts_can_fail && (sim_failures_of(w, node)[service] & LISTED_IN_MARK)});
+}
+
+static bool has_fix(const struct sim_world *w, uint32_t node)
+{
+    const uint8_t *flags = sim_have_of(w, node);
+
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        const struct scenario_update *update = &w->scenario->updates[u];
+
+        for (uint32_t i = 0; i < update->replace_count; i++) {
+            if ((flags[u] & (HAVE_INSTALLED | HAVE_SUSPECT | HAVE_REPLACED)) == HAVE_INSTALLED &&
+                (flags[update->replaces[i]] & HAVE_SUSPECT)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret)
 {
     const struct node *n = &nodes(w)[ret->node];
@@ -215,22 +269,13 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
         ret->evidence_service = ret->evidence != CAU_EVIDENCE_GOOD ? n->mark.service : 0;
         return;
     }
-    cau_evidence_begin(ret, true);
+    ret->fix_installed = has_fix(w, ret->node);
+    ret->mark_by_monitor = n->mark.by_monitor;
+    cau_evidence_begin(ret);
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
-        uint8_t flags = w->starts_can_fail ? sim_failures_of(w, ret->node)[i] : 0;
-        bool failed = (flags & START_FAILED) != 0;
-        struct cau_service row;
-
-        if (!failed && is_assumed_cured(w, i, ret->node)) {
-            continue;
+        if (sim_service_exists(w, i)) {
+            add_evidence(w, coordinator, i, ret);
         }
-        sim_baseline_describe(w, coordinator, i, &row);
-        cau_evidence_add_service(
-            ret, &row,
-            &(struct cau_service_evidence){.own = sim_baseline_instance(w, i, ret->node),
-                                           .failure = failed ? CAU_FAILURE_START : CAU_FAILURE_NONE,
-                                           .had_no_score = had_no_score(w, i, ret->node),
-                                           .also_failed = (flags & LISTED_IN_MARK) != 0});
     }
     sim_capability_evidence(w, ret);
     cau_evidence_add_kernel(ret, n->fell_back ? CAU_FACT_BAD : CAU_FACT_GOOD);

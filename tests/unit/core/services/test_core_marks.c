@@ -28,7 +28,7 @@ enum {
 static struct cau_node_facts marked_node(uint8_t why)
 {
     struct cau_node_facts facts = {.mark = why, .mark_service = MARKED, .evidence_service = OTHER};
-    cau_evidence_begin(&facts, true);
+    cau_evidence_begin(&facts);
     return facts;
 }
 
@@ -149,16 +149,49 @@ static void test_worst_decides(void)
 
 static void test_deleted_service(void)
 {
-    struct cau_node_facts facts = {.mark = BROKE, .mark_service = MARKED};
-    cau_evidence_begin(&facts, false);
-    CU_ASSERT_EQUAL(facts.evidence, UNTRIED);
+    const struct cau_service marked = {WEB(MARKED)}, other = {WEB(OTHER)};
+    struct cau_node_facts facts = marked_node(BROKE);
+    cau_evidence_add_service(&facts, &other, &(struct cau_service_evidence){0});
+    CU_ASSERT(facts.mark_deleted && facts.evidence == GOOD);
+    cau_evidence_add_service(&facts, &other, &(struct cau_service_evidence){.also_failed = true});
+    CU_ASSERT(!facts.mark_deleted && facts.evidence == UNTRIED);
+    facts = marked_node(BROKE);
+    cau_evidence_add_service(&facts, &marked, &(struct cau_service_evidence){.own = UP});
+    CU_ASSERT_FALSE(facts.mark_deleted);
+    CU_ASSERT_FALSE(marked_node(CAU_WHY_KERNEL_FAILED).mark_deleted);
+}
+
+static void test_old_failures(void)
+{
+    const cau_msec hour = 3600000, at = 1000;
+    const struct cau_service web = {WEB(MARKED)}, db = {DB(MARKED)};
+    const struct cau_failures crash = {at, 3, CAU_FAILURE_MONITOR};
+    const struct cau_failures undated = {0, 3, CAU_FAILURE_MONITOR};
+    const struct cau_failures promotion = {at, 1, CAU_FAILURE_START};
+    CU_ASSERT_EQUAL(cau_evidence_failure(&web, UP, &crash, at + 12 * hour), CAU_FAILURE_NONE);
+    CU_ASSERT_EQUAL(cau_evidence_failure(&web, UP, &crash, at + 11 * hour), CAU_FAILURE_MONITOR);
+    CU_ASSERT_EQUAL(cau_evidence_failure(&web, 0, &crash, at + 99 * hour), CAU_FAILURE_MONITOR);
+    CU_ASSERT_EQUAL(cau_evidence_failure(&web, UP, &undated, 99 * hour), CAU_FAILURE_MONITOR);
+    CU_ASSERT_EQUAL(cau_evidence_failure(&db, UP, &promotion, 99 * hour), CAU_FAILURE_START);
+}
+
+/* A fix passes without a service that is elsewhere, but not without its kernel. */
+static void test_service_does_not_hide_kernel(void)
+{
+    const struct cau_service marked = {WEB(MARKED)};
+    struct cau_node_facts facts = marked_node(CAU_WHY_KERNEL_FAILED);
+    cau_evidence_add_service(&facts, &marked, &(struct cau_service_evidence){0});
+    cau_evidence_add_kernel(&facts, CAU_FACT_UNKNOWN);
+    CU_ASSERT(facts.evidence == UNTRIED && facts.evidence_service == 0);
 }
 
 static const struct unit_test tests[] = {
     {"services", test_services},
     {"capabilities and kernel", test_capabilities_and_kernel},
     {"the worst item decides", test_worst_decides},
-    {"a deleted service is no evidence", test_deleted_service},
+    {"a deleted service", test_deleted_service},
+    {"failures of an earlier night", test_old_failures},
+    {"an untried service does not hide the kernel", test_service_does_not_hide_kernel},
 };
 
 int main(void)

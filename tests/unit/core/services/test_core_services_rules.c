@@ -322,28 +322,64 @@ static void test_two_services(void)
     }
 }
 
+#define CRASHED(count, last)                                                                       \
+    {                                                                                              \
+        last, count, CAU_FAILURE_MONITOR                                                           \
+    }
+#define NO_START(last)                                                                             \
+    {                                                                                              \
+        last, 1, CAU_FAILURE_START                                                                 \
+    }
+
+/* [SPEC 9.17] */
 static void test_failures(void)
 {
+    enum { NOT_NEW, ONCE, FAILED };
     static const struct {
         const char *name;
         struct cau_service service;
         struct cau_service_history history;
-        uint32_t fact;
+        int verdict;
     } rows[] = {
-        {"none", {WEB(1)}, {0}, 0},
-        {"a monitor", {WEB(1)}, {.failure = CAU_FAILURE_MONITOR}, 7},
-        {"a former primary", {DB(1, 1, 1)}, {.failure = CAU_FAILURE_START}, 7},
-        {"worse", {WEB(1)}, {CAU_FAILURE_START, .noted_failure = CAU_FAILURE_MONITOR}, 7},
-        {"as before", {WEB(1)}, {CAU_FAILURE_START, .noted_failure = CAU_FAILURE_START}, 0},
-        {"was down", {WEB(0)}, {CAU_FAILURE_START, .was_down = true}, 0},
-        {"may stop", {WEB(0), .may_stop = true}, {.failure = CAU_FAILURE_START}, 7},
-        {"stopped", {WEB(0), .stopped = true}, {.failure = CAU_FAILURE_START}, 0},
+        {"none", {WEB(1)}, {.added = false}, NOT_NEW},
+        {"a monitor", {WEB(1)}, {.failures = CRASHED(1, 9)}, ONCE},
+        {"twice", {WEB(1)}, {.failures = CRASHED(2, 9)}, FAILED},
+        {"an old count", {WEB(1)}, {CRASHED(5, 4), .noted_failures = CRASHED(5, 4)}, NOT_NEW},
+        {"one more", {WEB(1)}, {CRASHED(6, 9), .noted_failures = CRASHED(5, 4)}, ONCE},
+        {"two more", {WEB(1)}, {CRASHED(7, 9), .noted_failures = CRASHED(5, 4)}, FAILED},
+        {"only the time", {WEB(1)}, {CRASHED(5, 9), .noted_failures = CRASHED(5, 4)}, ONCE},
+        {"only the count", {WEB(1)}, {CRASHED(6, 4), .noted_failures = CRASHED(5, 4)}, ONCE},
+        {"after a reset", {WEB(1)}, {CRASHED(1, 9), .noted_failures = CRASHED(5, 4)}, ONCE},
+        {"a former primary", {DB(1, 1, 1)}, {.failures = NO_START(9)}, FAILED},
+        {"worse", {WEB(1)}, {NO_START(9), .noted_failures = CRASHED(1, 4)}, FAILED},
+        {"as before", {WEB(1)}, {NO_START(9), .noted_failures = NO_START(4)}, NOT_NEW},
+        {"starts now", {WEB(1)}, {CRASHED(1, 9), .noted_failures = NO_START(4)}, ONCE},
+        {"was down", {WEB(0)}, {NO_START(9), .was_down = true}, NOT_NEW},
+        {"added", {WEB(0)}, {NO_START(9), .added = true}, NOT_NEW},
+        {"may stop", {WEB(0), .may_stop = true}, {.failures = NO_START(9)}, FAILED},
+        {"stopped", {WEB(0), .stopped = true}, {.failures = NO_START(9)}, NOT_NEW},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct cau_node_facts facts = {0};
         cau_facts_add_failure(&facts, &rows[i].service, &rows[i].history);
-        CHECK_ROW(facts.service_failed == rows[i].fact);
+        CHECK_ROW(facts.service_failed == (rows[i].verdict == FAILED ? 7 : 0));
+        CHECK_ROW(facts.monitor_failed == (rows[i].verdict == ONCE ? 7 : 0));
+        CHECK_ROW((facts.change == CAU_WHY_SERVICE_ADDED) == rows[i].history.added);
     }
+}
+
+/* A failed start on record excuses the next one only if the service had not got over it. */
+static void test_old_failed_start(void)
+{
+    const struct cau_service web = {WEB(1)};
+    const struct cau_failures old = NO_START(4);
+    struct cau_service_history history = {old,
+                                          .noted_failures = cau_note_failures(&web, MEMBER, old)};
+    CU_ASSERT_FALSE(cau_service_newly_failed(&web, &history));
+    history.failures.last = 9;
+    CU_ASSERT_TRUE(cau_service_keeps_failing(&web, &history));
+    history.noted_failures = cau_note_failures(&web, 0, old);
+    CU_ASSERT_FALSE(cau_service_newly_failed(&web, &history));
 }
 
 static void test_waiting(void)
@@ -469,12 +505,19 @@ static void test_still_behind(void)
 }
 
 static const struct unit_test tests[] = {
-    {"states", test_states},           {"objections", test_objections},
-    {"precedence", test_precedence},   {"noted counts", test_noted_counts},
-    {"noted hosts", test_noted_hosts}, {"peers", test_peers},
-    {"recovery", test_recovery},       {"two services", test_two_services},
-    {"failures", test_failures},       {"waiting", test_waiting},
-    {"budget", test_budget_applies},   {"still behind", test_still_behind},
+    {"states", test_states},
+    {"objections", test_objections},
+    {"precedence", test_precedence},
+    {"noted counts", test_noted_counts},
+    {"noted hosts", test_noted_hosts},
+    {"peers", test_peers},
+    {"recovery", test_recovery},
+    {"two services", test_two_services},
+    {"failures", test_failures},
+    {"an old failed start", test_old_failed_start},
+    {"waiting", test_waiting},
+    {"budget", test_budget_applies},
+    {"still behind", test_still_behind},
     {"members", test_members},
 };
 

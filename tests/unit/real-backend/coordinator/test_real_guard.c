@@ -322,8 +322,11 @@ static void test_the_note(void)
                           .dead[2] = true});
     parse_what_if(&after, RUNS("pushed", "n5") RUNS("still", "n4") STOPPED("off", ""));
     CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[0], &after);
-    CU_ASSERT_STRING_EQUAL(note, RUN
-                           " @1 aside/1/0/0 ~aside pushed/1/0/0 !still -off c/1/0/0/n1 +c/r/n2,n3");
+    char *digests = strstr(note, " *");
+    CU_ASSERT_FATAL(digests != NULL && strlen(digests) == 2 + 4 * 5);
+    *digests = '\0';
+    CU_ASSERT_STRING_EQUAL(
+        note, RUN " @1 aside/1/0/0 ~aside/1/0 pushed/1/0/0 !still/1/0 -off c/1/0/0/n1 +c/r/n2,n3");
 }
 
 /* ---- afterwards ---- */
@@ -376,7 +379,7 @@ static void test_own_replica(void)
     c.status = SCORE("n1", "5");
     load(c);
     CAU_OWNED char *second = note_of(0);
-    CU_ASSERT_STRING_EQUAL(second, "@2 db/3/1/2/n1,n2,n3 +db/rs/n2");
+    CU_ASSERT(starts_with(second, "@2 db/3/1/2/n1,n2,n3 +db/rs/n2 *"));
     c.notes[0] = second;
     load(c);
     CU_ASSERT(has_recovered(0) && !has_recovered(1));
@@ -521,7 +524,8 @@ static void test_crashes(void)
     for (size_t i = 0; i < COUNT(rows); i++) {
         load((struct cluster){
             .now = RUNS("a", "n1"), .status = rows[i].status, .notes[0] = rows[i].note});
-        CU_ASSERT_EQUAL(facts("").service_failed, rows[i].counts ? cau_service_id("a") : 0);
+        CU_ASSERT_EQUAL(facts("").service_failed | facts("").monitor_failed,
+                        rows[i].counts ? cau_service_id("a") : 0);
     }
 }
 
@@ -546,6 +550,72 @@ static void test_failures(void)
                               .notes[0] = cases[i].note});
         CU_ASSERT_EQUAL(facts("").service_failed, cases[i].counts ? cau_service_id("a") : 0);
     }
+}
+
+/* n1's record of `count` failed monitors of c, the last one at `time`. */
+#define CRASHES(count, time)                                                                       \
+    STATE("n1",                                                                                    \
+          ATTRIBUTES(PAIR("fail-count-c#monitor_10000", count) PAIR(                               \
+              "fail-count-cc#monitor_10000",                                                       \
+              "9")) "<lrm><lrm_resources><lrm_resource id='c'><lrm_rsc_op id='c_last_failure_0' "  \
+                    "operation='monitor' interval='10000' rc-code='7' last-rc-change='" time "'/>" \
+                    "</lrm_resource></lrm_resources></lrm>")
+#define EVERYWHERE CLONE("c", RUNS("c", "n1") RUNS("c", "n2") RUNS("c", "n3"))
+
+/* [SPEC 9.17] */
+static void test_old_fail_count(void)
+{
+    const uint32_t id = cau_service_id("c");
+    load((struct cluster){.now = EVERYWHERE, .status = CRASHES("3", "100")});
+    CAU_OWNED char *note = note_of(0);
+    load((struct cluster){.now = EVERYWHERE, .status = CRASHES("3", "100"), .notes[0] = note});
+    CU_ASSERT(facts("").monitor_failed == 0 && facts("").service_failed == 0);
+    load((struct cluster){.now = EVERYWHERE, .status = CRASHES("4", "200"), .notes[0] = note});
+    CU_ASSERT(facts("").monitor_failed == id && facts("").service_failed == 0);
+    CU_ASSERT_EQUAL(facts("").monitor_failed_at, 200000);
+    load((struct cluster){.now = EVERYWHERE, .status = CRASHES("5", "300"), .notes[0] = note});
+    CU_ASSERT_EQUAL(facts("").service_failed, id);
+    /* The note of an older release has no count, and no list of the services that existed. */
+    load((struct cluster){.now = EVERYWHERE, .status = CRASHES("5", "300"), .notes[0] = "~c"});
+    CU_ASSERT(facts("").monitor_failed == 0 && facts("").service_failed == 0);
+    CU_ASSERT_EQUAL(facts("").change, CAU_WHY_NONE);
+}
+
+static bool only_reports(enum cau_reason change, const char *name)
+{
+    struct cau_node_facts all = facts("");
+    return all.change == change && all.changed_service == cau_service_id(name) &&
+           all.service_short == 0 && all.instance_lost == 0 && all.service_failed == 0;
+}
+
+/* [SPEC 9.18] */
+static void test_changes_by_an_administrator(void)
+{
+    struct cluster c = {.now = CLONE("c", RUNS("c", "n2") RUNS("c", "n3") STOPPED("c", ""))};
+    load((struct cluster){.now = EVERYWHERE});
+    CAU_OWNED char *note = note_of(0);
+    c.notes[0] = note;
+    c.bans = "<ban id='cli-ban-c-clone-on-n1-rule' resource='c-clone' node='n1'/>";
+    load(c);
+    CU_ASSERT(only_reports(CAU_WHY_SERVICE_BANNED, "c"));
+    c.bans = "<ban id='needs-network' resource='c-clone' node='n1'/>"; /* a rule on an attribute */
+    load(c);
+    CU_ASSERT(facts("").instance_lost == cau_service_id("c") && facts("").change == CAU_WHY_NONE);
+
+    c.now = CLONE("c", RUNS("c", "n1") RUNS("c", "n3") STOPPED("c", ""));
+    c.bans = "<ban id='cli-ban-c-clone-on-n2' resource='c-clone' node='n2'/>";
+    load(c);
+    CU_ASSERT(facts("").service_short == 0 && facts("").change == CAU_WHY_NONE);
+
+    load((struct cluster){.now = RUNS("a", "n2"), .notes[0] = note});
+    CU_ASSERT(only_reports(CAU_WHY_SERVICE_DELETED, "c"));
+    load((struct cluster){.now = CLONE("c", STOPPED("c", "target_role='Stopped'")),
+                          .notes[0] = note});
+    CU_ASSERT(only_reports(CAU_WHY_SERVICE_DISABLED, "c"));
+    load((struct cluster){.now = EVERYWHERE RUNS("a", "n2"),
+                          .status = FAILURE("n1", "a", "start"),
+                          .notes[0] = note});
+    CU_ASSERT(only_reports(CAU_WHY_SERVICE_ADDED, "a"));
 }
 
 static void test_explanations(void)
@@ -669,6 +739,8 @@ static const struct unit_test tests[] = {
     {"crashes", test_crashes},
     {"what an administrator stops", test_what_an_administrator_stops},
     {"failures", test_failures},
+    {"an old fail count", test_old_fail_count},
+    {"changes by an administrator", test_changes_by_an_administrator},
     {"explanations", test_explanations},
     {"broken before the drain", test_broken_before_the_drain},
     {"elections", test_elections},

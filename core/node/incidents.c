@@ -1,0 +1,104 @@
+/* What happens to a drained node's services without stopping the run at once: a failed monitor, and
+ * a change by an administrator. Both are reported, and a failure that repeats counts [SPEC 9.17,
+ * 9.18].
+ *
+ * Nothing of this is stored. A successor finds what the cluster still has on record. */
+#include "core/node/node.h"
+
+#define FAILURES_MAX 2 /* of different services on one node, so that the observation ends */
+
+static void report(struct cau_core *core, struct cau_node *node, enum cau_reason why,
+                   uint32_t service, struct cau_actions *ret)
+{
+    cau_emit_status(core, ret, node, node->state, (uint8_t)why, true);
+    ret->list[ret->count - 1].record.service = service;
+}
+
+static bool is_new_failure(struct cau_node *node)
+{
+    struct cau_node_incidents *seen = &node->incidents;
+    if (node->facts.monitor_failed == 0 || seen->repeated) {
+        return false;
+    }
+    if (node->facts.monitor_failed == seen->failed_service && seen->failed_at == 0) {
+        seen->failed_at = node->facts.monitor_failed_at; /* it was not known before */
+    }
+    /* When the latest failure expires, the facts may go back to an earlier one. */
+    return seen->failures == 0 || node->facts.monitor_failed_at > seen->failed_at;
+}
+
+/* Two updated nodes on which the same service has failed are both broken. */
+static void compare_with_others(struct cau_core *core, struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        struct cau_node *other = cau_node_at(core, i);
+        if (other != node && other->incidents.failed_service == node->incidents.failed_service &&
+            cau_node_was_updated(core, other)) {
+            node->incidents.repeated = other->incidents.repeated = true;
+            cau_touch(core, other);
+        }
+    }
+}
+
+/* Has the period passed before this coordinator began, as it does between two windows? */
+static bool was_observed_before(const struct cau_core *core, cau_msec failed_at)
+{
+    return core->lock.took_over && failed_at != 0 &&
+           failed_at + cau_observation_ms(core) <= core->own_start;
+}
+
+static void count_failure(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    struct cau_node_incidents *seen = &node->incidents;
+    seen->failures++;
+    seen->repeated =
+        node->facts.monitor_failed == seen->failed_service || seen->failures > FAILURES_MAX;
+    seen->failed_service = node->facts.monitor_failed;
+    seen->failed_at = node->facts.monitor_failed_at;
+    if (cau_node_was_updated(core, node)) {
+        compare_with_others(core, node);
+        seen->observing |= !was_observed_before(core, seen->failed_at);
+        if (node->epoch.doubt == CAU_DOUBT_OBSERVING) {
+            node->epoch.doubt_since = CAU_NEVER; /* the period begins again */
+        }
+    }
+    if (!seen->repeated) {
+        report(core, node, CAU_WHY_MONITOR_FAILED, seen->failed_service, ret);
+    }
+}
+
+static bool was_reported(const struct cau_node *node, const struct cau_node_facts *facts)
+{
+    return node->incidents.change == facts->change &&
+           node->incidents.changed_service == facts->changed_service;
+}
+
+/* A ban concerns one node. Other changes are reported by the first node that shows them. */
+static void report_change(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    bool known = false;
+    for (uint32_t i = 0; facts->change != CAU_WHY_SERVICE_BANNED && i < core->plan.node_count;
+         i++) {
+        known |= was_reported(cau_node_at(core, i), facts);
+    }
+    node->incidents.change = facts->change;
+    node->incidents.changed_service = facts->changed_service;
+    if (!known) {
+        report(core, node, (enum cau_reason)facts->change, facts->changed_service, ret);
+    }
+}
+
+void cau_incidents_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    if ((node->facts.monitor_failed == 0 && node->facts.change == CAU_WHY_NONE) ||
+        !cau_service_judges_failures(core, node)) {
+        return;
+    }
+    if (is_new_failure(node)) {
+        count_failure(core, node, ret);
+    }
+    if (node->facts.change != CAU_WHY_NONE && !was_reported(node, &node->facts)) {
+        report_change(core, node, ret);
+    }
+}

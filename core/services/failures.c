@@ -1,0 +1,49 @@
+/* Decides which of the failures that the cluster has on record are new since a note [SPEC 9.17]. */
+#include "core/services/services.h"
+
+struct cau_failures cau_note_failures(const struct cau_service *service, uint8_t own,
+                                      struct cau_failures now)
+{
+    /* A failed start that the service has got over must not excuse the next one. */
+    if (now.kind == CAU_FAILURE_START &&
+        (own & (service->promotable ? CAU_INSTANCE_PROMOTED : CAU_INSTANCE_RUNNING))) {
+        now.kind = CAU_FAILURE_MONITOR;
+    }
+    return now;
+}
+
+struct cau_failures cau_note_failures_of_kind(enum cau_failure kind)
+{
+    return (struct cau_failures){.last = CAU_NEVER, .count = UINT32_MAX, .kind = (uint8_t)kind};
+}
+
+/* A cleanup, a restart or a failure-timeout resets the count, so a later time is enough. */
+static bool has_new_failure(const struct cau_failures *now, const struct cau_failures *noted)
+{
+    if (now->kind == CAU_FAILURE_NONE) {
+        return false;
+    }
+    if (now->kind == CAU_FAILURE_START && noted->kind == CAU_FAILURE_START) {
+        return false; /* it could not start there before the update either */
+    }
+    if (noted->last == CAU_NEVER) {
+        return now->kind > noted->kind;
+    }
+    return now->last > noted->last || now->count > noted->count;
+}
+
+bool cau_service_newly_failed(const struct cau_service *service,
+                              const struct cau_service_history *history)
+{
+    return has_new_failure(&history->failures, &history->noted_failures) && !history->was_down &&
+           !history->added && cau_service_is_guarded(service);
+}
+
+/* After a reset the difference of the counts is too low. The core then counts the times. */
+bool cau_service_keeps_failing(const struct cau_service *service,
+                               const struct cau_service_history *history)
+{
+    const struct cau_failures *now = &history->failures;
+    return cau_service_newly_failed(service, history) &&
+           (now->kind == CAU_FAILURE_START || now->count - 1 > history->noted_failures.count);
+}
