@@ -113,6 +113,28 @@ sed 's/ocf:absent:agent/"two words"/' show.txt >agent.txt
 refused agent.txt 'statement 4 has special characters'
 sed 's/type="nginx"/type="two words"/' show.txt >agent.txt
 refused agent.txt 'statement 5 has special characters'
+{ cat show.txt; printf '# a comment\0\nproperty more: stonith-enabled=true\n'; } >nul.txt
+refused nul.txt 'nul.txt: has a NUL byte after'
+
+echo "a saved file is only read"
+printf '#!/bin/sh\ntouch "%s/scratch/started"\n' "$tmp" >marker
+chmod +x marker
+sed "s,ocf:absent:agent,ocf:heartbeat:../../../../..$tmp/marker," show.txt >agent.txt
+refused agent.txt 'statement 4 names a program that is not a resource agent'
+sed "s,type=\"nginx\",type=\"../../../../..$tmp/marker\"," show.txt >agent.txt
+refused agent.txt 'statement 5 names a program'
+want "the program that the text names must not be started" [ ! -e scratch/started ]
+sed 's/ocf:absent:agent/stonith:cibadmin/' show.txt >agent.txt
+refused agent.txt 'statement 4 names a program'
+# A shadow copy of the CIB would change the time of this directory.
+mkdir spy shadows
+touch -t 200101010000 shadows
+printf '#!/bin/sh\ntouch "%s/spy/used"\nCIB_shadow_dir="%s/shadows" exec %s "$@"\n' "$tmp" "$tmp" \
+    "$(command -v crm_simulate)" >spy/crm_simulate
+chmod +x spy/crm_simulate
+env CAUCUS_NODE_ROOT=/ PATH="$tmp/spy:$PATH" "$installed" check ./live.xml >out 2>err || [ $? = 1 ]
+want "the scheduler must have been asked: $(cat err)" [ -e spy/used ]
+want "no copy of the CIB may be written" [ -z "$(find shadows -newer cib.xml)" ]
 
 echo "unreadable and damaged files"
 install -m 000 cib.xml private.xml

@@ -1,5 +1,6 @@
 /* See crm_text.h. crmsh loads the text into an empty CIB in a private temporary directory, which
- * is also its home. Nothing is committed, so it verifies nothing and needs no resource agents. */
+ * is also its home. Nothing is committed, so it verifies nothing and needs no resource agents. It
+ * still runs each installed agent that the text names, to get its description. */
 #include "real-backend/capture/input/crm_text.h"
 
 #include "core/util/file.h"
@@ -12,12 +13,14 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
-#define LIMIT_MS 300000
-#define BLANKS   " \t"
-#define LETTERS  "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
-#define PLAIN    LETTERS "0123456789.:@+/-"
-#define ADVICE   "; save the configuration with `crm configure save xml FILE`"
+#define LIMIT_MS  300000
+#define BLANKS    " \t"
+#define LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
+#define PLAIN     LETTERS "0123456789.:@+/-"
+#define FENCE_DIR "/usr/sbin/"
+#define ADVICE    "; save the configuration with `crm configure save xml FILE`"
 
 /* crmsh 4.4 and later log to /var/log/crmsh, and 4.4 does not start if it may not write there.
  * Python runs this file first. */
@@ -74,7 +77,8 @@ bool crm_text_matches(const char *text)
     return false;
 }
 
-static bool has_plain_values(const char *xml, const char *attribute)
+/* Adds the values of an attribute. False if one is not written plainly. */
+static bool add_values(struct strv *values, const char *xml, const char *attribute)
 {
     for (const char *at = xml; (at = strstr(at, attribute)) != NULL;) {
         at += strlen(attribute);
@@ -83,12 +87,16 @@ static bool has_plain_values(const char *xml, const char *attribute)
                           : *at == '\0' || strchr(PLAIN "\"", *at) == NULL) {
             return false;
         }
+        if (value != NULL) {
+            strv_add_n(values, value, strspn(value, PLAIN));
+        }
     }
     return true;
 }
 
-/* crmsh puts the names of resource agents into shell commands without quoting them. */
-static bool has_plain_agent(const char *statement)
+/* Lists the texts that name the statement's agents. False if one has special characters, which
+ * crmsh would put into a shell command without quoting them. */
+static bool list_agents(struct strv *agents, const char *statement)
 {
     STRV words = {0};
     strv_split(&words, statement, BLANKS);
@@ -97,14 +105,47 @@ static bool has_plain_agent(const char *statement)
         return false;
     }
     if (strncasecmp(keyword, "xml", strlen("xml")) == 0) {
-        return strstr(statement, "<!DOCTYPE") == NULL && has_plain_values(statement, "class") &&
-               has_plain_values(statement, "provider") && has_plain_values(statement, "type");
+        return strstr(statement, "<!DOCTYPE") == NULL && add_values(agents, statement, "class") &&
+               add_values(agents, statement, "provider") && add_values(agents, statement, "type");
     }
     if (strcasecmp(keyword, "primitive") != 0 && strcasecmp(keyword, "rsc_template") != 0) {
         return true;
     }
-    return words.count > 2 && strpbrk(words.list[1], "'\"\\") == NULL &&
+    if (words.count <= 2) {
+        return false;
+    }
+    strv_add(agents, words.list[2]);
+    return strpbrk(words.list[1], "'\"\\") == NULL &&
            words.list[2][strspn(words.list[2], PLAIN)] == '\0';
+}
+
+/* Could the description of one of these agents come from a program that is no agent? A path can
+ * leave the agents' directory, and Pacemaker runs any program in FENCE_DIR as a fence agent. */
+static bool names_other_program(const struct strv *agents)
+{
+    CAU_OWNED char *joined = strv_join(agents, ":");
+    STRV parts = {0};
+    bool fences = false;
+    strv_split(&parts, wire_text(joined), ":");
+    for (uint32_t i = 0; i < parts.count; i++) {
+        CAU_OWNED char *path = xasprintf(FENCE_DIR "%s", parts.list[i]);
+        if (strstr(parts.list[i], "..") != NULL ||
+            (fences && !starts_with(parts.list[i], "fence_") && access(path, F_OK) == 0)) {
+            return true;
+        }
+        fences |= strcasecmp(parts.list[i], "stonith") == 0;
+    }
+    return false;
+}
+
+/* Returns why crmsh must not be given the statement, or NULL. */
+static const char *check_statement(const char *statement)
+{
+    STRV agents = {0};
+    if (!list_agents(&agents, statement)) {
+        return "has special characters in its keyword or in the name of a resource agent";
+    }
+    return names_other_program(&agents) ? "names a program that is not a resource agent" : NULL;
 }
 
 /* Returns crmsh's first error, without the statement that it quotes, which may have a password. */
@@ -170,10 +211,9 @@ char *crm_text_to_xml(const char *text, char **reterr_why)
 {
     STRV statements = split_statements(text);
     for (uint32_t i = 0; i < statements.count; i++) {
-        if (!has_plain_agent(statements.list[i])) {
-            *reterr_why = xasprintf("statement %u has special characters in its keyword or in the "
-                                    "name of a resource agent" ADVICE,
-                                    i + 1);
+        const char *problem = check_statement(statements.list[i]);
+        if (problem != NULL) {
+            *reterr_why = xasprintf("statement %u %s" ADVICE, i + 1, problem);
             return NULL;
         }
     }

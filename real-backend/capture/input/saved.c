@@ -64,10 +64,21 @@ static void rank_cib(const char *cib, uint64_t ret[RANKS])
     ret[5] = strtoull(root_attribute(cib, "num_updates"), NULL, 10);
 }
 
-/* Converts to UTF-8. An XML declaration is blanked if its encoding is no longer true. */
-static char *decode(const char *bytes, size_t size)
+/* Converts to UTF-8. An XML declaration is blanked if its encoding is no longer true. Returns NULL
+ * with a message if a NUL would hide the rest of the text. */
+static char *decode(const char *bytes, size_t size, const char *name, char **reterr_why)
 {
-    char *text = xcheck(cau_decode(bytes, size, &(size_t){0}));
+    size_t text_size = 0;
+    char *text = xcheck(cau_decode(bytes, size, &text_size));
+    for (size_t i = strlen(text); i < text_size; i++) {
+        if (text[i] != '\0') {
+            *reterr_why = xasprintf("%s: has a NUL byte after %zu bytes of text, so it is damaged "
+                                    "or not a text; save it again",
+                                    name, strlen(text));
+            free(text);
+            return NULL;
+        }
+    }
     char *end = strlen(bytes) < size && starts_with(text, "<?xml") ? strstr(text, "?>") : NULL;
     if (end != NULL) {
         memset(text, ' ', (size_t)(end + 2 - text));
@@ -118,7 +129,8 @@ static char *read_member(struct reader *reader, const char *name)
         }
         cau_text_add(&bytes, block, (size_t)size);
     }
-    return decode(bytes.data, bytes.size);
+    CAU_OWNED char *place = xasprintf("%s: %s", reader->path, name);
+    return decode(bytes.data, bytes.size, place, &reader->why);
 }
 
 static void add_cib(struct reader *reader, const char *name, char *text)
@@ -228,7 +240,8 @@ static void read_plain(struct reader *reader)
 {
     size_t size = 0;
     CAU_OWNED char *bytes = scn_read_text(reader->path, &size, &reader->why);
-    reader->files->cib = bytes != NULL ? decode(bytes, size) : NULL;
+    reader->files->cib =
+        bytes != NULL ? decode(bytes, size, scn_file_name(reader->path), &reader->why) : NULL;
 }
 
 static void read_regular_file(struct reader *reader)

@@ -42,16 +42,14 @@ static void wave_begin(struct wave *wave, struct node_settle *one, bool plan_onl
     snprintf(wave->paths[0], sizeof wave->paths[0], "/proc/self/fd/%d", wave->in);
     snprintf(wave->paths[1], sizeof wave->paths[1], "/proc/self/fd/%d", wave->out);
     snprintf(wave->paths[2], sizeof wave->paths[2], "/proc/self/fd/%d", wave->graph);
-    const char *const argv[] = {"crm_simulate",   plan_only ? "--run" : "--simulate",
-                                "--xml-file",     wave->paths[0],
-                                "--save-graph",   wave->paths[2],
-                                "--output-as=xml"};
+    /* Without --save-output, it copies the CIB to a shadow file, even if it only plans. */
+    const char *const argv[] = {"crm_simulate",    plan_only ? "--run" : "--simulate",
+                                "--xml-file",      wave->paths[0],
+                                "--save-graph",    wave->paths[2],
+                                "--output-as=xml", "--save-output",
+                                wave->paths[1]};
     size_t count = ARRAY_SIZE(argv);
     memcpy(wave->argv, argv, sizeof argv);
-    if (!plan_only) {
-        wave->argv[count++] = "--save-output";
-        wave->argv[count++] = wave->paths[1];
-    }
     wave->argv[count] = one->scores ? "--show-scores" : NULL;
     wave->tool = (struct node_tool){.argv = wave->argv, .env = env, .limit_ms = LIMIT_MS};
     node_tool_begin(&wave->tool);
