@@ -46,12 +46,17 @@ for text in 'node,start,end\nn4,60,1.2E+02\nn5,90,150\n' \
     'n5,1m30s,00:02:30\nn4,1m,2 min' \
     '\0357\0273\0277Outages, March\r\n\r\nEnd time;Cause;Host;Start time\r\n120,0;"a;""b""\r\nc"; n4 ;60\r\n;;;\r\n150;;n5;90\r\n' \
     '# "exported\rnode\tstart\tend\r"n4"\t60\t120\rn5\0302\0240\t90\t150\r' \
+    'ticket,node,start,end\n#4711,n4,60,120\n# 4712,n3,1,2\n#comment\n#INC-7,n5,90,150\n' \
+    'node,start,end\nn4,60,120\n#n3,1,2\nn5,90,150\n' \
+    'node,Date,start,end\nn4,2029-03-01,00:01,00:02\nn5,01.03.2029,0:01:30,2029-03-01 00:02:30\n' \
+    'node,Datum,start,end\nn4,2029-03-01,00:01,00:02\nn5,2029-03-01,0:01:30,00:02:30\nn3,2029-03-09,00:01,00:02\n' \
     'node,start,end\nn4,2029-03-01 00:01,2029-03-01T01:02:00+01:00\nn5,1867017690,1867017750\n'; do
     replays "$text" . "$two"
 done
 [ "$CAUCUS_WITH_SIMGRID" = 0 ] || replays 'n4,60,120\nn5,90,150' . "$two" --engine simgrid
 replays 'n4,2029-03-01 00:01,2029-03-01 00:02\nn5,2029-03-02 11:59,2029-03-02 12:01' \
     '.failure_trace.origin = "2029-03-02 12:00"' "n5-0 n5+60"
+replays 'node,date,start,end\nn5,2029-03-01,23:59,00:01' '.failure_trace.origin = "2029-03-01 23:58"' "n5-60 n5+180"
 
 echo "outages that overlap, touch, have no length or no end"
 replays 'n5,60,200\nn5,100,150\nn5,180,300\nn5,300,310\nn4,500,500\nn3,800,' . "n5-60 n5+310 n4-500 n4+500 n3-800"
@@ -122,6 +127,9 @@ want "an empty trace must get a note: $(cat out)" grep -q 'the failure trace has
 
 echo "bad files"
 refused 'node,start,end\nn1,1,2\n\nn9,1,2' . 'failure_trace.csv: t: line 4: the scenario has no node "n9"'
+refused 'node,date,start,end\nn1,03/01/2029,02:00,03:00' . 'line 2: the date and the start must together be like'
+refused 'node,date,start,end\nn1,2029-03-01,2h,3h' . 'line 2: the date and the start must together be like'
+refused 'node,opened,closed,start,end\nn1,2029-03-01,2029-03-04,02:00,03:00' . 'two further columns have a date'
 refused 'n1,20,10' . 'line 1: the end is before the start'
 refused 'n1,01/02/2029,' . 'line 1: the start must be a date like'
 refused 'n1;1.500;2000' . 'is "1.500"'

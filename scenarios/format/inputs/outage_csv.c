@@ -12,6 +12,7 @@
 #include <ctype.h>
 #include <fnmatch.h>
 #include <math.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #define DAY_MS          INT64_C(86400000)
@@ -25,12 +26,14 @@ struct cursor {
     uint32_t line;     /* of `at`, from 1 */
     uint32_t row_line; /* where the last row began */
     char separator;
+    bool has_labels; /* the first column is a further one, so "#4711" may begin a row */
     bool open_quote; /* the last row has a quote that is never closed */
 };
 
 struct table {
     struct cursor cursor;
     uint32_t columns[COLUMNS];
+    uint32_t date_column; /* 1 + the one with that heading, or 0 */
     bool has_dates, has_durations;
     bool has_day_numbers, has_other_times; /* a day number is a date like 47178 or 20290301 */
 };
@@ -74,6 +77,14 @@ static void read_cell(struct cursor *cursor, struct strv *cells)
     add_trimmed(cells, cell.data);
 }
 
+static bool is_at_comment(const struct cursor *cursor)
+{
+    const char *at = cursor->at;
+    bool is_label = cursor->has_labels && *at == '#' && blank_size(at + 1) == 0 &&
+                    memchr(at, cursor->separator, strcspn(at, "\n")) != NULL;
+    return *at == '#' && !is_label;
+}
+
 /* Reads the next row that is neither empty nor a comment. Returns false at the end. */
 static bool next_row(struct cursor *cursor, struct strv *cells)
 {
@@ -81,7 +92,7 @@ static bool next_row(struct cursor *cursor, struct strv *cells)
         bool empty = true;
         strv_clear(cells);
         cursor->row_line = cursor->line;
-        if (*cursor->at == '#') {
+        if (is_at_comment(cursor)) {
             cursor->at += strcspn(cursor->at, "\n");
         }
         do {
@@ -136,6 +147,17 @@ static bool parse_header(const struct strv *cells, uint32_t columns[COLUMNS])
     return counts[NODE] == 1 && counts[START] == 1 && counts[END] == 1;
 }
 
+static void note_further_columns(struct table *table, const struct strv *headings)
+{
+    table->cursor.has_labels = column_of(headings->list[0]) == COLUMNS;
+    for (uint32_t i = 0; i < headings->count; i++) {
+        if (strcasecmp(headings->list[i], "date") == 0 ||
+            strcasecmp(headings->list[i], "day") == 0) {
+            table->date_column = 1 + i;
+        }
+    }
+}
+
 static bool is_data(const struct strv *cells)
 {
     return cells->count >= COLUMNS && isdigit((unsigned char)*cells->list[START]);
@@ -151,6 +173,7 @@ static char *find_layout(const char *text, struct table *table)
         uint32_t data_line = 0;
         while (next_row(&table->cursor, &cells)) {
             if (parse_header(&cells, table->columns)) {
+                note_further_columns(table, &cells);
                 return data_line == 0 ? NULL
                                       : xasprintf("line %u: looks like an outage, but the header "
                                                   "follows only in line %u",
@@ -225,6 +248,63 @@ static bool parse_time(struct table *table, const char *text, sim_nsec *ret)
     return cau_duration_read(text, false, ret) == 0;
 }
 
+static bool is_clock_time(const char *text)
+{
+    size_t hour = strspn(text, "0123456789");
+    return hour >= 1 && hour <= 2 && text[hour] == ':';
+}
+
+static bool looks_like_date(const char *text)
+{
+    return text[strspn(text, "0123456789-./")] == '\0' &&
+           (fnmatch("[12][0-9][0-9][0-9][-./][0-9]*[-./][0-9]*", text, 0) == 0 ||
+            fnmatch("[0-9]*[-./][0-9]*[-./][12][0-9][0-9][0-9]", text, 0) == 0);
+}
+
+/* Finds the day of a row whose start is no date itself. `*ret` is NULL if the row has none. Returns
+ * NULL or an error message (malloc'd). */
+static char *find_day(const struct table *table, const struct strv *cells, const char **ret)
+{
+    const char *start = cells->list[table->columns[START]];
+    cau_msec date;
+    *ret = NULL;
+    for (uint32_t i = 0; i < cells->count && !parse_date(start, &date); i++) {
+        bool is_further =
+            i != table->columns[NODE] && i != table->columns[START] && i != table->columns[END];
+        if (1 + i == table->date_column ||
+            (table->date_column == 0 && is_further && is_clock_time(start) &&
+             looks_like_date(cells->list[i]))) {
+            if (*ret != NULL) {
+                return xstrdup(
+                    "two further columns have a date; name the one of the start \"date\"");
+            }
+            *ret = cells->list[i];
+        }
+    }
+    return NULL;
+}
+
+/* Parses the start or the end, which is a time of day if the row has a `day`. */
+static char *parse_cell(struct table *table, enum column column, const char *text, const char *day,
+                        sim_nsec *ret)
+{
+    const char *name = column == START ? "start" : "end";
+    cau_msec date;
+    if (day == NULL || parse_date(text, &date)) {
+        return parse_time(table, text, ret)
+                   ? NULL
+                   : xasprintf("the %s must be a date like 2029-03-01 22:00, a number of seconds "
+                               "like 1500, or a duration like 2d4h, is \"%.80s\"",
+                               name, text);
+    }
+    CAU_OWNED char *joined = xasprintf("%s %s", day, text);
+    return is_clock_time(text) && parse_date(joined, &date) && parse_time(table, joined, ret)
+               ? NULL
+               : xasprintf("the date and the %s must together be like 2029-03-01 22:00, are "
+                           "\"%.80s\"",
+                           name, joined);
+}
+
 static char *parse_row(struct table *table, const struct strv *cells, const struct scn_index *nodes,
                        struct scenario_outage *ret)
 {
@@ -243,12 +323,17 @@ static char *parse_row(struct table *table, const struct strv *cells, const stru
         return xasprintf("the scenario has no node \"%.80s\"", texts[NODE]);
     }
     bool ends = *texts[END] != '\0' && !streq(texts[END], "never");
-    for (enum column column = START; column <= (ends ? END : START); column++) {
-        if (!parse_time(table, texts[column], column == START ? &ret->start : &ret->end)) {
-            return xasprintf("the %s must be a date like 2029-03-01 22:00, a number of seconds "
-                             "like 1500, or a duration like 2d4h, is \"%.80s\"",
-                             column == START ? "start" : "end", texts[column]);
-        }
+    const char *day;
+    char *problem = find_day(table, cells, &day);
+    for (enum column column = START; problem == NULL && column <= (ends ? END : START); column++) {
+        problem = parse_cell(table, column, texts[column], day,
+                             column == START ? &ret->start : &ret->end);
+    }
+    if (problem != NULL) {
+        return problem;
+    }
+    if (day != NULL && is_clock_time(texts[END]) && ret->end < ret->start) {
+        ret->end += DAY_MS * 1000000; /* it has lasted over midnight */
     }
     if (table->has_dates && table->has_durations) {
         return xstrdup("dates cannot be mixed with durations in one file");
