@@ -34,8 +34,9 @@ static const char *const list_note_sentence[] = {
     "the cluster could not be seen at the end, so the state of its nodes is not known",
     "the cluster had no quorum at the end of the run",
     "the nodes disagreed about membership or quorum at the end of the run",
+    "an update broke a node, so a rollback follows automatically",
 };
-_Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_UNSETTLED,
+_Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_ROLLBACK_DUE,
                "a sentence for each note");
 
 const struct cau_state_text *cau_state_text(uint8_t state)

@@ -115,10 +115,10 @@ static const char *const list_note[] = {
     "TakenOver",  "LeftSuspended",    "PolicyDiffers", "Recovered",      "NothingToRecover",
     "FeatureSet", "WhatIf",           "LevelRaised",   "LevelNotRaised", "LevelUncertain",
     "QuorumLost", "Suspect",          "MarkCleared",   "Rollback",       "NotObserved",
-    "NoQuorum",   "Unsettled",
+    "NoQuorum",   "Unsettled",        "RollbackDue",
 };
-WORDS(note, "note", 22);
-_Static_assert(CAU_NOTE_UNSETTLED == 1u << 21, "the last note is the last bit");
+WORDS(note, "note", 23);
+_Static_assert(CAU_NOTE_ROLLBACK_DUE == 1u << 22, "the last note is the last bit");
 
 static const char *const list_condition[] = {
     "Down",        "ShutDown",  "Unreachable",   "Suspended", "Standby",

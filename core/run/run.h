@@ -23,6 +23,10 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
 /* Sets the note Suspect if any node is marked. */
 void cau_marks_note(struct cau_core *core);
 
+/* ---- auto_rollback.c ---- */
+/* Sets CAU_NOTE_ROLLBACK_DUE, once the run has its status. */
+void cau_auto_rollback_note(struct cau_core *core);
+
 /* ---- closing.c ---- */
 /* When all nodes have their results: takes the closing look, and raises the level if that is due.
  * True: the report can follow. */

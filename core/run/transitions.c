@@ -38,6 +38,7 @@ static void emit_cluster_result(struct cau_core *core, struct cau_actions *ret)
     core->status = (uint8_t)outcome(core, (enum cau_reason)core->why);
     cau_level_conclude(core);
     cau_marks_note(core);
+    cau_auto_rollback_note(core);
     struct cau_record *record = cau_emit_record(core, ret, CAU_REC_CLUSTER_RESULT);
     record->run = core->run;
     record->orchestrator = core->plan.orchestrator;

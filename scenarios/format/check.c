@@ -1,4 +1,5 @@
 /* What rows cannot say about single elements; see read.h. */
+#include "core/auto_rollback.h"
 #include "core/driver/exit.h"
 #include "core/driver/turn.h"
 #include "scenarios/format/read.h"
@@ -69,15 +70,23 @@ void scn_check_coordinator(struct scn_reader *reader, const struct scn_at *at, v
     if (triggered && one->start != SIM_NEVER) {
         scn_fail_key(reader, at, "start", "cannot be combined with when");
     }
-    if (!triggered && one->start == SIM_NEVER) {
+    one->resumes = one->predecessor != CAU_NO_NODE;
+    one->automatic = one->undoes != CAU_NO_NODE;
+    if (one->automatic && (triggered || one->start != SIM_NEVER || one->resumes)) {
+        scn_fail_key(reader, at, "undoes", "cannot be combined with start, when or resumes");
+    } else if (one->automatic && one->undoes >= (uint32_t)(one - scenario->coordinators)) {
+        scn_fail_key(reader, at, "undoes",
+                     "must name a coordinator that is listed before this one");
+    } else if (one->automatic) {
+        cau_auto_rollback_policy(&one->options.policy);
+    } else if (!triggered && one->start == SIM_NEVER) {
         one->start = 0;
     }
-    if ((triggered ? one->when.after : one->start) > SCENARIO_DAYS_MAX * DAY) {
+    if (!one->automatic && (triggered ? one->when.after : one->start) > SCENARIO_DAYS_MAX * DAY) {
         scn_fail_key(reader, at, triggered ? "when.after" : "start",
                      "must be at most %dd, the longest time that a scenario can span",
                      SCENARIO_DAYS_MAX);
     }
-    one->resumes = one->predecessor != CAU_NO_NODE;
     if (one->resumes && one->predecessor >= (uint32_t)(one - scenario->coordinators)) {
         scn_fail_key(reader, at, "resumes",
                      "must name a coordinator that is listed before this one");

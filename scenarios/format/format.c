@@ -325,6 +325,7 @@ static const struct scn_row coordinator_rows[] = {
     KEY(scenario_coordinator, when, TRIGGER, OR_NONE(0)),
     KEY(scenario_coordinator, takeover, WORD, "\"refuse\"", .words = &takeover_words),
     KEY_OF(scenario_coordinator, predecessor, resumes, COORDINATOR, OR_NONE(CAU_NO_NODE)),
+    KEY(scenario_coordinator, undoes, COORDINATOR, OR_NONE(CAU_NO_NODE)),
     SPAN(scenario_coordinator, clock_skew, "\"0s\"", .min = -NS_MAX),
     KEY(scenario_coordinator, cleanup, BOOL, NO),
     KEY(scenario_coordinator, plugins_outdated, BOOL, "false"),

@@ -2,6 +2,8 @@
  * stands for itself, then the references. */
 #include "scenarios/format/read.h"
 
+#include "scenarios/format/rollbacks.h"
+
 #include <errno.h>
 #include <string.h>
 
@@ -176,6 +178,7 @@ static struct scenario *read_scenario(struct scn_reader reader, const cJSON *roo
     reader.value_lists = &scenario->value_lists;
     reader.value_list_count = &scenario->value_list_count;
     if (read_root(&reader, &scn_root, "caucus", scenario, root, reterr_why) == 0) {
+        scenario_add_rollbacks(scenario);
         return scenario;
     }
     scenario_free(scenario);

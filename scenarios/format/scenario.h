@@ -476,6 +476,8 @@ struct scenario_coordinator {
     uint8_t takeover;          /* enum cau_takeover */
     bool resumes;              /* on the same host with the journal of `predecessor` */
     uint32_t predecessor;
+    bool automatic; /* the rollback that follows the update of `undoes`: see rollbacks.h */
+    uint32_t undoes;
     sim_nsec clock_skew;
     bool plugins_outdated;      /* its plug-ins are older than the updates */
     bool cleanup;               /* the records of failures are cleared when it starts */

@@ -4,6 +4,7 @@
 #include "core/util/owned.h"
 #include "core/util/strv.h"
 #include "scenarios/format/expect.h"
+#include "scenarios/format/rollbacks.h"
 #include "sim/run/play.h"
 
 #include <stdlib.h>
@@ -13,9 +14,18 @@ uint32_t sim_principal(const struct sim_outcome *outcome)
 {
     uint32_t last = 0;
     for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
-        last = outcome->coordinators[i].started ? i : last;
+        bool automatic = outcome->event_log.scenario->coordinators[i].automatic;
+        last = outcome->coordinators[i].started && !automatic ? i : last;
     }
     return last;
+}
+
+uint32_t sim_closing(const struct sim_outcome *outcome)
+{
+    uint32_t principal = sim_principal(outcome);
+    uint32_t rollback = scenario_rollback_of(outcome->event_log.scenario, principal);
+    return rollback != CAU_NO_NODE && outcome->coordinators[rollback].status.touched ? rollback
+                                                                                     : principal;
 }
 
 /* The coordinator before `than` that led the same run last, or the count: nobody did. */

@@ -1,9 +1,11 @@
 /* See play.h. The world calls: an event for a coordinator is one turn of its driver. A coordinator
  * dies between two turns, or within one, after a given part; the turn in which that has to happen
  * is found by letting a copy of the decider look ahead. */
+#include "core/auto_rollback.h"
 #include "core/driver/exit.h"
 #include "core/driver/journal.h"
 #include "core/util/owned.h"
+#include "scenarios/format/rollbacks.h"
 #include "sim/run/play.h"
 
 #include <assert.h>
@@ -24,6 +26,16 @@ void sim_host_take_stock(struct sim_host *h)
     h->outcome->digest = h->driver.ops->digest(h->driver.state);
 }
 
+static void schedule_rollback(const struct sim_host *update)
+{
+    uint32_t index = scenario_rollback_of(update->play->scenario, update->index);
+
+    if (index != CAU_NO_NODE && !update->play->hosts[index].outcome->started) {
+        update->play->hosts[index].update_began = update->outcome->status.began;
+        sim_world_start_now(update->play->stage.world, index);
+    }
+}
+
 static void leave(struct sim_host *h, bool died)
 {
     struct sim_play *play = h->play;
@@ -38,6 +50,9 @@ static void leave(struct sim_host *h, bool died)
     h->outcome->exit = cau_verdict_of(&h->outcome->status, sim_ending_of(h->outcome)).exit_code;
     play->outcome.end = h->outcome->ended_at;
     sim_world_ended(play->stage.world, h->index, died);
+    if (!died && cau_auto_rollback_follows(&h->outcome->status)) {
+        schedule_rollback(h);
+    }
     if (play->options.onlooker != NULL && play->options.onlooker->left != NULL) {
         play->options.onlooker->left(play->options.onlooker->ctx, h->index, died);
     }
@@ -304,6 +319,15 @@ static void resume_from_memory(struct sim_host *h, struct sim_host *predecessor)
     turn(h, &event);
 }
 
+/* Copies of a play share this plan. Each sets the same members before its core copies them. */
+static void limit_rollback(const struct sim_host *h, uint32_t update)
+{
+    struct scenario_plan *plans = h->play->plans->of;
+
+    cau_auto_rollback_limit(&plans[update].plan, h->update_began, now_event(h, CAU_EV_START).at,
+                            &plans[h->index].plan, plans[h->index].nodes);
+}
+
 static void start(struct sim_host *h)
 {
     const struct scenario_coordinator *c = &h->play->scenario->coordinators[h->index];
@@ -315,6 +339,9 @@ static void start(struct sim_host *h)
     h->outcome->started = true;
     h->outcome->started_at = sim_world_now(h->play->stage.world);
     sim_world_started(h->play->stage.world, h->index);
+    if (c->automatic) {
+        limit_rollback(h, c->undoes);
+    }
     prepare(h);
     if (c->resumes && h->play->skips_journals && h->play->hosts[c->predecessor].made) {
         resume_from_memory(h, &h->play->hosts[c->predecessor]);

@@ -321,7 +321,9 @@ static int make_plans(struct sim_play *play, size_t *ret_progress_max, char **re
             return rc;
         }
         play->plans->count++;
-        sim_turns_estimate(plan, plan_owner(s, c), play->options.engine);
+        if (!s->coordinators[c].automatic) { /* that gets the estimates of its update */
+            sim_turns_estimate(plan, plan_owner(s, c), play->options.engine);
+        }
         size_t size = cau_progress_max(&plan->plan);
         if (size > *ret_progress_max) {
             *ret_progress_max = size;

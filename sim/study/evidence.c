@@ -29,7 +29,8 @@ bool sim_lacks_rates(const struct scenario *scenario)
 bool sim_has_later_rollback(const struct scenario *scenario)
 {
     for (uint32_t i = 1; i < scenario->coordinator_count; i++) {
-        if (scenario->coordinators[i].options.policy.rollback) {
+        const struct scenario_coordinator *later = &scenario->coordinators[i];
+        if (later->options.policy.rollback && !later->automatic) {
             return true;
         }
     }

@@ -9,6 +9,11 @@ void sim_world_schedule_start(struct sim_world *w, uint32_t coordinator)
     sim_due_set(w, coordinator, TIMER_START, w->scenario->coordinators[coordinator].start);
 }
 
+void sim_world_start_now(struct sim_world *w, uint32_t coordinator)
+{
+    sim_due_set(w, coordinator, TIMER_START, w->now);
+}
+
 void sim_world_extend_fault(struct sim_world *w, uint32_t fault, sim_nsec end)
 {
     for (uint32_t i = 0; i < w->notes_used; i++) {

@@ -123,6 +123,8 @@ void sim_world_branch(struct sim_world *world, uint32_t level, uint64_t copy);
 void sim_world_schedule_fault(struct sim_world *world, uint32_t fault);
 void sim_world_schedule_request(struct sim_world *world, uint32_t request);
 void sim_world_schedule_start(struct sim_world *world, uint32_t coordinator);
+/* For a coordinator without a `start` of its own. */
+void sim_world_start_now(struct sim_world *world, uint32_t coordinator);
 /* For a search: a fault that is in effect now ends at the later time `end`, or SIM_NEVER. */
 void sim_world_extend_fault(struct sim_world *world, uint32_t fault, sim_nsec end);
 /* After a run: cancels the faults that would strike later than `keep_until` whatever the run has

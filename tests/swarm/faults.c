@@ -215,6 +215,7 @@ static struct scenario_coordinator *add_coordinator(struct scenario *s, const st
                                        .start = start,
                                        .when = no_trigger,
                                        .predecessor = CAU_NO_NODE,
+                                       .undoes = CAU_NO_NODE,
                                        .clock_skew = p->skew,
                                        .options = s->options};
     return c;

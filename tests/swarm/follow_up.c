@@ -74,6 +74,7 @@ void follow_up_init(struct follow_up *f, const struct scenario *scenario)
                                           .start = SIM_NEVER,
                                           .when = {.at = 0, .node = CAU_NO_NODE},
                                           .predecessor = CAU_NO_NODE,
+                                          .undoes = CAU_NO_NODE,
                                           .options = usual_options(scenario)};
     }
 }

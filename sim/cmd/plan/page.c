@@ -288,6 +288,12 @@ static void output_failure_handling(struct output *out, const struct plan *plan)
                 "machine that drives the run (the coordinator) dies, repeat its command on another "
                 "one with `--take-over`.",
                 cluster.data);
+    if (policy->auto_rollback) {
+        output_item(out, "If an update breaks a node, a rollback follows automatically, within the "
+                         "run's window and the limits under \"The way back\" above. It reinstalls "
+                         "the old packages. It does not restore data, so make a backup first.");
+        return;
+    }
     output_item(out,
                 "Nothing is undone automatically. `caucus rollback %s` reinstalls the old packages "
                 "on the marked nodes, or on those given with `--nodes`, within the limits under "

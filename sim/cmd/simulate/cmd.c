@@ -287,10 +287,25 @@ static void write_snapshot(void *ctx, sim_nsec at)
 
 /* ---- the summary ---- */
 
+/* An automatic rollback is listed only if it has started. */
+static bool is_listed(const struct scenario *scenario, const struct sim_outcome *outcome,
+                      uint32_t coordinator)
+{
+    return !scenario->coordinators[coordinator].automatic ||
+           outcome->coordinators[coordinator].started;
+}
+
 static void print_coordinators(const struct scenario *scenario, const struct sim_outcome *outcome)
 {
-    for (uint32_t i = 0; outcome->coordinator_count > 1 && i < outcome->coordinator_count; i++) {
+    uint32_t listed = 0;
+    for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
+        listed += is_listed(scenario, outcome, i);
+    }
+    for (uint32_t i = 0; listed > 1 && i < outcome->coordinator_count; i++) {
         const struct sim_outcome_coordinator *other = &outcome->coordinators[i];
+        if (!is_listed(scenario, outcome, i)) {
+            continue;
+        }
         const char *because = other->ended && other->status.why != CAU_WHY_NONE
                                   ? cau_sentence_reason(other->status.why)
                                   : "";
@@ -345,6 +360,14 @@ static int print_result(const struct request *r, const struct sim_measurement *r
     cau_wrap_stream(&stdout);
     print_coordinators(scenario, outcome);
     print_end(outcome, records, report);
+    if (sim_closing(outcome) != principal) {
+        CAU_OWNED char *rollback = sim_report_of(outcome, sim_closing(outcome), &why);
+        if (rollback == NULL) {
+            return cau_say_why("simulate", why, CAU_EXIT_INTERNAL);
+        }
+        puts("\nThe automatic rollback:\n");
+        cau_print_run_summary(rollback);
+    }
     CAU_OWNED char *later = aftermath_describe(run);
     if (later != NULL) {
         fputs("\nLater     ", stdout);

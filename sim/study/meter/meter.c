@@ -107,7 +107,11 @@ void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
 void sim_meter_record(struct sim_meter *meter, const struct cau_plan *plan,
                       const struct cau_record *record)
 {
-    node_meter_record(&meter->nodes, record);
+    if (!plan->policy.rollback || !plan->policy.auto_rollback) {
+        node_meter_record(&meter->nodes, record);
+    } else if (record->type == CAU_REC_UPDATE_INSTALL_RESULT) {
+        meter->nodes.nodes[record->node].patched = false; /* other results stay the update's */
+    }
     if (meter->costs != NULL) {
         cost_meter_record(meter->costs, plan, record);
     }
@@ -153,11 +157,12 @@ static enum result_outcome ending_of(const struct sim_outcome *outcome,
 static void read_outcome(const struct sim_outcome *outcome, struct result *ret)
 {
     const struct sim_outcome_coordinator *last = &outcome->coordinators[sim_principal(outcome)];
+    const struct sim_outcome_coordinator *closing = &outcome->coordinators[sim_closing(outcome)];
     sim_nsec begin = SIM_NEVER;
     ret->of[RESULT_OUTCOME] = ending_of(outcome, last);
     ret->of[RESULT_NODES_FAILED] = last->status.nodes_failed;
     ret->of[RESULT_RESTARTS] = outcome->restart_count;
-    ret->of[RESULT_LEFT_SUSPENDED] = (last->status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0;
+    ret->of[RESULT_LEFT_SUSPENDED] = (closing->status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0;
     ret->of[RESULT_TURNS] = ret->of[RESULT_FAULTS] = 0;
     for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
         begin = MIN(begin, outcome->coordinators[i].started_at);
@@ -167,7 +172,7 @@ static void read_outcome(const struct sim_outcome *outcome, struct result *ret)
         ret->of[RESULT_FAULTS] += outcome->faults[i];
     }
     if (ret->of[RESULT_OUTCOME] != RESULT_NOT_ENDED) {
-        ret->of[RESULT_LENGTH] = (last->ended_at - begin) / MSEC;
+        ret->of[RESULT_LENGTH] = (closing->ended_at - begin) / MSEC;
     }
     ret->took_node_out = outcome->suspend_count > 0 || outcome->restart_count > 0;
 }

@@ -12,8 +12,9 @@ bool sim_world_undo_offered(const struct sim_world *w, uint32_t coordinator, uin
                             uint32_t update)
 {
     const struct node *n = &nodes(w)[node];
-    bool chosen = n->mark.why != CAU_WHY_NONE ||
-                  w->scenario->coordinators[coordinator].options.only_node_count > 0;
+    const struct scenario_coordinator *who = &w->scenario->coordinators[coordinator];
+    bool chosen =
+        n->mark.why != CAU_WHY_NONE || (who->options.only_node_count > 0 && !who->automatic);
 
     return chosen && (sim_have_of(w, node)[update] & HAVE_INSTALLED) &&
            sim_installed_in(w, node)[update] == n->last_run;
