@@ -6,6 +6,7 @@
  * again when it is resumed. */
 #include "real-backend/run/drive.h"
 #include "real-backend/run/account/account.h"
+#include "real-backend/run/auto_rollback.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
@@ -68,6 +69,13 @@ static void catch_signals(struct real_backend *backend)
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGTERM, &action, NULL);
     signal(SIGHUP, SIG_IGN); /* a terminal that goes away must not leave a node out of service */
+}
+
+bool run_release_signals(void)
+{
+    signal(SIGINT, SIG_DFL);
+    signal(SIGTERM, SIG_DFL);
+    return signals == 0;
 }
 
 /* ---- after a turn --------------------------------------------------------------------------- */
@@ -610,4 +618,5 @@ void run_done(struct run *run)
     run_left_out_clear(&run->left_out);
     service_tracker_clear(&run->downtime.tracker);
     failback_watch_clear(&run->downtime.failback);
+    auto_rollback_free(run->after);
 }

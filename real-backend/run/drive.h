@@ -31,6 +31,7 @@ struct run_votes {
 
 struct run {
     struct run_request *request;
+    struct auto_rollback *after; /* this is the rollback after an update of this process; or NULL */
     struct real_cluster cluster;
     struct scenario *scenario;
     struct scenario_plan made;         /* of a fresh run */
@@ -132,6 +133,10 @@ int run_connect(struct run *run);
 int run_drive(struct run *run, enum cau_event_kind first);
 
 void run_done(struct run *run);
+
+/* Restores the default handling of signals, before another run. Returns false if one has asked this
+ * process to stop. */
+bool run_release_signals(void);
 
 /* drive.c's parts, told apart by what they are about. */
 

@@ -4,6 +4,7 @@
 #include "core/driver/exit.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/auto_rollback.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
@@ -345,7 +346,8 @@ static void warn_of_other_options(const struct run *run, const struct snapshot *
 {
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
-    if (run->continues && cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
+    if (run->continues && !auto_rollback_is(&run->plan.policy) &&
+        cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
         run_say(
             run->request,
             "warning: the run had other options until now. Only those given here apply to the "
@@ -379,6 +381,10 @@ static int plan_from(struct run *run, const struct real_answer *answer, const st
     if (run->forecast == NULL && wants_forecast(run)) {
         run_forecast(run, answer);
     }
+    if (run->after != NULL) {
+        auto_rollback_limit(run);
+        return 0;
+    }
     return will_update(run->request) ? run_rest_plan(run) : 0;
 }
 
@@ -393,7 +399,7 @@ int run_plan(struct run *run)
         code = saved_plan_verify_configuration(run, &answer);
     }
     if (code == 0 && will_update(request)) {
-        code = run_apply_marks(run, &answer);
+        code = auto_rollback_apply_marks(run, &answer);
     }
     if (code != 0) {
         return code;
@@ -498,23 +504,45 @@ static int begin(struct run *run)
     return code != 0 ? code : run_drive(run, CAU_EV_START);
 }
 
+static int coordinate(struct run *run)
+{
+    struct run_request *request = run->request;
+    struct cau_terminal terminal = {.fd = -1};
+    int code = request->resume ? 0 : check_can_ask(request); /* it was confirmed when it began */
+    request->terminal = &terminal;
+    if (code == 0) {
+        code = request->resume ? run_resume(run) : begin(run);
+    }
+    notice_close(run, code);
+    request->terminal = NULL;
+    return code;
+}
+
+/* The exit code stays that of the update, unless the rollback is left to another coordinator. */
+static int roll_back(struct run *rollback, int update_code)
+{
+    fputs(rollback->request->json ? "" : "\n", stdout);
+    fflush(stdout);
+    run_say(rollback->request, "starting automatically, because an update broke a node");
+    int code = coordinate(rollback);
+    run_done(rollback);
+    return code == CAU_EXIT_RESTING ? code : update_code;
+}
+
 int run_cmd_run(struct run_request *request)
 {
-    struct run run = {.request = request, .live = {.lock = -1}};
-    struct cau_terminal terminal = {.fd = -1};
+    struct run run = {.request = request, .live = {.lock = -1}}, rollback;
     if (request->options.suspend_node != NULL || request->options.resume_node != NULL) {
         return run_cmd_leave_out(request);
     }
     if (!check_may_skip(request, true)) {
         return CAU_EXIT_USAGE;
     }
-    int code = request->resume ? 0 : check_can_ask(request); /* it was confirmed when it began */
-    request->terminal = &terminal;
-    if (code == 0) {
-        code = request->resume ? run_resume(&run) : begin(&run);
+    int code = coordinate(&run);
+    if (code == CAU_EXIT_SUCCEEDED && auto_rollback_is(&run.plan.policy)) {
+        code = CAU_EXIT_FAILED; /* it has finished the rollback of an update that failed */
     }
-    notice_close(&run, code);
+    bool follows = auto_rollback_prepare(&run, &rollback);
     run_done(&run);
-    request->terminal = NULL;
-    return code;
+    return follows ? roll_back(&rollback, code) : code;
 }

@@ -128,8 +128,16 @@ void run_say(const struct run_request *request, const char *format, ...)
     va_end(args);
 }
 
+static char last_message[400];
+
+const char *run_last_message(void)
+{
+    return last_message;
+}
+
 int run_say_why(const struct run_request *request, char *why, int code)
 {
+    snprintf(last_message, sizeof last_message, "%s", wire_text(why));
     if (request->terminal != NULL) {
         cau_terminal_clear(request->terminal);
     }
@@ -520,6 +528,7 @@ static int start(void *into)
         return code;
     }
     note_unused(request);
+    request->options.policy.auto_rollback &= !request->options.policy.rollback;
     warn_word(request);
     warn_profile(request);
     signal(SIGPIPE, SIG_IGN); /* a reader of ours that goes away must not end a run */

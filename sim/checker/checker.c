@@ -72,7 +72,7 @@ static void (*const core_checks[SIM_EVENTS])(struct sim_checker *, const struct 
     [SIM_ROLE_STOPPED] = checker_note_role_stop, [SIM_LEVEL_RAISED] = check_level_raised,
     [SIM_COORDINATOR_ENDED] = check_lock_freed,  [SIM_SERVICE_CHANGED] = check_primary_stays,
     [SIM_INSTALLED] = check_bad_update,          [SIM_LOCK_CHANGED] = checker_note_marks,
-    [SIM_CLEANED_UP] = checker_note_cleanup,
+    [SIM_CLEANED_UP] = checker_note_cleanup,     [SIM_COORDINATOR_STARTED] = check_rollback_is_due,
 };
 
 static void note_lost_messages(struct sim_checker *c, const struct sim_world *world)
@@ -148,6 +148,9 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     }
     service_checker_record(c->services, coordinator, record);
     check_deferrals(c, coordinator, record);
+    if (record->type == CAU_REC_CLUSTER_RESULT) {
+        checker_note_update_result(c, coordinator, record);
+    }
     if (record->type == CAU_REC_NODE_RESULT && record->why == CAU_WHY_WHAT_IF) {
         check_dry_run(c, coordinator, record);
     }
@@ -323,6 +326,7 @@ void sim_checker_end(struct sim_checker *c, const struct sim_outcome *outcome)
     if (!c->is_rival) {
         check_skipped_at_end(c, outcome);
         check_lock_note(c, outcome);
+        check_rollback_followed(c, outcome);
         judge_exit_codes(c, outcome);
     }
 }

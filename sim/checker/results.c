@@ -101,18 +101,19 @@ static bool ends_wrongly(const struct sim_checker *c, const struct cau_record *r
     bool failed = record->status == CAU_STATUS_FAILED,
          canceled = record->status == CAU_STATUS_CANCELED;
     uint32_t failures = c->coordinators[c->run.holder].failed_count;
+    cau_msec stop_after = limit_left(c, c->run.holder, policy->stop_after_ms);
+    cau_msec begin_until = limit_left(c, c->run.holder, policy->begin_until_ms);
     switch (record->why) {
     case CAU_WHY_NONE:
-        return failures > policy->max_failed_nodes || record->run_ms > policy->stop_after_ms;
+        return failures > policy->max_failed_nodes || record->run_ms > stop_after;
     case CAU_WHY_MAX_FAILED_NODES_EXCEEDED:
         return !failed || failures <= policy->max_failed_nodes;
     case CAU_WHY_MAX_LOST_NODES_EXCEEDED:
         return !failed || c->run.lost_nodes <= policy->max_lost_nodes;
     case CAU_WHY_STOP_AFTER:
-        return !canceled || record->run_ms < policy->stop_after_ms;
+        return !canceled || record->run_ms < stop_after;
     case CAU_WHY_BEGIN_UNTIL: /* the next window may open after it */
-        return !canceled ||
-               (record->run_ms < policy->begin_until_ms && run_options(c)->window_count == 0);
+        return !canceled || (record->run_ms < begin_until && run_options(c)->window_count == 0);
     case CAU_WHY_NODE_UNVERIFIED:
     case CAU_WHY_CANNOT_HOST:
     case CAU_WHY_FENCING_FAILED:

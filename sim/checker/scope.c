@@ -43,7 +43,8 @@ void check_work_allowed(struct sim_checker *c, const struct sim_world *world,
     const struct cau_options *options = &c->scenario->coordinators[event->coordinator].options;
     const char *name = node_name(c, event->node);
     sim_nsec stopped_at = c->coordinators[event->coordinator].stopped_at;
-    cau_msec stop_at = cau_msec_add(c->run.began, options->policy.stop_after_ms);
+    cau_msec stop_at = cau_msec_add(
+        c->run.began, limit_left(c, event->coordinator, options->policy.stop_after_ms));
     if ((stopped_at != SIM_NEVER || stop_at != CAU_NEVER) &&
         violates(c, RULE_S6, event->sent_at > stopped_at || sent > stop_at)) {
         checker_violation(c, event->at, "S6: %s on %s after a stop",

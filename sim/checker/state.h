@@ -81,6 +81,9 @@ struct coordinator_state {
     sim_nsec stopped_at; /* when its records first showed a stop, or SIM_NEVER */
     sim_nsec outage_at;  /* by when it must have seen a loss of quorum, or SIM_NEVER */
     struct window_state windows;
+    /* Of an automatic rollback: the start of its update, and the time from then to its own. */
+    cau_msec update_began, spent;
+    bool update_failed;
     uint32_t failed_count, cluster_results;
     uint8_t status; /* of its run, as reported to the judge */
     bool has_run, alive;
@@ -380,6 +383,13 @@ void check_lock_freed(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event);
 void check_lock_note(struct sim_checker *c, const struct sim_outcome *outcome);
 
+/* auto_rollback.c */
+void checker_note_update_result(struct sim_checker *c, uint32_t coordinator,
+                                const struct cau_record *record);
+void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *event);
+void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *outcome);
+
 /* windows.c */
 void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_msec sent);
 void check_last_begin(struct sim_checker *c, const struct cau_record *record);
@@ -532,6 +542,12 @@ static inline const struct cau_policy *policy_of(const struct sim_checker *c, ui
 static inline const struct cau_options *run_options(const struct sim_checker *c)
 {
     return &c->scenario->coordinators[c->run.holder].options;
+}
+
+/* What is left to this coordinator's run of stop_after or begin_until. */
+static inline cau_msec limit_left(const struct sim_checker *c, uint32_t coordinator, cau_msec limit)
+{
+    return limit == CAU_NEVER ? limit : cau_msec_max(1, limit - c->coordinators[coordinator].spent);
 }
 
 static inline struct sim_node_truth actual_node(const struct sim_world *world, uint32_t node)

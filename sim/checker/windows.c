@@ -23,8 +23,14 @@ static bool fits_window(const struct sim_checker *c, uint32_t coordinator, cau_m
 static cau_msec turn_length(const struct sim_checker *c, uint32_t coordinator, uint32_t node)
 {
     const struct scenario *s = c->scenario;
-    const struct cau_options *options = &s->coordinators[coordinator].options;
-    const struct cau_options *last = &s->coordinators[s->coordinator_count - 1].options;
+    const struct scenario_coordinator *own = &s->coordinators[coordinator];
+    const struct cau_options *options =
+        &(own->automatic ? &s->coordinators[own->undoes] : own)->options;
+    uint32_t estimated = s->coordinator_count - 1;
+    while (s->coordinators[estimated].automatic) {
+        estimated--;
+    }
+    const struct cau_options *last = &s->coordinators[estimated].options;
     if (!cau_options_need_estimate(options)) {
         return options->turn_ms;
     }
@@ -54,7 +60,8 @@ void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_
                                                  EXEMPT_REPEATED_ORDER))) {
         checker_violation(c, event->at, "S21: work on %s begins outside the windows", name);
     }
-    cau_msec until = cau_msec_add(c->run.began, policy_of(c, who)->begin_until_ms);
+    cau_msec until =
+        cau_msec_add(c->run.began, limit_left(c, who, policy_of(c, who)->begin_until_ms));
     if (until != CAU_NEVER &&
         violates_unless(c, RULE_S22, sent >= until,
                         exempt_if(first < sent && first < until, EXEMPT_REPEATED_ORDER))) {
@@ -66,8 +73,8 @@ void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_
 /* `run.began` is when the lock was taken. Only the result has the start, which is earlier. */
 void check_last_begin(struct sim_checker *c, const struct cau_record *record)
 {
-    if (c->run.last_begin >=
-        cau_msec_add(record->run_start, policy_of(c, c->run.holder)->begin_until_ms)) {
+    cau_msec limit = limit_left(c, c->run.holder, policy_of(c, c->run.holder)->begin_until_ms);
+    if (c->run.last_begin >= cau_msec_add(record->run_start, limit)) {
         checker_violation(c, c->now, "S22: work on a node began after begin_until");
     }
 }
@@ -191,6 +198,11 @@ void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct c
     if (state->count == 0) {
         state->count = cau_calendar_windows(options->windows, options->window_count,
                                             scenario->start_ms, state->list, CAU_WINDOWS_MAX);
+        const struct coordinator_state *own = &c->coordinators[coordinator];
+        while (own->update_began != 0 && state->count > 1 && /* no later one for a rollback */
+               state->list[state->count - 1].opens > own->update_began + own->spent) {
+            state->count--;
+        }
     }
     if (record->type == CAU_REC_NODE_STATUS && !record->transient) {
         check_lost_windows(c, state, options, record);

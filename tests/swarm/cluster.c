@@ -231,6 +231,7 @@ struct draft {
     unsigned
         density; /* percent of the rows' chances: some clusters are plain, some full of quirks */
     bool services, elects_late, tolerant;
+    bool rolls_back;   /* auto_rollback */
     bool nights;       /* a bad update, and the runs that follow it */
     char earlier[256]; /* the directory of a made-up earlier run, or "" */
 };
@@ -486,6 +487,10 @@ static void put_policy(struct draft *d)
         fprintf(d->file, "%s\"only_failed_of\":\"%s\"", first ? "" : ",", d->earlier);
         first = false;
     }
+    if (d->rolls_back) {
+        put(d, first ? "'auto_rollback':true" : ",'auto_rollback':true");
+        first = false;
+    }
     if (d->elects_late && chance(&d->dice, 80)) {
         put(d, first ? "'elects_late':['db']" : ",'elects_late':['db']");
     }
@@ -554,6 +559,7 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
     d.nodes = sizes[roll(&d.dice) % (sizeof sizes / sizeof sizes[0])];
     d.tolerant = d.nodes >= 7 && chance(&d.dice, 30);
     d.nights = number % 8 == 7;
+    d.rolls_back = number % 24 == 23 || number % 24 == 4;
     d.theme = !d.tolerant && chance(&d.dice, 25)
                   ? &themes[roll(&d.dice) % (sizeof themes / sizeof themes[0])]
                   : &no_theme;

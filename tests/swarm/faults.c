@@ -2,7 +2,9 @@
 #include "tests/swarm/faults.h"
 
 #include "core/driver/turn.h"
+#include "scenarios/format/rollbacks.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define MS     INT64_C(1000000)
@@ -203,13 +205,18 @@ static void add_fault(struct scenario *s, struct placed *p, uint32_t coordinator
     }
 }
 
+static char *name_of(uint32_t coordinator)
+{
+    static char names[SWARM_COORDINATORS_MAX][12];
+    snprintf(names[coordinator], sizeof *names, "c%u", coordinator + 1);
+    return names[coordinator];
+}
+
 static struct scenario_coordinator *add_coordinator(struct scenario *s, const struct placed *p,
                                                     sim_nsec start)
 {
-    static char names[SWARM_COORDINATORS_MAX][4] = {"c1", "c2", "c3", "c4",  "c5", "c6",
-                                                    "c7", "c8", "c9", "c10", "c11"};
     struct scenario_coordinator *c = &s->coordinators[s->coordinator_count];
-    *c = (struct scenario_coordinator){.name = names[s->coordinator_count++],
+    *c = (struct scenario_coordinator){.name = name_of(s->coordinator_count++),
                                        .node = CAU_NO_NODE,
                                        .site = p->sites[0],
                                        .start = start,
@@ -263,6 +270,18 @@ static uint32_t add_successor(struct scenario *s, const struct placed *p, uint32
                                                                         : s->coordinator_count - 1;
 }
 
+/* For the successors, as the reader of a scenario would. */
+static void add_rollbacks(struct scenario *s)
+{
+    for (uint32_t i = 0; i < s->coordinator_count; i++) {
+        if (scenario_lacks_rollback(s, i)) {
+            s->coordinators[s->coordinator_count] = scenario_rollback_after(s, i);
+            s->coordinators[s->coordinator_count].name = name_of(s->coordinator_count);
+            s->coordinator_count++;
+        }
+    }
+}
+
 void placement_apply(struct placement *placement, const struct scenario *cluster,
                      struct disturbed *ret)
 {
@@ -290,11 +309,18 @@ void placement_apply(struct placement *placement, const struct scenario *cluster
         } else if (p->kind == PLACED_PAUSE) {
             add_request(s, p->at, CAU_REQUEST_PAUSE);
             add_request(s, p->at + p->lasts, CAU_REQUEST_RESUME);
+        } else if (p->kind == FAULT_COORDINATOR_DEATH && p->sites[0] % 2 == 0 &&
+                   scenario_rollback_of(s, coordinator) != CAU_NO_NODE) {
+            uint32_t rollback = scenario_rollback_of(s, coordinator);
+            add_fault(s, p, rollback);
+            add_successor(s, p, rollback);
+            continue;
         } else if (p->kind != PLACED_RIVAL) {
             add_fault(s, p, coordinator);
         }
         coordinator = add_successor(s, p, coordinator);
     }
+    add_rollbacks(s);
     if (strcmp(s->coordinators[0].name, SWARM_ROLE) == 0) { /* it leaves once the run rests */
         static struct placed death = {
             .kind = FAULT_COORDINATOR_DEATH, .at = SIM_NEVER, .part = CAU_TURN_WHOLE};

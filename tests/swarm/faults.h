@@ -7,7 +7,8 @@
 #include "tests/swarm/dice.h"
 
 #define SWARM_FAULTS_MAX       3u
-#define SWARM_COORDINATORS_MAX (2 + SWARM_LATER_RUNS + 2 * SWARM_FAULTS_MAX)
+#define SWARM_COORDINATORS_MAX                                                                     \
+    (2 * (2 + SWARM_LATER_RUNS + 2 * SWARM_FAULTS_MAX)) /* with rollbacks */
 #define SWARM_MOMENTS_MAX      1024u
 
 /* When something happened in a run, in rising order, and on which node. */

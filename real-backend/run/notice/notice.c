@@ -7,6 +7,7 @@
 #include "core/util/plain.h"
 #include "real-backend/coordinator/outside.h"
 #include "real-backend/run/account/account.h"
+#include "real-backend/run/auto_rollback.h"
 #include "real-backend/run/notice/receiver.h"
 #include "real-backend/run/rest.h"
 
@@ -49,6 +50,9 @@ struct notices {
 
 static const char *kind_of(const struct run *run)
 {
+    if (run->after != NULL || auto_rollback_is(&run->plan.policy)) {
+        return "automatic rollback";
+    }
     return run->plan.policy.rollback ? "rollback" : "update";
 }
 
@@ -166,8 +170,8 @@ static const struct marks *marks_of(const struct run *run)
     return run->backend != NULL ? real_backend_marks(run->backend) : &none;
 }
 
-/* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another.
- */
+/* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another,
+ * and so would an automatic rollback hide its failed update. */
 static void post(struct run *run, enum notice_event event, uint32_t node, uint8_t why, char *text)
 {
     struct notices *all = run->notices;
@@ -197,7 +201,8 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
     for (uint32_t i = 0; i < all->count; i++) {
         const struct receiver *receiver = &all->receivers[i];
         bool wanted = receiver->hook.kind == CAU_HOOK_METRICS
-                          ? notice.run.touched && why != CAU_WHY_CONTINUED_ELSEWHERE
+                          ? notice.run.touched && why != CAU_WHY_CONTINUED_ELSEWHERE &&
+                                !auto_rollback_is(&run->plan.policy)
                           : event != NOTICE_PROGRESS;
         if (wanted &&
             send(receiver->child.socket, &notice, size, MSG_NOSIGNAL | MSG_DONTWAIT) < 0) {
@@ -413,6 +418,7 @@ static void print_headline(FILE *file, const struct run *run, const struct cau_r
     }
     print_lines(file, ": ", &account.cause);
     print_broken_nodes(file, run);
+    fputs((report->note_bits & CAU_NOTE_ROLLBACK_DUE) != 0 ? ". A rollback follows" : "", file);
     if (!account.healthy) {
         print_lines(file, ". Now: ", &account.now);
     }
@@ -454,13 +460,21 @@ static void post_end(struct run *run, int exit_code)
         return; /* by Ctrl-C, before it began */
     }
     if (status.state == CAU_RUN_ENDED) {
-        run->notices->needs_somebody = (status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0;
+        run->notices->needs_somebody =
+            (status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0 ||
+            (auto_rollback_is(&run->plan.policy) && status.status != CAU_STATUS_SUCCEEDED);
         post(run, NOTICE_END, CAU_NO_NODE, status.why, say_end(run));
     } else if (exit_code != CAU_EXIT_RESTING && status.touched) {
         run->notices->needs_somebody = true;
         post(run, NOTICE_ATTENTION, CAU_NO_NODE, why,
-             xasprintf("the update was interrupted; %s continues it",
+             xasprintf("the %s was interrupted; %s continues it", kind_of(run),
                        run->request->as_role != NULL ? "the role" : "`caucus run --resume`"));
+    } else if (exit_code != CAU_EXIT_RESTING && run->after != NULL) {
+        run->notices->needs_somebody = true;
+        char *text = xasprintf("the automatic rollback could not start (exit code %d): %s",
+                               exit_code, run_last_message());
+        cau_plain_line(text);
+        post(run, NOTICE_ATTENTION, CAU_NO_NODE, why, text);
     } else if (exit_code != CAU_EXIT_RESTING &&
                run->request->options.force) { /* nobody may be looking */
         post(run, NOTICE_END, CAU_NO_NODE, why,
