@@ -144,6 +144,7 @@ struct node {
     uint32_t copy;       /* of the store, while it is in no partition */
     uint32_t first_role; /* on it, in any state; in ascending order, linked by `next` */
     uint32_t restarts;
+    uint32_t bans;         /* the sum of its services' */
     uint32_t fail_counts;  /* services that have one here */
     uint32_t degraded;     /* faults that degrade its storage */
     uint32_t full;         /* faults that fill its disk */

@@ -244,6 +244,7 @@ void sim_instability_strikes(struct sim_world *w, uint32_t role)
 void sim_service_set_banned(struct sim_world *w, uint32_t service, uint32_t node, bool banned)
 {
     sim_record_of(w, service, node)->bans += banned ? 1u : UINT32_MAX;
+    nodes(w)[node].bans += banned ? 1u : UINT32_MAX;
     reschedule(w, service);
     sim_touch_all(w);
 }

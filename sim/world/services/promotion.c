@@ -181,13 +181,18 @@ static bool is_called_back(const struct sim_world *w, uint32_t role)
     return roles(w)[role].go_home || roles(w)[role].outranks || is_forced_back(w, role);
 }
 
+static bool may_exclude_roles(const struct node *node)
+{
+    return node->fail_counts > 0 || node->bans > 0;
+}
+
 bool sim_promotion_strands_follower(const struct sim_world *w, uint32_t role)
 {
     const struct scenario *s = w->scenario;
     uint32_t node = roles(w)[role].node != NONE ? roles(w)[role].node : s->roles[role].node;
 
-    bool may_be_banned = w->has_service_events || nodes(w)[node].has_failures ||
-                         sim_is_impaired(w, node, IMPAIRED_HOSTING);
+    bool may_be_banned =
+        may_exclude_roles(&nodes(w)[node]) || sim_is_impaired(w, node, IMPAIRED_HOSTING);
 
     for (uint32_t i = 0; may_be_banned && i < s->role_count; i++) {
         if (sim_role_followed(w, i) == s->roles[role].service &&
@@ -363,8 +368,7 @@ static bool is_stable(struct sim_world *w, const struct scenario_service *servic
 
         if (r->away_from != NONE || r->go_home || r->outranks ||
             (r->phase != REPLICA_UNPROMOTED &&
-             (w->has_service_events || nodes(w)[r->node].has_failures ||
-              !stays_promoted(w, service->roles[i])))) {
+             (may_exclude_roles(&nodes(w)[r->node]) || !stays_promoted(w, service->roles[i])))) {
             return false;
         }
         primaries += r->phase != REPLICA_UNPROMOTED;

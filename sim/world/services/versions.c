@@ -122,6 +122,7 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
             end_harm(w, o->node, &w->scenario->updates[update->replaces[i]]);
         }
         flags[update->replaces[i]] |= HAVE_REPLACED;
+        flags[update->replaces[i]] &= (uint8_t)~HAVE_HALF;
     }
     n->last_run = sim_installed_in(w, o->node)[index] = coords(w)[o->coordinator].run;
     flags[index] |= HAVE_INSTALLED;
@@ -134,6 +135,21 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
     begin_harm(w, o->node, update);
 }
 
+/* Is an update installed on the node that replaces this one? */
+static bool has_successor(const struct sim_world *w, uint32_t node, uint32_t index)
+{
+    for (uint32_t u = index + 1; u < w->scenario->update_count; u++) {
+        const struct scenario_update *later = &w->scenario->updates[u];
+
+        for (uint32_t i = 0; i < later->replace_count; i++) {
+            if (later->replaces[i] == index && (sim_have_of(w, node)[u] & HAVE_INSTALLED)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void undo(struct sim_world *w, uint32_t node, uint32_t index)
 {
     const struct scenario_update *update = &w->scenario->updates[index];
@@ -143,6 +159,9 @@ static void undo(struct sim_world *w, uint32_t node, uint32_t index)
     flags[index] |= update->undo == UNDO_STAYS_BROKEN ? HAVE_DAMAGE : 0;
     end_harm(w, node, update);
     for (uint32_t i = 0; i < update->replace_count; i++) {
+        if (has_successor(w, node, update->replaces[i])) {
+            continue;
+        }
         flags[update->replaces[i]] &= (uint8_t)~HAVE_REPLACED;
         if (flags[update->replaces[i]] & HAVE_INSTALLED) {
             begin_harm(w, node, &w->scenario->updates[update->replaces[i]]);

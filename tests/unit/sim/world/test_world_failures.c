@@ -9,9 +9,11 @@
 #define SECOND INT64_C(1000000000)
 
 /* Without these, no run starts while a test looks. */
-#define NO_RUN        ",'coordinators':[{'name':'c','start':'20d'}]"
-#define WEB(keys)     "'roles':[{'name':'web','node':'node1'" keys "}]"
-#define CLONE         "'roles':[{'count':3,'name':'w%','service':'web','node':'node%','clone':true}]"
+#define NO_RUN    ",'coordinators':[{'name':'c','start':'20d'}]"
+#define WEB(keys) "'roles':[{'name':'web','node':'node1'" keys "}]"
+#define CLONE                                                                                      \
+    "'roles':[{'count':3,'name':'w%','service':'web',"                                             \
+    "'node':'node%','clone':true}]"
 #define FAIL_AT(time) "{'kind':'failed_monitor','services':['web'],'at':'" time "'}"
 
 static struct scenario *scenario;
@@ -154,6 +156,26 @@ static void test_failed_start_is_infinity(void)
     end();
 }
 
+static void test_successor_repairs_failed_installation(void)
+{
+    begin("'updates':[{'id':'app','fate':'fails'},"
+          "{'id':'fix','replaces':['app'],'appears':'1d','restart':true}],"
+          "'coordinators':[{'name':'a'},{'name':'b','start':'2d'}]");
+    CU_ASSERT_EQUAL(finish().status, CAU_STATUS_SUCCEEDED);
+}
+
+static void test_rollback_restores_only_the_previous_version(void)
+{
+    begin("'updates':[{'id':'v1','fails_gate':true},{'id':'v2','replaces':['v1'],'appears':'1d'},"
+          "{'id':'v3','replaces':['v1','v2'],'appears':'3d'}],"
+          "'coordinators':[{'name':'a'},{'name':'b','start':'2d'},{'name':'c','start':'4d'},"
+          "{'name':'d','start':'5d','policy':{'rollback':true,'nodes':['node1']}}]");
+    sim_play_on(simulation);
+    CU_ASSERT_FALSE(sim_world_update_installed(sim_play_world(simulation), 0, 2));
+    CU_ASSERT_FALSE(sim_world_update_harms(sim_play_world(simulation), 0, 0));
+    end();
+}
+
 static void test_ban(void)
 {
     const char ban[] = NO_RUN ",'faults':[{'kind':'ban','services':['web'],'nodes':['node1'],"
@@ -209,6 +231,9 @@ static const struct unit_test tests[] = {
     {"no monitor fails in maintenance mode", test_no_monitor_in_maintenance},
     {"an update that destabilizes a service", test_unstable_update},
     {"a failed start counts as INFINITY", test_failed_start_is_infinity},
+    {"a later version repairs a failed installation", test_successor_repairs_failed_installation},
+    {"a rollback restores only the previous version",
+     test_rollback_restores_only_the_previous_version},
     {"a ban", test_ban},
     {"an added and a deleted resource", test_add_and_delete},
     {"the gates healthy and fail-counts", test_gates},
