@@ -81,6 +81,7 @@ static const struct rates {
     const char *name;
     double no_return, install_failure, bad_update;
     struct outage crash, witness, site;
+    sim_nsec monitor_interval; /* the mean time between failed monitors on a node */
 } examples[] = {
     {.name = "typical",
      .no_return = 0.005,
@@ -88,14 +89,16 @@ static const struct rates {
      .bad_update = 0.02,
      .crash = {365 * DAY, 60 * MINUTE},
      .witness = {30 * DAY, 5 * MINUTE},
-     .site = {90 * DAY, 5 * MINUTE}},
+     .site = {90 * DAY, 5 * MINUTE},
+     .monitor_interval = 90 * DAY},
     {.name = "bad-night",
      .no_return = 0.05,
      .install_failure = 0.1,
      .bad_update = 0.05,
      .crash = {7 * DAY, 60 * MINUTE},
      .witness = {DAY, 10 * MINUTE},
-     .site = {3 * DAY, 10 * MINUTE}},
+     .site = {3 * DAY, 10 * MINUTE},
+     .monitor_interval = 2 * DAY},
 };
 
 static bool has_rate(const struct scenario *scenario, enum scenario_fault_kind kind)
@@ -173,13 +176,22 @@ static void assume_installs(struct scenario *scenario, double probability, struc
     cau_text_printf(text, ", %g %% of installations fail", 100 * probability);
 }
 
-static void assume_crashes(struct scenario *scenario, const struct outage *outage)
+static void add_all_nodes(const struct scenario *scenario, struct scenario_fault *fault)
 {
-    struct scenario_fault *fault = add_outage(scenario, FAULT_CRASH, outage);
-
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         *ARRAY_APPEND(fault->nodes, fault->node_count) = i;
     }
+}
+
+static void assume_failed_monitors(struct scenario *scenario, sim_nsec mean, struct cau_text *text)
+{
+    struct scenario_fault *fault = scn_add_fault(scenario, FAULT_FAILED_MONITOR);
+    char interval[CAU_UNIT_MAX];
+
+    fault->when.every = (struct scenario_dist){.law = LAW_EXPONENTIAL, .a = mean};
+    add_all_nodes(scenario, fault);
+    cau_text_printf(text, ", a monitor fails on each node every %s",
+                    cau_duration_write(mean, interval));
 }
 
 /* Two sites have only one link between them. */
@@ -224,7 +236,7 @@ static void add_rates(struct scenario *scenario, const struct rates *rates, stru
     assume_installs(scenario, rates->install_failure, text);
     assume_bad_updates(scenario, rates->bad_update, text);
     if (!has_rate(scenario, FAULT_CRASH)) {
-        assume_crashes(scenario, &rates->crash);
+        add_all_nodes(scenario, add_outage(scenario, FAULT_CRASH, &rates->crash));
         describe_outage(text, "each node crashes", &rates->crash);
     }
     if (scenario->quorum.device != CAU_QUORUM_DEVICE_NONE &&
@@ -237,6 +249,9 @@ static void add_rates(struct scenario *scenario, const struct rates *rates, stru
         describe_outage(
             text, scenario->site_count == 2 ? "the site link is down" : "each site is cut off",
             &rates->site);
+    }
+    if (scenario->role_count > 0 && !has_rate(scenario, FAULT_FAILED_MONITOR)) {
+        assume_failed_monitors(scenario, rates->monitor_interval, text);
     }
 }
 
