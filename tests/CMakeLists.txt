@@ -127,7 +127,7 @@ endif()
 file(GLOB_RECURSE unregistered CONFIGURE_DEPENDS test_*.c test_*.sh)
 list(FILTER unregistered EXCLUDE REGEX "/tests/tidy/bad/")
 
-foreach(label IN ITEMS unit model conformance golden schema swarm quorum engine plugin real released cli verify manual bench)
+foreach(label IN ITEMS unit model conformance golden schema swarm year quorum engine plugin real released cli verify manual bench)
     add_custom_target(tests_${label})
     file(GLOB_RECURSE tests CONFIGURE_DEPENDS ${label}/test_*.c)
     file(GLOB_RECURSE others CONFIGURE_DEPENDS ${label}/*.c)

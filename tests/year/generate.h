@@ -1,0 +1,21 @@
+/* Generates a year: an ordinary cluster, monthly updates, and twelve runs with default options.
+ * Nobody repairs a service, cleans up a failure or follows any advice. */
+#ifndef TESTS_YEAR_GENERATE_H
+#define TESTS_YEAR_GENERATE_H
+
+#include "scenarios/format/scenario.h"
+
+enum year_series {
+    YEAR_NOISE,    /* passing faults and an administrator's changes, but no bad update */
+    YEAR_BAD,      /* the same, with bad updates that can be undone and that the vendor replaces */
+    YEAR_ROLLBACK, /* the years of YEAR_BAD, with auto_rollback */
+    YEAR_TYPICAL,  /* the rates of --assume typical, for each month */
+    YEAR_SPREAD,   /* a single run with a bad update, in keys that version a5afe180 knows */
+    YEAR_SERIES
+};
+extern const char *const year_series_names[YEAR_SERIES];
+
+/* Returns the scenario as JSON (malloc'd). The number is its seed. */
+char *year_generate(enum year_series series, uint64_t number);
+
+#endif

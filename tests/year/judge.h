@@ -1,0 +1,63 @@
+/* Simulates a year, and judges its runs by the state of the simulated cluster. */
+#ifndef TESTS_YEAR_JUDGE_H
+#define TESTS_YEAR_JUDGE_H
+
+#include "scenarios/format/scenario.h"
+
+enum year_finding {
+    YEAR_FINE,
+    YEAR_NEEDS_PERSON, /* behind, for a cause that is real and that the report gives */
+    YEAR_BEHIND,       /* after two runs in a row without a fault or an unreplaced bad update */
+    YEAR_MISSED,       /* exit code 0, although an update's failures repeated during the run */
+    YEAR_ENDLESS,      /* a run did not end within two days */
+    YEAR_FINDINGS
+};
+extern const char *const year_finding_names[YEAR_FINDINGS];
+
+enum year_defect {
+    YEAR_GOOD,
+    YEAR_FAILS,
+    YEAR_BREAKS,
+    YEAR_DESTABILIZES,
+    YEAR_FALLS_BACK,
+    YEAR_KILLS,
+    YEAR_CRASHES,
+    YEAR_DEFECTS
+};
+extern const char *const year_defect_names[YEAR_DEFECTS];
+
+/* How far the bad updates of one kind got in the first run that tried them. */
+struct year_spread {
+    uint32_t updates;
+    uint32_t reached, nodes; /* summed over the updates: the nodes that tried it, and all nodes */
+    uint32_t everywhere;     /* updates that reached every node */
+};
+
+/* Only numbers, so that years can be added up. */
+struct year_counts {
+    uint32_t runs;
+    uint32_t quiet_runs;   /* without a fault or an unreplaced bad update */
+    uint32_t behind;       /* quiet runs that left a node behind */
+    uint32_t blames;       /* runs that marked a node */
+    uint32_t false_blames; /* those of them in which no marked node had a bad update */
+    uint32_t withheld;     /* runs that withheld a good update as a suspect */
+    uint32_t repeats;      /* runs during which an update's failures repeated */
+    struct year_spread spread[YEAR_DEFECTS];
+};
+
+struct year_verdict {
+    struct year_counts counts;
+    uint32_t month;      /* of the finding, from 1 */
+    uint8_t finding;     /* enum year_finding: the first of the gravest kind */
+    uint8_t reason;      /* enum cau_reason that this run reported */
+    uint8_t false_blame; /* enum cau_reason of the first mark without a bad update, or none */
+};
+
+/* Returns false with a message (malloc'd) if the scenario cannot be read or run. */
+bool year_judge(const char *text, struct year_verdict *ret, char **reterr_why);
+
+/* Returns the scenario (malloc'd) without the runs, faults, updates and roles that its finding, or
+ * else its false blame, does not need. */
+char *year_shrink(const char *text);
+
+#endif
