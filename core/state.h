@@ -96,6 +96,9 @@ enum cau_doubt {
     CAU_DOUBT_OBSERVING, /* a service has recovered from one failure [SPEC 9.17] */
 };
 
+/* How storage holds up a node's drain [SPEC 1.3]. */
+enum cau_obstacle { CAU_OBSTACLE_NONE, CAU_OBSTACLE_REPAIR, CAU_OBSTACLE_REFUSAL };
+
 /* The steps of the closing look [SPEC 11.5]. */
 enum cau_closing {
     CAU_CLOSING_NOT_BEGUN,
@@ -161,7 +164,8 @@ struct cau_node_epoch {
     uint64_t plugin_op[CAU_PLUGINS_MAX]; /* scans and stages in flight */
     cau_msec not_now_since;  /* a gate or script has reported "not now" since then, or CAU_NEVER */
     cau_msec deferred_until; /* it waits for a window from then on, for "not now"; or 0 */
-    cau_msec degraded_ms;    /* how long storage has refused its suspends, in all attempts */
+    cau_msec repair_ms;      /* how long its next drain has waited for the repair of storage */
+    cau_msec refusal_ms;     /* how long storage has refused its suspends, in all attempts */
     cau_msec doubt_since; /* the watch has been able to judge its doubt since then, or CAU_NEVER */
     uint8_t doubt;        /* enum cau_doubt */
     uint8_t doubt_reported; /* enum cau_reason */
@@ -180,9 +184,8 @@ struct cau_node_epoch {
 
 /* Until its next attempt begins. */
 struct cau_node_attempt {
-    cau_msec degraded_since; /* the latest of consecutive refusals for storage, or CAU_NEVER */
-    cau_msec refused_since;  /* the what-if has refused its drain since then, or CAU_NEVER */
-    uint32_t error_service;  /* that `error` is about, or 0 */
+    cau_msec refused_since; /* the what-if has refused its drain since then, or CAU_NEVER */
+    uint32_t error_service; /* that `error` is about, or 0 */
     uint16_t suspend_tries;
     uint8_t plugins_failed; /* a bit for each plug-in with a failure */
     uint8_t plugins_broken; /* a bit for each plug-in that must not install any more */
@@ -198,8 +201,7 @@ struct cau_node_attempt {
     bool check_skipped;     /* its services could not be judged, or a stop has cut its soak short */
     uint8_t reserved[6];
 };
-#define CAU_NEW_ATTEMPT                                                                            \
-    ((struct cau_node_attempt){.degraded_since = CAU_NEVER, .refused_since = CAU_NEVER})
+#define CAU_NEW_ATTEMPT ((struct cau_node_attempt){.refused_since = CAU_NEVER})
 
 /* Until it enters its next state. */
 struct cau_node_step {
@@ -207,6 +209,8 @@ struct cau_node_step {
     cau_msec blocked_since;   /* first refusal of the present wait, or CAU_NEVER */
     cau_msec inactive_since;  /* a result or evidence is overdue since then, or CAU_NEVER */
     cau_msec unmanaged_since; /* maintenance mode has interrupted its soak, or CAU_NEVER */
+    cau_msec obstacle_since;  /* `obstacle` is accounted for up to then, or CAU_NEVER */
+    uint8_t obstacle;         /* enum cau_obstacle */
     uint8_t barrier;          /* enum cau_barrier */
     uint8_t phase;            /* enum cau_phase */
     uint8_t failback_tries;
@@ -217,13 +221,14 @@ struct cau_node_step {
     bool returned;        /* Resuming: back in service, see node/service_return.c */
     bool failback_due;    /* Resuming: the list of roles that are away has to be cleared */
     bool had_standby;     /* Resuming: somebody else has put it into standby since its return */
-    uint8_t reserved[6];
+    uint8_t reserved[5];
 };
 #define CAU_NEW_STEP                                                                               \
     ((struct cau_node_step){.limit = CAU_NEVER,                                                    \
                             .blocked_since = CAU_NEVER,                                            \
                             .inactive_since = CAU_NEVER,                                           \
-                            .unmanaged_since = CAU_NEVER})
+                            .unmanaged_since = CAU_NEVER,                                          \
+                            .obstacle_since = CAU_NEVER})
 
 /* What this coordinator's lock writes do to the node's mark. */
 struct cau_node_mark {

@@ -19,7 +19,8 @@ const uint32_t cau_node_next[CAU_NODE_STATES] = {
     [CAU_NODE_PRE_GATE] = WORK,
     [CAU_NODE_PRE_SCRIPT] = WORK,
     [CAU_NODE_WAITING_FOR_STORAGE] = BIT(SUSPENDING) | BACK,
-    [CAU_NODE_SUSPENDING] = BIT(INSTALLING) | BIT(RESTARTING) | BIT(RESCANNING) | BACK,
+    [CAU_NODE_SUSPENDING] =
+        BIT(WAITING_FOR_STORAGE) | BIT(INSTALLING) | BIT(RESTARTING) | BIT(RESCANNING) | BACK,
     [CAU_NODE_INSTALLING] = WORK | MIDWAY,
     [CAU_NODE_RESTARTING] = BIT(VERIFYING) | BACK,
     [CAU_NODE_VERIFYING] = BIT(INSTALLING) | BIT(RESCANNING) | BACK,
@@ -60,12 +61,37 @@ void cau_node_set_reason(struct cau_core *core, struct cau_node *node, enum cau_
     }
 }
 
+/* Is this node in a step of its turn that explains why others are refused? A node that only waits
+ * explains nothing, or two would wait for each other forever. */
+static bool causes_refusal(const struct cau_node *node, enum cau_reason why)
+{
+    if (why == CAU_WHY_NOT_IDLE) {
+        bool drains = node->state == CAU_NODE_SUSPENDING &&
+                      node->facts.standby == CAU_STANDBY_OURS && node->why != CAU_WHY_NOT_IDLE;
+        return drains || (node->state > CAU_NODE_SUSPENDING && node->state <= CAU_NODE_RESUMING);
+    }
+    return why == CAU_WHY_QUORUM_WOULD_BE_LOST && node->epoch.in_turn &&
+           (cau_restart_ordered(node) || node->step.stack_stopped);
+}
+
+static bool waits_for_other(const struct cau_core *core, const struct cau_node *node,
+                            enum cau_reason why)
+{
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other != node && causes_refusal(other, why)) {
+            return true;
+        }
+    }
+    return why == CAU_WHY_SPARE_VOTES || why == CAU_WHY_NODE_IN_DOUBT;
+}
+
 /* The node is held up, and that tries its patience, unless another node's limits end the wait
- * [SPEC 5.12, 11.1]. */
+ * [SPEC 5.6, 5.12, 11.1]. */
 void cau_node_wait(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                    struct cau_actions *ret)
 {
-    bool for_other = why == CAU_WHY_SPARE_VOTES || why == CAU_WHY_NODE_IN_DOUBT;
+    bool for_other = waits_for_other(core, node, why);
     node->step.blocked_since =
         for_other ? CAU_NEVER : cau_msec_min(node->step.blocked_since, core->now);
     cau_node_set_reason(core, node, why, ret);

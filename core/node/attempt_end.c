@@ -11,6 +11,7 @@ static bool owes_failback(const struct cau_core *core, const struct cau_node *no
 static void leave_turn(struct cau_core *core, struct cau_node *node)
 {
     if (node->epoch.in_turn) {
+        cau_storage_restart_waits(core, node);
         node->epoch.in_turn = false;
         core->turn_count--;
     }

@@ -2,23 +2,42 @@
  * when to look; a view proves the drain [SPEC 1.3, 5.4]. */
 #include "core/node/node.h"
 
+static bool awaits_repair(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->degraded_count > 0 && cau_storage_time_left(core, node, CAU_OBSTACLE_REPAIR) > 0;
+}
+
 /* Storage repair is waited for, wherever in the cluster it is, and then the update goes on
  * [SPEC 1.3]. */
 void cau_drain_await_storage(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    cau_msec left = cau_wait_left(core->plan.policy.storage_repair_timeout_ms,
-                                  cau_wait_credit(node, CAU_WHY_STORAGE_DEGRADED));
-    node->step.limit = cau_msec_add(node->since, left);
     if (cau_node_lost(core, node)) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
-    } else if (core->degraded_count == 0 || core->now >= node->step.limit) {
-        if (core->degraded_count > 0 && core->plan.window_count > 0) { /* [SPEC 2.14] */
-            cau_wait_carry(node, CAU_WHY_STORAGE_DEGRADED, left);
-        }
+        return;
+    }
+    cau_storage_set_obstacle(core, node, CAU_OBSTACLE_REPAIR);
+    if (!awaits_repair(core, node)) {
         cau_node_enter(core, node, CAU_NODE_SUSPENDING, CAU_WHY_NONE, ret);
     } else if (!cau_postpone_if_late(core, node, ret)) {
-        node->step.limit = cau_msec_min(node->step.limit, cau_window_deadline(core, node));
+        cau_msec left = cau_storage_time_left(core, node, CAU_OBSTACLE_REPAIR);
+        node->step.limit =
+            cau_msec_min(cau_msec_add(core->now, left), cau_window_deadline(core, node));
     }
+}
+
+/* Returns the node to WaitingForStorage if storage has degraded since it left or skipped that
+ * state. A node that an earlier suspend may have reached stays. Returns whether it did. */
+static bool return_to_storage_wait(struct cau_core *core, struct cau_node *node,
+                                   struct cau_actions *ret)
+{
+    if (cau_is_suspended(node) || !awaits_repair(core, node)) {
+        return false;
+    }
+    cau_storage_set_obstacle(core, node, CAU_OBSTACLE_NONE);
+    node->intent = CAU_INTENT_NONE;
+    node->attempt.refused_since = CAU_NEVER;
+    cau_node_enter(core, node, CAU_NODE_WAITING_FOR_STORAGE, CAU_WHY_STORAGE_DEGRADED, ret);
+    return true;
 }
 
 static void suspend_again(struct cau_core *core, struct cau_node *node, enum cau_reason why,
@@ -40,7 +59,13 @@ static void suspend(struct cau_core *core, struct cau_node *node, struct cau_act
     if (cau_node_yields(core, node) || cau_postpone_if_late(core, node, ret)) {
         return;
     }
+    if (node->step.barrier == CAU_BARRIER_SHUT && return_to_storage_wait(core, node, ret)) {
+        return;
+    }
     if (!cau_node_barrier(core, node, cau_guard_suspend, CAU_INTENT_SUSPEND, ret)) {
+        if (node->step.barrier == CAU_BARRIER_SHUT) { /* the guard has timeouts of its own */
+            cau_storage_set_obstacle(core, node, CAU_OBSTACLE_NONE);
+        }
         bool fixed = node->step.barrier == CAU_BARRIER_SHUT && node->why == CAU_WHY_ROLE_FIXED;
         if (fixed || cau_node_wait_expired(core, node)) {
             node->stored.no_retry |= fixed;
@@ -106,7 +131,7 @@ static void drained(struct cau_core *core, struct cau_node *node, struct cau_act
     }
     node->intent = CAU_INTENT_NONE;
     cau_window_mark_used(core, node);
-    node->attempt.degraded_since = CAU_NEVER;
+    node->epoch.repair_ms = 0;
     if (node->first_suspended_at == CAU_NEVER) {
         node->first_suspended_at = node->suspended_at;
     }
@@ -183,32 +208,34 @@ static void undo_suspend_mark(struct cau_node *node)
     }
 }
 
-/* Refused for degraded storage: no retry is used up, but a node has one time for it in all its
- * attempts, and is left when that is over [SPEC 1.3]. */
-static void storage_refuses(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+/* Repeats a suspend that was refused for degraded storage. That uses up no retry, but the node is
+ * left once the timeout is over [SPEC 1.3]. */
+static void on_storage_refusal(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
 {
-    if (node->attempt.degraded_since != CAU_NEVER) {
-        node->epoch.degraded_ms += core->now - node->attempt.degraded_since;
+    if (return_to_storage_wait(core, node, ret)) {
+        return;
     }
-    node->attempt.degraded_since = core->now;
-    /* Earlier windows were first spent on the wait for the repair [SPEC 2.14]. */
-    cau_msec credit = cau_wait_credit(node, CAU_WHY_STORAGE_DEGRADED);
-    credit -= cau_msec_min(credit, core->plan.policy.storage_repair_timeout_ms);
-    cau_msec most = cau_wait_left(core->plan.policy.suspend_timeout_ms, credit);
-    if (node->epoch.degraded_ms >= most) {
+    cau_storage_set_obstacle(core, node, CAU_OBSTACLE_REFUSAL);
+    node->attempt.refused_since = CAU_NEVER;
+    cau_msec left = cau_storage_time_left(core, node, CAU_OBSTACLE_REFUSAL);
+    if (left == 0) {
         node->stored.no_retry = true;
         cau_node_fail_attempt(core, node, CAU_WHY_SUSPEND_TIMEOUT, ret);
         return;
     }
-    cau_node_wait(core, node, CAU_WHY_STORAGE_DEGRADED, ret);
-    node->step.blocked_since = CAU_NEVER;
-    cau_op_retry_after(core, node,
-                       cau_msec_min(CAU_SUSPEND_POLL_MS, most - node->epoch.degraded_ms));
+    cau_node_set_reason(core, node, CAU_WHY_STORAGE_DEGRADED, ret);
+    cau_op_retry_after(core, node, cau_msec_min(CAU_SUSPEND_POLL_MS, left));
 }
 
 void cau_drain_result(struct cau_core *core, struct cau_node *node, const struct cau_result *result,
                       struct cau_actions *ret)
 {
+    if (result->code != CAU_RC_DEGRADED) {
+        /* The suspend may have taken a whole drain, which was no wait for storage. */
+        node->step.obstacle = CAU_OBSTACLE_NONE;
+        node->step.obstacle_since = CAU_NEVER;
+    }
     switch ((enum cau_result_code)(node->stored.stopped ? CAU_RC_UNKNOWN : result->code)) {
     case CAU_RC_OK:
     case CAU_RC_UNKNOWN: /* it may have happened: look */
@@ -216,7 +243,7 @@ void cau_drain_result(struct cau_core *core, struct cau_node *node, const struct
         break;
     case CAU_RC_DEGRADED:
         undo_suspend_mark(node);
-        storage_refuses(core, node, ret);
+        on_storage_refusal(core, node, ret);
         break;
     case CAU_RC_REFUSED:
         undo_suspend_mark(node);

@@ -16,6 +16,21 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node);
 /* After its result: clears a mark that it has kept, once a drain has brought the service there. */
 void cau_trial_follow_up(struct cau_core *core, struct cau_node *node);
 
+/* ---- storage_wait.c ---- */
+/* Adds the time since the last call to the total of the previous obstacle. */
+void cau_storage_set_obstacle(const struct cau_core *core, struct cau_node *node,
+                              enum cau_obstacle obstacle);
+/* Returns what was left of the obstacle's timeout at the last cau_storage_set_obstacle(). It does
+ * not run out during another node's turn that may have degraded storage, which has its own limits.
+ */
+cau_msec cau_storage_time_left(const struct cau_core *core, const struct cau_node *node,
+                               enum cau_obstacle obstacle);
+/* Moves the totals into the progress, for the next window. */
+void cau_storage_carry(const struct cau_core *core, struct cau_node *node);
+/* Call it when a turn ends. If that has left storage degraded, the other nodes get their full
+ * timeouts again, as if their turns began only now. */
+void cau_storage_restart_waits(struct cau_core *core, const struct cau_node *leaving);
+
 /* ---- attempt_end.c ---- */
 void cau_node_give_up(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                       struct cau_actions *ret);

@@ -21,17 +21,11 @@ static bool fail_if_refused_again(struct cau_core *core, struct cau_node *node,
 /* Keeps what the node has waited in its turn for the next window [SPEC 2.14]. */
 static void carry_wait(const struct cau_core *core, struct cau_node *node)
 {
-    if (node->state == CAU_NODE_WAITING_FOR_STORAGE) {
-        cau_wait_carry(node, CAU_WHY_STORAGE_DEGRADED, core->now - node->since);
-    } else if (node->attempt.degraded_since != CAU_NEVER) {
-        /* The credit for storage covers the whole wait for the repair, and then the refusals. */
-        cau_msec repair = cau_wait_left(core->plan.policy.storage_repair_timeout_ms,
-                                        cau_wait_credit(node, CAU_WHY_STORAGE_DEGRADED));
-        cau_msec refused = node->epoch.degraded_ms + core->now - node->attempt.degraded_since;
-        cau_wait_carry(node, CAU_WHY_STORAGE_DEGRADED, cau_msec_add(repair, refused));
-        node->epoch.degraded_ms = 0;
-    } else if (node->step.blocked_since != CAU_NEVER) {
+    if (node->step.blocked_since != CAU_NEVER) {
         cau_wait_carry(node, node->why, core->now - node->step.blocked_since);
+    } else if (node->step.obstacle != CAU_OBSTACLE_NONE ||
+               (core->degraded_count > 0 && node->epoch.repair_ms > 0)) {
+        cau_storage_carry(core, node);
     }
 }
 

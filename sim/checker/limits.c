@@ -129,6 +129,16 @@ void check_suspend(struct sim_checker *c, const struct sim_world *world,
     check_quorum(c, world, event, event->owner, "suspend");
 }
 
+/* A node that was worked on ends its turn, so the repair that the others wait for may be new. */
+void checker_restart_storage_waits(struct sim_checker *c, uint32_t leaving)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (n != leaving) {
+            result_of(c, c->run.holder, n)->storage.in_all = 0;
+        }
+    }
+}
+
 /* Suspends that storage refuses are repeated for one time in all; an attempt may end in a pause. */
 void check_storage_wait(struct sim_checker *c, uint32_t coordinator,
                         const struct cau_record *record)

@@ -107,8 +107,9 @@ struct attempt_state {
     bool retryable_error, other_error; /* of a plug-in or script; of any other kind */
     uint8_t failback;                  /* enum failback_time */
     bool failed_before_failback, failback_incomplete;
-    bool restart_due; /* by the result of an installation */
-    bool restarted;   /* since the last scan */
+    bool lacked_votes; /* the guard has refused it for that after its drain */
+    bool restart_due;  /* by the result of an installation */
+    bool restarted;    /* since the last scan */
     uint8_t excused_gates;
     bool gate_must_close, script_failed;
 };
@@ -371,6 +372,7 @@ void check_suspend(struct sim_checker *c, const struct sim_world *world,
                    const struct sim_event *event);
 void check_storage_wait(struct sim_checker *c, uint32_t coordinator,
                         const struct cau_record *record);
+void checker_restart_storage_waits(struct sim_checker *c, uint32_t leaving);
 void check_restart_again(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event);
 

@@ -100,10 +100,12 @@ static sim_nsec counts_since(const struct sim_checker *c, const struct turn_stat
 {
     sim_nsec since = MAX(MAX(c->last_loss, c->last_cut_change), c->sees_since);
     since = MAX(MAX(since, turn->since), c->coordinators[c->run.holder].started_at);
-    bool for_votes = policy_of(c, c->run.holder)->min_spare_votes > 0 &&
-                     (turn->state == CAU_NODE_INSTALLING || turn->state == CAU_NODE_RESTARTING);
+    bool for_votes =
+        (policy_of(c, c->run.holder)->min_spare_votes > 0 || turn->attempt.lacked_votes) &&
+        (turn->state == CAU_NODE_INSTALLING || turn->state == CAU_NODE_RESTARTING);
     if (turn->state != CAU_NODE_WAITING && turn->state != CAU_NODE_SUSPENDING &&
-        turn->state != CAU_NODE_RESUMING && !for_votes) {
+        turn->state != CAU_NODE_WAITING_FOR_STORAGE && turn->state != CAU_NODE_RESUMING &&
+        !for_votes) {
         return since;
     }
     /* These wait for other nodes, which have their own limits. */
@@ -151,6 +153,9 @@ void checker_leave_state(struct sim_checker *c, uint32_t node, uint8_t next)
         checker_violation(c, c->now, "L5: %s was in the state %s for %lld s", node_name(c, node),
                           cau_word(&cau_words_node_state, turn->state),
                           (long long)((c->now - turn->since) / MS / 1000));
+    }
+    if (is_busy(turn->state) && !is_busy(next) && turn->state > CAU_NODE_SUSPENDING) {
+        checker_restart_storage_waits(c, node);
     }
     c->run.busy += (uint32_t)is_busy(next) - (uint32_t)is_busy(turn->state);
     turn->state = next;

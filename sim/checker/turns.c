@@ -217,6 +217,8 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     /* A successor has found an installation in the progress, or in a journal [SPEC 5.8]. */
     turn->unheard |= turn->state == CAU_NODE_STATES && record->state == CAU_NODE_RESCANNING;
     turn->had_error |= record->transient;
+    turn->attempt.lacked_votes |=
+        record->why == CAU_WHY_QUORUM_WOULD_BE_LOST && record->state > CAU_NODE_SUSPENDING;
     note_silence(turn, c->now);
     turn->status_at = c->now;
     if (record->transient) {

@@ -31,7 +31,7 @@ static void rewrite_node(struct cau_node *node, const struct cau_core *core, cau
                            &node->step.blocked_since,
                            &node->step.inactive_since,
                            &node->step.unmanaged_since,
-                           &node->attempt.degraded_since,
+                           &node->step.obstacle_since,
                            &node->attempt.refused_since,
                            &node->epoch.not_now_since,
                            &node->epoch.deferred_until,

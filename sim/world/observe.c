@@ -73,6 +73,20 @@ static inline bool answers(const struct sim_world *w, uint32_t coordinator, uint
            sim_connected_place(w, coordinator, node);
 }
 
+/* Like a real coordinator, a simulated one avoids a node once it has ordered its stack to stop. */
+static bool is_told_to_stop_stack(const struct sim_world *w, uint32_t coordinator, uint32_t node)
+{
+    for (uint32_t i = 0; nodes(w)[node].standby != CAU_STANDBY_NO && i < w->ops_used; i++) {
+        const struct op *o = &ops(w)[i];
+
+        if (o->state == OP_TRAVEL && o->kind == CAU_ACT_INSTALL && o->node == node &&
+            o->mode == CAU_INSTALL_STACK_STOPPED && o->coordinator == coordinator) {
+            return true;
+        }
+    }
+    return false;
+}
+
 uint32_t sim_observe_contact(const struct sim_world *w, uint32_t coordinator)
 {
     uint32_t own = w->scenario->coordinators[coordinator].node;
@@ -83,7 +97,7 @@ uint32_t sim_observe_contact(const struct sim_world *w, uint32_t coordinator)
     uint32_t first = NONE;
     for (uint32_t n = 0; n < w->scenario->node_count; n++) {
         if (answers(w, coordinator, n)) {
-            if (nodes(w)[n].flag) {
+            if (nodes(w)[n].flag && !is_told_to_stop_stack(w, coordinator, n)) {
                 return n;
             }
             first = first == NONE ? n : first;

@@ -3,6 +3,7 @@
 
 #include "sim/checker/checker.h"
 #include "tests/swarm/follow_up.h"
+#include "tests/swarm/parallel.h"
 
 #include <ctype.h>
 #include <glob.h>
@@ -209,6 +210,16 @@ static void play(struct cursor *cursor, const struct scenario *scenario, const c
     sim_checker_free(checker);
 }
 
+/* Compares serial and parallel runs of a scenario that has no faults, and has broken no rule. */
+static void compare_parallel(struct cursor *cursor, const struct scenario *scenario,
+                             const struct cau_decider_ops *decider)
+{
+    if (cursor->finding[0] == '\0' && scenario->fault_count == 0) {
+        cursor->result.counts.judged[RULE_L10] +=
+            parallel_check(scenario, decider, cursor->finding, sizeof cursor->finding);
+    }
+}
+
 static void play_seed(struct cursor *cursor, const struct swarm *swarm,
                       const struct scenario *cluster)
 {
@@ -223,8 +234,11 @@ static void play_seed(struct cursor *cursor, const struct swarm *swarm,
     }
     placement_apply(placement, cluster, &disturbed);
     /* Only the heap engine can continue a simulation that has ended. */
-    play(cursor, &disturbed.scenario, swarm->engine, swarm->decider,
-         !swarm->skips_follow_up && strcmp(swarm->engine, "heap") == 0);
+    bool follows_up = !swarm->skips_follow_up && strcmp(swarm->engine, "heap") == 0;
+    play(cursor, &disturbed.scenario, swarm->engine, swarm->decider, follows_up);
+    if (follows_up && cursor->run == 0) {
+        compare_parallel(cursor, cluster, swarm->decider);
+    }
 }
 
 static bool is_over(const struct cursor *cursor, const struct swarm *swarm)
@@ -352,6 +366,7 @@ static void try_one(struct cursor *cursor, const void *arg)
     struct scenario *scenario = scenario_read(attempt->text, strlen(attempt->text), NULL, &why);
     if (scenario != NULL) {
         play(cursor, scenario, "heap", attempt->decider, true);
+        compare_parallel(cursor, scenario, attempt->decider);
     } else {
         snprintf(cursor->finding, sizeof cursor->finding, "it cannot be read: %s", why);
     }

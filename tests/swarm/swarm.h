@@ -18,7 +18,7 @@ struct swarm {
     uint32_t first_run, runs; /* of each cluster; those before first_run only where needed */
     const char *engine;
     const struct cau_decider_ops *decider; /* NULL: the core */
-    bool skips_follow_up;
+    bool skips_follow_up;                  /* and the comparison with a parallel run: L9 and L10 */
     /* Called in the parent for each run that broke something. False ends the swarm. */
     bool (*found)(void *ctx, uint64_t cluster, uint32_t run, const char *finding);
     void *ctx;

@@ -34,7 +34,8 @@ int main(int argc, char **argv)
                                     .runs = 4,
                                     .engine = "heap",
                                     .decider = &decider,
-                                    .skips_follow_up = strcmp(mutants[i].finding, "L9") != 0,
+                                    .skips_follow_up = strcmp(mutants[i].finding, "L9") != 0 &&
+                                                       strcmp(mutants[i].finding, "L10") != 0,
                                     .found = on_finding,
                                     .ctx = &hunt};
         struct swarm_result result;

@@ -1,0 +1,108 @@
+/* See parallel.h. */
+#include "tests/swarm/parallel.h"
+
+#include "core/driver/words.h"
+#include "sim/checker/checker.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define HOUR_MS 3600000 /* longer than any boot that the swarm draws */
+
+struct verdict {
+    char violation[200]; /* the first, or "" */
+    bool succeeded;
+    uint8_t why; /* enum cau_reason: why the run ended */
+};
+
+static void remove_deadlines(struct cau_options *options)
+{
+    options->window_count = 0;
+    options->policy.stop_after_ms = options->policy.begin_until_ms = CAU_NEVER;
+    options->policy.reboot_timeout_ms = cau_msec_max(options->policy.reboot_timeout_ms, HOUR_MS);
+    options->policy.step = false; /* nobody would continue the run */
+}
+
+static struct verdict run_with(const struct scenario *given, const struct cau_decider_ops *decider,
+                               uint32_t max_parallel_nodes)
+{
+    struct scenario scenario = *given;
+    struct scenario_coordinator coordinator = given->coordinators[0];
+    coordinator.node = CAU_NO_NODE; /* on a node it would need a successor */
+    coordinator.site = 0;
+    coordinator.options.policy.max_parallel_nodes = max_parallel_nodes;
+    remove_deadlines(&coordinator.options);
+    scenario.options = coordinator.options;
+    scenario.coordinators = &coordinator;
+    scenario.coordinator_count = 1;
+    scenario.fault_count = scenario.request_count = 0;
+    scenario.message_loss = 0;
+    scenario.pre.not_now_count = scenario.gate.not_now_count = 0; /* they end at a fixed time */
+
+    struct sim_checker *checker = sim_checker_new(&scenario);
+    const struct sim_run_options options = {.scenario = &scenario,
+                                            .seed = scenario.seed,
+                                            .engine = "heap",
+                                            .decider = decider,
+                                            .watch = sim_checker_watch(checker),
+                                            .quiet = true};
+    struct sim_outcome outcome;
+    struct verdict verdict = {0};
+    char *error = NULL;
+    if (sim_run(&options, &outcome, &error) < 0) {
+        fprintf(stderr, "the run without faults does not start: %s\n", error);
+        abort();
+    }
+    sim_checker_end(checker, &outcome);
+    snprintf(verdict.violation, sizeof verdict.violation, "%s", sim_checker_first(checker));
+    verdict.succeeded = outcome.coordinators[0].exit == CAU_EXIT_SUCCEEDED;
+    verdict.why = outcome.coordinators[0].status.why;
+    sim_outcome_done(&outcome);
+    sim_checker_free(checker);
+    return verdict;
+}
+
+/* An update that impairs its node is a fault, even if that passes in time for a serial run. */
+static bool has_impairing_update(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        if (scenario->updates[i].impairs != IMPAIRED_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* With these options, a drain does not wait for the other replicas' scores. Whether one of them has
+ * caught up in time is then a matter of chance [SPEC 9.7]. */
+static bool ignores_scores(const struct scenario *scenario)
+{
+    const struct cau_options *options = &scenario->coordinators[0].options;
+    bool has_replicas = false;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        has_replicas |= scenario->services[i].promotable;
+    }
+    return has_replicas &&
+           (options->policy.pause != CAU_PAUSE_AUTO || options->elects_late_count > 0);
+}
+
+bool parallel_check(const struct scenario *scenario, const struct cau_decider_ops *decider,
+                    char *finding, size_t size)
+{
+    if (scenario->node_count < 2 || has_impairing_update(scenario) || ignores_scores(scenario) ||
+        !run_with(scenario, decider, 1).succeeded) {
+        return false;
+    }
+    uint32_t count = scenario->coordinators[0].options.policy.max_parallel_nodes;
+    if (count < 2) {
+        count = 2 + (uint32_t)(scenario->seed % (scenario->node_count - 1));
+    }
+    struct verdict verdict = run_with(scenario, decider, count);
+    if (!verdict.succeeded) {
+        snprintf(finding, size, "L10: one node at a time succeeds, but %u at once fail: %s", count,
+                 cau_word(&cau_words_reason, verdict.why));
+    } else if (verdict.violation[0] != '\0') {
+        snprintf(finding, size, "with %u nodes at once, %s", count, verdict.violation);
+    }
+    return true;
+}
