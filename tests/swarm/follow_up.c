@@ -51,7 +51,7 @@ void follow_up_init(struct follow_up *f, const struct scenario *scenario)
     static char name[] = "follow-up";
     f->scenario = *scenario;
     f->first = scenario->coordinator_count;
-    f->begun = f->forced_past_mark = f->upgraded_by_hand = f->halt = false;
+    f->begun = f->upgraded_by_hand = f->halt = false;
     f->fits = scenario->node_count <= SWARM_NODES_MAX && f->first <= SWARM_COORDINATORS_MAX &&
               scenario->fault_count <= SWARM_FAULTS_MAX + 1 &&
               scenario->service_count <= SERVICES_MAX;
@@ -231,19 +231,6 @@ static bool needs_upgrade_by_hand(const struct follow_up *f, const struct sim_wo
     return false;
 }
 
-/* A negative score is also how some agents show that a replica is behind. */
-static bool has_unpromotable_suspect(const struct follow_up *f)
-{
-    for (uint32_t i = 0; i < f->scenario.role_count; i++) {
-        const struct scenario_role *role = &f->scenario.roles[i];
-        if (role->promotable && role->score < 0 &&
-            f->report.why[role->node] == CAU_WHY_STILL_BROKEN) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Prepares `next` as the report of a run advises. Returns false if that gives no way forward. */
 static bool follow_advice(struct follow_up *f, const struct cau_status_run *run, bool continued,
                           struct scenario_coordinator *next, char **services)
@@ -258,9 +245,6 @@ static bool follow_advice(struct follow_up *f, const struct cau_status_run *run,
     if (!options->policy.retry_suspects &&
         (reports(f, run, CAU_WHY_SUSPECT_UPDATE) || reports(f, run, CAU_WHY_REPAIR_UNPROVEN))) {
         changed = options->policy.retry_suspects = true;
-    }
-    if (!options->policy.retry_suspects && has_unpromotable_suspect(f)) {
-        changed = options->policy.retry_suspects = f->forced_past_mark = true;
     }
     if (options->may_stop_count == 0 && (reports(f, run, CAU_WHY_SERVICE_WOULD_STOP) ||
                                          reports(f, run, CAU_WHY_TOO_FEW_INSTANCES) ||

@@ -21,11 +21,11 @@ struct follow_up {
         uint32_t conditions[SWARM_NODES_MAX];
         uint8_t status[SWARM_NODES_MAX], why[SWARM_NODES_MAX];
         bool met_feature_set_door;
-    } report;                                /* of the latest later run */
-    bool fits;                               /* the scenario is small enough for these tables */
-    bool begun;                              /* the scenario's own coordinators are gone */
-    bool upgraded_by_hand, forced_past_mark; /* known limits: UPGRADE_BY_HAND, NEVER_PROMOTED */
-    bool halt; /* for the watch, which sets it when a coordinator ends or dies */
+    } report;              /* of the latest later run */
+    bool fits;             /* the scenario is small enough for these tables */
+    bool begun;            /* the scenario's own coordinators are gone */
+    bool upgraded_by_hand; /* the known limit UPGRADE_BY_HAND */
+    bool halt;             /* for the watch, which sets it when a coordinator ends or dies */
 };
 
 /* Borrows from `scenario`, and needs no freeing. */

@@ -158,7 +158,6 @@ static void judge(struct cursor *cursor, struct sim_play *simulation, struct sim
         counts.judged[RULE_L9] +=
             follow_up_run(listener->follow_up, simulation, cursor->finding, sizeof cursor->finding);
         counts.used[EXEMPT_UPGRADE_BY_HAND] += listener->follow_up->upgraded_by_hand;
-        counts.used[EXEMPT_NEVER_PROMOTED] += listener->follow_up->forced_past_mark;
     }
     counts_add(&cursor->result.counts, &counts);
     promises_note_run(&cursor->result.options, scenario, &counts);
