@@ -156,15 +156,26 @@ bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau
     return true;
 }
 
-bool cau_feature_set_lost(const struct cau_core *core, const struct cau_node *node)
+static bool is_lost(const struct cau_core *core, const struct cau_node *node, uint32_t set)
 {
-    if (!matters(core) || node->facts.member || node->feature_seen == 0 ||
+    if (!matters(core) || node->facts.member || set == 0 ||
         (cau_restart_ordered(node) && !cau_is_left_suspended(node)) || node->step.stack_stopped ||
         comes_back_new(core, node)) {
         return false;
     }
-    struct company others = company(core, NULL, node, node->feature_seen);
+    struct company others = company(core, NULL, node, set);
     return others.any && !others.maybe && !others.unknown;
+}
+
+bool cau_feature_set_lost(const struct cau_core *core, const struct cau_node *node)
+{
+    return is_lost(core, node, node->feature_seen);
+}
+
+bool cau_feature_set_locked_out(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->facts.kind == CAU_KIND_MEMBER &&
+           is_lost(core, node, node->feature_seen != 0 ? node->feature_seen : core->set_low);
 }
 
 /* ---- OsRollingUpgrade: one target for all [SPEC 5.9] ---- */

@@ -15,6 +15,8 @@ bool cau_feature_set_bars_install(const struct cau_core *core, const struct cau_
 bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau_node *node);
 /* Is it out, and can it not come back by itself? */
 bool cau_feature_set_lost(const struct cau_core *core, const struct cau_node *node);
+/* The same for the account, where a node that the run never saw counts as old as the oldest did. */
+bool cau_feature_set_locked_out(const struct cau_core *core, const struct cau_node *node);
 /* OsRollingUpgrade: stops the run unless all nodes are offered the same upgrade, or have it. */
 void cau_feature_set_check_targets(struct cau_core *core, struct cau_actions *ret);
 /* Does every node have the same feature set, as far as it was seen? */

@@ -113,6 +113,7 @@ static void list_conditions(struct cau_core *core, struct cau_node *node, struct
     uint8_t mark = cau_lock_held(core) ? cau_mark_of(node).why : node->facts.mark;
     uint32_t conditions =
         cau_conditions_of(&node->facts, core->cluster_maintenance, mark != CAU_WHY_NONE);
+    conditions |= cau_feature_set_locked_out(core, node) ? CAU_CONDITION_LOCKED_OUT : 0u;
     if (conditions != 0) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_NONE, false);
         ret->list[ret->count - 1].record.conditions = conditions;

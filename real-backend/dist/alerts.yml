@@ -26,6 +26,12 @@ groups:
         expr: caucus_run_nodes_marked > 0 and caucus_run:latest
         labels: {severity: warning}
         annotations: {summary: "An update broke a node of {{ $labels.cluster }} and is held back; see caucus status."}
+      # For a monthly schedule. A node without a known complete update has the timestamp 0.
+      - alert: CaucusNodeNotPatched
+        expr: time() - caucus_node_updated_timestamp_seconds > 40 * 86400 and ignoring (node) caucus_run:latest
+        for: 1h
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.node }} of {{ $labels.cluster }} has had no complete update for 40 days; see caucus status."}
       - alert: CaucusRunNeedsAttention
         expr: caucus_run_needs_attention == 1 and caucus_run:latest
         labels: {severity: warning}

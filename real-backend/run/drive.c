@@ -165,6 +165,7 @@ static void do_due(struct run *run)
     }
     resting = status.rests_until != 0;
     saved_plan_upload(run);
+    run_upload_options(run);
     fetch_due(run);
     run_warn_of_pins(run);
     if (run->records_due) {
@@ -581,6 +582,7 @@ int run_drive(struct run *run, enum cau_event_kind first)
 
 void run_done(struct run *run)
 {
+    cJSON_Delete(run->past);
     run_waiting_end(&run->waiting, run);
     cau_driver_done(&run->driver);
     if (run->backend != NULL) {

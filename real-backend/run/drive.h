@@ -55,6 +55,7 @@ struct run {
     struct run_courses courses; /* of the simulated runs behind it */
     struct run_live live;       /* its path is NULL unless it is open */
     char *report;               /* the text of report.json as it was last folded, or NULL */
+    struct cJSON *past;         /* see account/past.h; or NULL */
     struct real_backend *backend;
     struct notices *notices; /* or NULL */
     struct run_seam seam;

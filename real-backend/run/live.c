@@ -10,6 +10,7 @@
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
 #include "real-backend/coordinator/cluster.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/left_out.h"
 #include "scenarios/format/write.h"
@@ -159,26 +160,31 @@ static bool has_hidden_argument(const char *text)
     return hidden;
 }
 
-/* Would scenario.json hide a part of this word of the command line, or does it look secret? */
+static bool is_hook(const struct cau_option *option)
+{
+    return streq(option->name, "gate") || streq(option->name, "notify");
+}
+
+bool run_setting_is_secret(const struct run_setting *setting)
+{
+    const char *text = setting->text;
+    CAU_OWNED char *shown = is_hook(setting->option) ? cau_redact_hook(text) : cau_redact(text);
+    return !streq(shown, text) ||
+           (setting->option->type == CAU_OPTION_TABLES && has_hidden_argument(text));
+}
+
+/* Is this word of the command line the value of such an option, or does it look secret? */
 static bool is_secret(const struct run_live_new *what, const char *word)
 {
-    bool is_hook = false;
     for (size_t i = 0; i < what->setting_count; i++) {
-        const struct cau_option *option = what->settings[i].option;
-        const char *text = what->settings[i].text;
-        if (text + strlen(text) != word + strlen(word)) { /* a value is the end of its word */
-            continue;
-        }
-        if (option->type == CAU_OPTION_TABLES && has_hidden_argument(text)) {
+        const char *text = what->settings[i].text; /* a value is the end of its word */
+        if (text + strlen(text) == word + strlen(word) &&
+            run_setting_is_secret(&what->settings[i])) {
             return true;
         }
-        if (strcmp(option->name, "gate") == 0 || strcmp(option->name, "notify") == 0) {
-            is_hook = true;
-            word = text;
-        }
     }
-    CAU_OWNED char *shown = is_hook ? cau_redact_hook(word) : cau_redact(word);
-    return strcmp(shown, word) != 0;
+    CAU_OWNED char *shown = cau_redact(word);
+    return !streq(shown, word);
 }
 
 /* A word that may hold a secret is read from a variable instead. */
@@ -468,7 +474,8 @@ void run_live_remove(struct run_live *live)
         "journal.ndjson",  "trace.txt",       "records.ndjson", "updates.ndjson", "report.json",
         "cmd.sh",          "scenario.json",   RUN_LIVE_PRE,     RUN_LIVE_POST,    RUN_LIVE_EARLIER,
         RUN_LIVE_FORECAST, RUN_LIVE_EXPECTED, RUN_LIVE_WENT,    "votes.csv",      CAU_SERVICES_FILE,
-        RUN_LEFT_OUT_FILE, RUN_LIVE_PRIVATE,  PLAN_FILE,        PLAN_KEY_FILE,    CAU_RUNDIR_MARK};
+        RUN_LEFT_OUT_FILE, RUN_LIVE_PRIVATE,  PLAN_FILE,        PLAN_KEY_FILE,    RUN_PAST_FILE,
+        CAU_RUNDIR_MARK};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         CAU_OWNED char *path = file_of(live, names[i]);
         unlink(path);

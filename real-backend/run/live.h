@@ -76,6 +76,9 @@ char *run_live_unfinished(const char *home, const char *cluster, char **reterr_w
 
 /* ---- live.c ---- */
 
+/* Would scenario.json hide a part of this option's value, or does it look secret? */
+bool run_setting_is_secret(const struct run_setting *setting);
+
 /* A fresh one. Returns 0, or an exit code with a sentence. */
 int run_live_create(struct run_live *ret, const struct run_live_new *what, char **reterr_why);
 

@@ -4,6 +4,7 @@
 #include "core/driver/exit.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/auto_rollback.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
@@ -409,6 +410,7 @@ int run_plan(struct run *run)
         bool in_progress = answer.snapshot.lock.phase != CAU_LOCK_FREE &&
                            (takes_over(run, &answer.snapshot) || request->when_expired);
         code = preflight_check(run, &answer, in_progress, &told);
+        run_read_past(run, &answer, told);
     } else if (request->command->which == RUN_SCAN) {
         told = run_nodes_ask(&run->cluster, &answer.snapshot, NULL, NULL, NULL, RUN_ASK_MS);
     }
@@ -495,9 +497,9 @@ static int begin(struct run *run)
         run_say(run->request, RUN_LIVE_IS_THERE, out, out);
         return CAU_EXIT_INPUT;
     }
-    int code =
-        run_phases(run, (run_phase *[]){open_notices, run_plan, run_prepare, ask, make_directory,
-                                        saved_plan_keep, run_connect, init_driver, NULL});
+    int code = run_phases(run, (run_phase *[]){open_notices, run_plan, run_prepare, ask,
+                                               make_directory, run_save_past, saved_plan_keep,
+                                               run_connect, init_driver, NULL});
     if (code != 0 && run->live.path != NULL) { /* nothing happened yet */
         run_live_remove(&run->live);
     }

@@ -139,6 +139,7 @@ struct known {
     const struct marks *marks;
     const struct cau_account *account;
     const cJSON *last_result; /* see run_last_result */
+    const cJSON *past;
 };
 
 static struct shown shown_of(const struct known *known, uint32_t index)
@@ -341,6 +342,7 @@ static void print_text(const struct known *known)
         puts("Leftover  location constraints of a run");
     }
     marks_show(stdout, known->marks);
+    patched_print(stdout, known->past);
     print_owed(snapshot);
     run_print_holds(stdout, snapshot);
     CAU_TEXT(left_out);
@@ -351,7 +353,7 @@ static void print_text(const struct known *known)
 
 /* ---- the same for programs ------------------------------------------------------------------ */
 
-static void put_node(struct json_writer *json, const struct shown *shown)
+static void put_node(struct json_writer *json, const struct shown *shown, const cJSON *past)
 {
     const struct snapshot_node *node = shown->node;
     const struct cau_node_facts *facts = &node->facts;
@@ -373,6 +375,7 @@ static void put_node(struct json_writer *json, const struct shown *shown)
     json_put_bool(json, "UpdatingSuspended", node->updating_suspended);
     json_put_bool(json, "RestartNeeded", facts->restart_needed);
     json_put_bool(json, "OldKernel", facts->old_kernel);
+    patched_put(json, past_node(past, node->name));
     json_end(json);
 }
 
@@ -421,6 +424,7 @@ static void print_json(const struct known *known)
     put_lines(&json, "Now", &known->account->now);
     put_lines(&json, "Next", &known->account->next);
     marks_put(&json, known->marks);
+    copies_put(&json, known->past, known->marks);
     put_owed(&json, snapshot);
     run_left_out_status(&text, snapshot, known->told, true);
     json_put_bool(&json, "Resting", run_rests(snapshot, NULL));
@@ -432,7 +436,7 @@ static void print_json(const struct known *known)
     json_begin_array(&json, "Nodes");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct shown shown = shown_of(known, i);
-        put_node(&json, &shown);
+        put_node(&json, &shown, known->past);
     }
     json_end(&json);
     json_end(&json);
@@ -455,10 +459,11 @@ int run_cmd_status(struct run_request *request)
         MARKS marks = {0};
         marks_adopt(&marks, &answer.snapshot);
         JSON_OWNED *last = run_last_result(&answer.snapshot, told);
+        JSON_OWNED *past = past_gather(request, &cluster, &answer, told);
         CAU_ACCOUNT account;
-        run_account_of_cluster(&account, request, &answer, told, &marks, last);
+        run_account_of_cluster(&account, request, &answer, told, &marks, last, past);
         (request->json ? print_json : print_text)(
-            &(struct known){&answer, &holder, told, &marks, &account, last});
+            &(struct known){&answer, &holder, told, &marks, &account, last, past});
         run_nodes_done(told, &answer.snapshot);
     }
     return waited;

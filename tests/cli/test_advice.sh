@@ -9,8 +9,8 @@ CAUCUS=$tmp/bin/caucus
 caucus() {
     case $* in
     'run --resume') "$CAUCUS" "$@" ;;
-    run*) "$CAUCUS" "$@" --force --no-forecast --cau-plugin-name repo ;;
-    plan*) "$CAUCUS" "$@" --cau-plugin-name repo --out "$tmp/new-plan" --skip packages,sources,proxy,room,restart,versions ;;
+    run*) "$CAUCUS" "$@" --force --no-forecast ;;
+    plan*) "$CAUCUS" "$@" --out "$tmp/new-plan" ;;
     *) "$CAUCUS" "$@" ;;
     esac
 }
@@ -116,6 +116,7 @@ want "the report must be written" [ "$(jq -c '.ClusterResult | [.DiskFull, .Exit
 want "the reserve must be freed" [ "$(du -sk "$tmp/disk/run" | cut -f1)" -lt 4000 ]
 rm "$paper/installer"
 umount "$tmp/disk"
+sed -i "s/ --step//" "$tmp/log" # nobody would end the next pause
 followed RUN_AGAIN "$tmp/log" 0
 has "$paper/n3/installed" app=2
 want "the run's scenario must have its limits" [ "$(jq -s 'map(.coordinators[0].policy.max_failed_nodes) | all(. != 0)' \

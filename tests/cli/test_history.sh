@@ -55,7 +55,7 @@ want "in one message" [ "$(wc -l <err)" -eq 1 ]
 echo '{"Cluster' >"$kept/$first/report.json"
 here 0 report show local "$first" --format json
 want "the report must be rebuilt, without what only the coordinator knew" [ "$(jq . out)" = \
-    "$(jq '.ClusterResult |= del(.Observed, .ExitCode, .ClusterArgument, .Command)' first/report.json)" ]
+    "$(jq '.ClusterResult |= del(.Observed, .ExitCode, .ClusterArgument, .Command, .AdviceOptions)' first/report.json)" ]
 says err 'report.json is damaged on'
 cp first/report.json "$kept/$first/"
 truncate -s 10 "$kept/$first"/records-*

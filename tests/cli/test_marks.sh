@@ -39,7 +39,7 @@ fails_to_start web n2
 night 1 --canary 1 --canary-soak 1ms --out "$tmp/first"
 has_version 2 n2
 has_logged '^n1  *Canceled .*(not started)'
-has_logged '^Next  *.caucus run root@n2. after a repair'
+has_logged '^Next  *.caucus run root@n2 .*--canary-soak 1ms. after a repair'
 first=$(jq -r .ClusterResult.RunId "$tmp/first/report.json")
 marks_are "map([.Node, .Service, .RunId, .Suspects]) == [[\"n2\", \"web\", \"$first\", [\"app=2\"]]]"
 
@@ -100,7 +100,7 @@ marks_are '. == []'
 # For the advice that is followed below.
 caucus() {
     converge
-    "$CAUCUS" "$@" --force --no-forecast --cau-plugin-name repo --nodes n2
+    "$CAUCUS" "$@" --force --no-forecast --nodes n2
 }
 
 # prove_repair ARGUMENTS: n2 is repaired, but the service stays away. The advised commands clear the mark.

@@ -17,13 +17,14 @@ in_box() {
 
 # shellcheck disable=SC2317 # called by the advice that is followed below
 caucus() {
-    if [ "$1" = run ]; then in_box "$@" --gate "$gate"; else in_box "$@"; fi
+    in_box "$@"
 }
 
 # expect CODE PATTERN COMMAND [ARGUMENT]...
 expect() {
     wanted=$1 pattern=$2 command=$3 code=0
     shift 3
+    export CAUCUS_SECRET1="$gate" # stands for the gate in the advice
     in_box "$command" local --backend local "$@" >"$said" 2>&1 || code=$?
     if [ "$code" != "$wanted" ] || ! grep -q -e "$pattern" "$said"; then
         echo "FAILED  $command $*: expected exit code $wanted and '$pattern', got $code"
@@ -65,6 +66,7 @@ holds "the update is undone, and does not return" has app 1 installed
 expect 1 '; held back: app=2' run --gate "$gate" --retry-suspects
 inside dpkg -i /srv/old/app_1_all.deb >/dev/null 2>&1
 expect 0 'undone and held back: app=2' run --gate "$gate" --cau-plugin-arguments Exclude=app
+expect 1 SuspectUpdate run --gate "$gate" # its advice has no Exclude
 
 publish 3
 follow AFTER_ROLLBACK "$said" 0

@@ -14,6 +14,8 @@ static const struct {
 } phrases[] = {
     {CAU_CONDITION_DOWN, "is down", "are down"},
     {CAU_CONDITION_SHUT_DOWN, "is shut down", "are shut down"},
+    {CAU_CONDITION_LOCKED_OUT, "is locked out by the other nodes' newer Pacemaker",
+     "are locked out by the other nodes' newer Pacemaker"},
     {CAU_CONDITION_UNREACHABLE, "does not answer", "do not answer"},
     {CAU_CONDITION_SUSPENDED, "is in standby for the update", "are in standby for the update"},
     {CAU_CONDITION_STANDBY, "is in an administrator's standby",
@@ -278,11 +280,21 @@ static void add_now(struct cau_account *account, const struct cau_report *report
                                                          "its end");
 }
 
+void cau_account_add_next(struct cau_account *account, const char *line)
+{
+    if (strstr(line, "${" CAU_SECRET_VARIABLE) != NULL) {
+        CAU_OWNED char *hint =
+            cau_advice_format(CAU_ADVICE_SET_SECRETS, &(struct cau_advice_values){0});
+        strv_add_once(&account->next, hint);
+    }
+    add_line(&account->next, "%s", line);
+}
+
 void cau_account_advise(struct cau_account *account, enum cau_advice advice,
                         const struct cau_advice_values *values)
 {
     CAU_OWNED char *line = cau_advice_format(advice, values);
-    strv_add_once(&account->next, line);
+    cau_account_add_next(account, line);
 }
 
 static void advise_on_nodes(struct cau_account *account, const struct cau_standing *standing,
@@ -298,6 +310,7 @@ static void advise_on_nodes(struct cau_account *account, const struct cau_standi
 void cau_account_advise_repairs(struct cau_account *account, const struct cau_standing *standing)
 {
     advise_on_nodes(account, standing, CAU_CONDITION_DOWN, CAU_ADVICE_BRING_BACK);
+    advise_on_nodes(account, standing, CAU_CONDITION_LOCKED_OUT, CAU_ADVICE_UPGRADE_PACEMAKER);
     advise_on_nodes(account, standing, CAU_CONDITION_UNREACHABLE, CAU_ADVICE_RECONNECT);
     advise_on_nodes(account, standing, CAU_CONDITION_OLD_KERNEL, CAU_ADVICE_FIX_KERNEL);
     if (standing->services_down.count > 0) {
@@ -327,6 +340,20 @@ static void advise_on_absences(struct cau_account *account, const struct cau_rep
     }
     advise_on_nodes(account, &missed, CAU_CONDITION_SHUT_DOWN, CAU_ADVICE_START_NODES);
     advise_on_nodes(account, &missed, CAU_CONDITION_MAINTENANCE, CAU_ADVICE_END_MAINTENANCE);
+}
+
+/* The last old member may not restart, because it would be locked out. While a node is away, the
+ * same reason may only mean that the member had to stay for that node. */
+static void advise_on_last_old_member(struct cau_account *account, const struct cau_report *report)
+{
+    for (size_t i = 0; i < report->node_count; i++) {
+        const struct cau_node_result *node = &report->nodes[i];
+        if (is_reason(node->error.id, CAU_WHY_FEATURE_SET_DOOR) && node->failed == 0 &&
+            !any_node_has(&report->standing, CAU_CONDITIONS_ABSENT)) {
+            cau_account_advise(account, CAU_ADVICE_UPGRADE_PACEMAKER,
+                               &(struct cau_advice_values){.nodes = node->name});
+        }
+    }
 }
 
 /* Advises on the nodes that crashed after their update and are back. Returns whether they are all
@@ -380,6 +407,7 @@ static void add_next(struct cau_account *account, const struct cau_report *repor
     const struct cau_standing *standing = &report->standing;
     struct cau_advice_values values = {.cluster = report->cluster_argument,
                                        .run = report->command,
+                                       .options = report->options,
                                        .verb = report->rollback ? "rollback" : NULL};
     if (report->interrupted && *report->run_id == '\0') { /* it never had the lock */
         cau_account_advise(account, CAU_ADVICE_RUN_AGAIN, &values);
@@ -387,6 +415,7 @@ static void add_next(struct cau_account *account, const struct cau_report *repor
     }
     if (report->interrupted) {
         cau_account_advise(account, CAU_ADVICE_RESUME, &values);
+        values.detail = "or, if that machine is lost";
         cau_account_advise(account, CAU_ADVICE_TAKE_OVER, &values);
         return;
     }
@@ -397,13 +426,14 @@ static void add_next(struct cau_account *account, const struct cau_report *repor
         cau_account_advise_repairs(account, standing);
     }
     advise_on_absences(account, report);
+    advise_on_last_old_member(account, report);
     bool complete = advise_on_crashes(account, report);
     if ((standing->no_quorum || standing->unsettled || is_about_votes(cause->id)) &&
         !any_node_has(standing, CAU_CONDITION_DOWN)) {
         cau_account_advise(account, CAU_ADVICE_CHECK_VOTES, &values);
     }
     for (uint32_t i = 0; i < report->mark_advice.count; i++) {
-        add_line(&account->next, "%s", report->mark_advice.list[i]);
+        cau_account_add_next(account, report->mark_advice.list[i]);
     }
     values.detail = open_question(report);
     if (values.detail != NULL) {

@@ -45,6 +45,9 @@ char *cau_account_describe_node(uint32_t conditions);
 /* Adds to `next` the repairs that these nodes and services need. */
 void cau_account_advise_repairs(struct cau_account *account, const struct cau_standing *standing);
 
+/* Adds a line to `next`; before the first that hides a secret, also the line that explains it. */
+void cau_account_add_next(struct cau_account *account, const char *line);
+
 void cau_account_advise(struct cau_account *account, enum cau_advice advice,
                         const struct cau_advice_values *values);
 

@@ -7,12 +7,17 @@ enum cau_advice {
 #include "core/driver/report/advice.def"
 };
 
+/* With a number, the shell variable that stands for a value that may hold a secret. */
+#define CAU_SECRET_VARIABLE "CAUCUS_SECRET"
+
 /* What becomes part of a command must be quoted for the shell already. NULL gives the default. */
 struct cau_advice_values {
-    const char *cluster; /* the arguments that name the cluster [CLUSTER] */
-    const char *run;     /* the command that repeats the run [caucus run CLUSTER] */
-    const char *verb;    /* "rollback" [run] */
-    const char *host;    /* of the coordinator [the coordinator's machine] */
+    const char *cluster;  /* the arguments that name the cluster [CLUSTER] */
+    const char *run;      /* the command that repeats the run [caucus run CLUSTER] */
+    const char *options;  /* its flags, each after a blank [{same} asks for the same options] */
+    const char *rollback; /* the whole command [caucus rollback CLUSTER] */
+    const char *verb;     /* "rollback" [run] */
+    const char *host;     /* of the coordinator [the coordinator's machine] */
     const char *nodes, *services, *moves, *clears, *detail;
 };
 

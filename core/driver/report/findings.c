@@ -84,7 +84,9 @@ void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const
     set_strings(result, "ServicesDown", &standing.services_down);
     set_strings(result, "ServicesWithoutSpare", &standing.services_without_spare);
     set_fail_counts(result, findings->failures);
+    set_strings(result, "StillLockedOut", findings->locked_out);
     set_strings(result, "MarkAdvice", findings->mark_advice);
     set_if_given(result, "ClusterArgument", findings->cluster_argument);
     set_if_given(result, "Command", findings->command);
+    set_if_given(result, "AdviceOptions", findings->options);
 }

@@ -7,11 +7,14 @@
  *     "ServicesWithoutSpare": ["web"]
  *     "FailCounts": [{Service, Node}]   those that keep a mark from being cleared
  *     "MarkAdvice": ["..."]
+ *     "StillLockedOut": ["n3"]          nodes that an earlier run has left locked out
  *     "ExitCode": 2
  *     "Interrupted": true               the coordinator died
  *     "DiskFull": true                  the coordinator's
  *     "PlanProblem": "..."              why a saved plan was not carried out in full
- *     "ClusterArgument": "root@n1", "Command": "caucus run root@n1"      for the advice */
+ *     "ClusterArgument": "root@n1", "Command": "caucus run root@n1"      for the advice
+ *     "AdviceOptions": " --soak 10m"    the last update's; with this, Command has its options too
+ */
 #ifndef CAU_REPORT_FINDINGS_H
 #define CAU_REPORT_FINDINGS_H
 
@@ -29,7 +32,8 @@ struct cau_findings {
     const char *plan_problem;
     const char *cluster_name;               /* for a run without a result, which would have it */
     const char *cluster_argument, *command; /* quoted for the shell */
-    const struct strv *mark_advice;
+    const char *options;
+    const struct strv *mark_advice, *locked_out;
     const struct strv *replicated;       /* see cau_standing_read_services */
     const struct cau_standing *failures; /* only its fail counts are used */
 };

@@ -61,6 +61,7 @@ static const char *find_transient(const cJSON *result, uint8_t why)
 static struct cau_node_result node_of(const cJSON *result)
 {
     struct cau_node_result node = {
+        .json = result,
         .state = "",
         .name = json_get_string(result, "Node", ""),
         .status = json_get_string(result, "Status", ""),
@@ -96,12 +97,15 @@ static void read_standing(struct cau_report *report, const cJSON *result)
     standing->no_quorum = (report->note_bits & CAU_NOTE_NO_QUORUM) != 0;
     standing->unsettled = (report->note_bits & CAU_NOTE_UNSETTLED) != 0;
     standing->observed = json_get_bool(result, "Observed");
+    STRV locked_out = {0};
+    read_strings(&locked_out, result, "StillLockedOut");
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         uint32_t earlier = (node->left_suspended ? CAU_CONDITION_SUSPENDED : 0) |
                            (node->restart_pending ? CAU_CONDITION_RESTART_NEEDED : 0);
+        uint32_t lockout = strv_contains(&locked_out, node->name) ? CAU_CONDITION_LOCKED_OUT : 0;
         cau_standing_add_node(standing, node->name,
-                              node->conditions | (standing->observed ? 0 : earlier));
+                              node->conditions | lockout | (standing->observed ? 0 : earlier));
     }
     read_strings(&standing->services_down, result, "ServicesDown");
     read_strings(&standing->services_without_spare, result, "ServicesWithoutSpare");
@@ -119,6 +123,7 @@ static void read_findings(struct cau_report *report, const cJSON *result)
         json_get_string(cause, "Node", "")};
     report->cluster_argument = json_get_string(result, "ClusterArgument", NULL);
     report->command = json_get_string(result, "Command", NULL);
+    report->options = json_get_string(result, "AdviceOptions", NULL);
     report->plan_problem = json_get_string(result, "PlanProblem", NULL);
     report->interrupted = json_get_bool(result, "Interrupted");
     report->disk_full = json_get_bool(result, "DiskFull");

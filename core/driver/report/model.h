@@ -22,6 +22,7 @@ struct cau_first_cause {
 };
 
 struct cau_node_result {
+    const cJSON *json;                     /* its member of NodeResults, or NULL */
     const char *name, *status, *suspended; /* the last one is a duration */
     const char *state;                     /* the last one that it entered */
     struct cau_report_message error;
@@ -44,7 +45,7 @@ struct cau_report {
     uint32_t note_bits; /* enum cau_note */
     struct cau_standing standing;
     /* see findings.h; these strings may be NULL */
-    const char *cluster_argument, *command, *plan_problem;
+    const char *cluster_argument, *command, *options, *plan_problem;
     struct strv mark_advice;
     bool interrupted, disk_full;
     const cJSON *risks; /* see risks.h; or NULL */

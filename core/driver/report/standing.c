@@ -6,9 +6,10 @@
 
 void cau_standing_add_node(struct cau_standing *standing, const char *name, uint32_t conditions)
 {
-    bool absent = (conditions & (CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN)) != 0;
-    if (absent) { /* that says it all */
+    if ((conditions & CAU_CONDITIONS_ABSENT) != 0) { /* that says it all */
         conditions &= ~(uint32_t)(CAU_CONDITION_UNREACHABLE | CAU_CONDITION_RESTART_NEEDED);
+    } else { /* it has rejoined since */
+        conditions &= ~(uint32_t)CAU_CONDITION_LOCKED_OUT;
     }
     if (conditions != 0) {
         *ARRAY_APPEND(standing->nodes, standing->node_count) =

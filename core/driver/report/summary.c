@@ -4,12 +4,14 @@
 #include "core/driver/report/json_tree.h"
 #include "core/driver/report/model.h"
 #include "core/driver/times.h"
+#include "core/util/plain.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <sys/param.h>
 
 #define OMISSIONS_LISTED 20
+#define WITHHELD_LISTED  10u
 #define USUAL_WIDTH      80u /* of a table in a file or a pipe */
 #define GAP              2u  /* between columns */
 
@@ -232,6 +234,50 @@ static void print_notes(FILE *file, const struct cau_report *report, bool quorum
     }
 }
 
+/* Returns "app=2 (suspect since 2030-01-01), addon=2 (needs a suspect)", malloc'd. */
+static char *list_withheld(const cJSON *withheld)
+{
+    CAU_TEXT(list);
+    size_t count = 0;
+    JSON_FOR_EACH (update, withheld) {
+        const char *reason = json_get_string(update, "Reason", "");
+        if (count++ == WITHHELD_LISTED) {
+            cau_text_printf(&list, " and %zu more", json_count(withheld) - WITHHELD_LISTED);
+            break;
+        }
+        cau_text_item(&list, ", ", "%s", json_get_string(update, "UpdateId", "-"));
+        if (streq(reason, "Suspect")) {
+            cau_text_printf(&list, " (suspect since %.10s)", json_get_string(update, "Since", "?"));
+        } else {
+            cau_text_say(&list, streq(reason, "NeedsSuspect") ? " (needs a suspect)"
+                                                              : " (its plug-in has a suspect)");
+        }
+    }
+    return cau_plain_line(cau_text_take(&list));
+}
+
+/* A real run lists these among what it left out. */
+static void print_withheld(FILE *file, const struct cau_report *report)
+{
+    for (size_t i = 0; i < report->left_out.count; i++) {
+        if (streq(report->left_out.list[i].kind, "suspect")) {
+            return;
+        }
+    }
+    struct details details = {0};
+    for (size_t i = 0; i < report->node_count; i++) {
+        CAU_OWNED char *list = list_withheld(json_get_array(report->nodes[i].json, "Withheld"));
+        if (*list != '\0') {
+            add_detail(&details, report->nodes[i].name, list);
+        }
+    }
+    for (uint32_t i = 0; i < details.messages.count; i++) {
+        fprintf(file, "Withheld  %s: %s\n", details.subjects.list[i], details.messages.list[i]);
+    }
+    strv_clear(&details.messages);
+    strv_clear(&details.subjects);
+}
+
 /* "Because" is what ended the run, which may be only the last of the limits that its cause tripped.
  * Its remedy is then left out. */
 static void print_account(FILE *file, const struct cau_report *report,
@@ -268,6 +314,7 @@ int cau_summary_print_within(FILE *file, const char *text, uint32_t columns)
     CAU_ACCOUNT account;
     cau_account_of_report(&account, &report);
     print_account(file, &report, &account);
+    print_withheld(file, &report);
     CAU_TEXT(omissions);
     cau_left_out_append(&omissions, &report.left_out, OMISSIONS_LISTED);
     fputs(omissions.data, file);

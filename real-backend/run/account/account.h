@@ -4,6 +4,8 @@
 
 #include "core/driver/exit.h"
 #include "core/driver/report/account.h"
+#include "real-backend/run/account/commands.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/marks/marks.h"
 #include "real-backend/run/nodes.h"
 
@@ -40,6 +42,6 @@ cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *t
 /* Builds the account of the live cluster. Its cause is that of `last_result`, which may be NULL. */
 void run_account_of_cluster(struct cau_account *ret, const struct run_request *request,
                             const struct real_answer *answer, const struct run_told *told,
-                            const struct marks *marks, const cJSON *last_result);
+                            const struct marks *marks, const cJSON *last_result, const cJSON *past);
 
 #endif

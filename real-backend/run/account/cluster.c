@@ -51,7 +51,7 @@ cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *t
 /* ---- how it stands ---- */
 
 static void add_nodes(struct cau_standing *standing, const struct snapshot *snapshot,
-                      const struct run_told *told, const struct marks *marks)
+                      const struct run_told *told, const struct marks *marks, const cJSON *past)
 {
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
@@ -59,8 +59,10 @@ static void add_nodes(struct cau_standing *standing, const struct snapshot *snap
         facts.reachable = told[i].answered;
         facts.shut_down = node->expected_down && facts.clean && facts.fenced_at == 0;
         bool marked = marks_find(marks, node->name) != NULL;
+        bool locked_out = json_get_bool(past_node(past, node->name), "LockedOut");
         cau_standing_add_node(standing, node->name,
-                              cau_conditions_of(&facts, snapshot->maintenance, marked));
+                              cau_conditions_of(&facts, snapshot->maintenance, marked) |
+                                  (locked_out ? CAU_CONDITION_LOCKED_OUT : 0u));
     }
 }
 
@@ -103,13 +105,16 @@ static void add_services(struct cau_standing *standing, const struct real_answer
 
 /* Any other run, and so any repair by Caucus, would be refused now. */
 static void advise_on_run(struct cau_account *account, const struct snapshot *snapshot,
-                          struct cau_advice_values values)
+                          const cJSON *past, struct cau_advice_values values)
 {
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
     RUN_HOLDER holder = run_holder_read(snapshot);
     bool silent = run_holder_is_silent(&snapshot->lock);
     values.verb = cau_progress_is_rollback(progress, size) ? "rollback" : NULL;
+    bool is_known =
+        streq(json_get_string(past, "RunId", ""), cau_word_guid(snapshot->lock.run, (char[37]){0}));
+    values.options = is_known ? json_get_string(past, "TakeOverOptions", NULL) : NULL;
     values.host = run_holder_host(&holder);
     values.detail = silent ? NULL : "wait; if the coordinator has died, ";
     if (!silent && cau_progress_paused(progress, size)) {
@@ -118,6 +123,8 @@ static void advise_on_run(struct cau_account *account, const struct snapshot *sn
         cau_account_advise(account, CAU_ADVICE_RESUME, &values);
     }
     if (silent) {
+        values.detail = holder.by_role ? "if the role does not continue the run"
+                                       : "or, if that machine is lost";
         cau_account_advise(account, CAU_ADVICE_TAKE_OVER, &values);
     }
 }
@@ -135,7 +142,7 @@ static bool is_work_owed(const struct cau_standing *standing)
 
 void run_account_of_cluster(struct cau_account *ret, const struct run_request *request,
                             const struct real_answer *answer, const struct run_told *told,
-                            const struct marks *marks, const cJSON *last_result)
+                            const struct marks *marks, const cJSON *last_result, const cJSON *past)
 {
     const struct snapshot *snapshot = &answer->snapshot;
     bool running = run_lock_is_run(&snapshot->lock);
@@ -145,23 +152,30 @@ void run_account_of_cluster(struct cau_account *ret, const struct run_request *r
         strv_add(&ret->cause, plain);
     }
     CAU_STANDING standing = {.observed = true, .no_quorum = !snapshot->observer.quorate};
-    add_nodes(&standing, snapshot, told, running ? NULL : marks); /* a run marks each in its turn */
+    /* A run marks each node in its turn. */
+    add_nodes(&standing, snapshot, told, running ? NULL : marks, past);
     add_services(&standing, answer, told, &request->options);
     run_add_fail_counts(&standing, snapshot, marks);
     cau_account_describe(ret, &standing);
 
     CAU_OWNED char *cluster = run_cluster_argument(request);
-    CAU_OWNED char *command = xasprintf("caucus run %s", cluster);
-    struct cau_advice_values values = {.cluster = cluster, .run = command};
+    const cJSON *options = json_get_object(past, "Options");
+    CAU_OWNED char *command = run_update_command(cluster, options);
+    struct cau_advice_values values = {
+        .cluster = cluster, .run = command, .options = json_get_string(options, "Run", NULL)};
     if (running) {
-        advise_on_run(ret, snapshot, values);
+        advise_on_run(ret, snapshot, past, values);
         return;
     }
     cau_account_advise_repairs(ret, &standing);
     if (snapshot->lock.phase != CAU_LOCK_FREE || run_rests(snapshot, NULL)) {
         return; /* a new run would be refused, or would continue the waiting one */
     }
-    marks_advise(&ret->next, marks, request);
+    STRV advice = {0};
+    marks_advise(&advice, marks, request, past);
+    for (uint32_t i = 0; i < advice.count; i++) {
+        cau_account_add_next(ret, advice.list[i]);
+    }
     if (marks->count == 0 && is_work_owed(&standing)) {
         values.detail = ret->next.count > 0 ? "after that, " : NULL;
         cau_account_advise(ret, CAU_ADVICE_RUN_AGAIN, &values);

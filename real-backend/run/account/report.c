@@ -11,6 +11,8 @@ struct run_request run_original_request(const struct run *run)
     if (request.resume) {
         request.cluster = run->live.manifest.spelled;
         request.clusterless = run->live.manifest.clusterless;
+        request.options.credential = run->live.manifest.credential;
+        request.options.policy.rollback = run->plan.policy.rollback;
     }
     return request;
 }
@@ -47,18 +49,39 @@ static char *describe_plan_problem(const struct saved_plan *plan)
     return cau_text_take(&text);
 }
 
-/* Returns the command that does what this run has left, without its options; malloc'd. */
-static char *format_command(const struct run *run, const char *cluster)
+/* Returns the command of a run that an earlier version began, without its options; malloc'd. */
+static char *format_bare_command(const struct run *run, const char *cluster)
 {
-    CAU_TEXT(command);
-    if (run->request->plan.dir != NULL) {
-        cau_text_say(&command, "caucus run --plan ");
-        cau_text_word(&command, run->request->plan.dir);
-    } else {
-        cau_text_printf(&command, "caucus %s %s", run->plan.policy.rollback ? "rollback" : "run",
-                        cluster);
+    return xasprintf("caucus %s %s", run->plan.policy.rollback ? "rollback" : "run", cluster);
+}
+
+static void list_locked_out(struct strv *ret, const cJSON *past, const struct snapshot *snapshot)
+{
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        if (!node->facts.member && json_get_bool(past_node(past, node->name), "LockedOut")) {
+            strv_add(ret, node->name);
+        }
     }
-    return cau_text_take(&command);
+}
+
+static int fold_report(struct run *run, const struct cau_findings *findings, char **reterr_why)
+{
+    cau_replace(&run->report, NULL);
+    cau_replace(reterr_why, NULL);
+    return run_live_report(&run->live, findings, &run->report, reterr_why);
+}
+
+/* The advice needs run->report, which has what this run installed on the other nodes. */
+static void advise_on_marks(struct strv *advice, const struct run *run,
+                            const struct run_request *request)
+{
+    const struct marks *marks = real_backend_marks(run->backend);
+    JSON_OWNED *past = cJSON_Duplicate(run->past, true);
+    CAU_REPORT report;
+    cau_report_parse(&report, run->report);
+    copies_add_report(past, &report, marks);
+    marks_advise(advice, marks, request, past);
 }
 
 int run_write_report(struct run *run)
@@ -67,19 +90,15 @@ int run_write_report(struct run *run)
     const struct cau_status_run status = run_status(run);
     const struct snapshot *snapshot = real_backend_snapshot(run->backend);
     const struct marks *marks = real_backend_marks(run->backend);
-    STRV advice = {0}, replicated = {0};
+    const cJSON *past = run_load_past(run), *options = json_get_object(past, "Options");
+    STRV advice = {0}, replicated = {0}, locked_out = {0};
     CAU_STANDING failures = {0};
     if (snapshot != NULL) {
         run_list_replicated(&replicated, snapshot);
-    }
-    /* During a run marks come and go, and the commands that clear them are refused. */
-    if (status.status != CAU_STATUS_NONE && status.why != CAU_WHY_LOCKED &&
-        status.why != CAU_WHY_LOCK_LOST) {
-        marks_advise(&advice, marks, &request);
-        run_add_fail_counts(&failures, snapshot, marks);
+        list_locked_out(&locked_out, past, snapshot);
     }
     CAU_OWNED char *cluster = run_cluster_argument(&request);
-    CAU_OWNED char *command = format_command(run, cluster);
+    CAU_OWNED char *bare_command = format_bare_command(run, cluster);
     CAU_OWNED char *problem = describe_plan_problem(&request.plan);
     const struct cau_findings findings = {.status = &status,
                                           .ending = ending_of(run),
@@ -87,13 +106,21 @@ int run_write_report(struct run *run)
                                           .disk_full = run->disk_full,
                                           .plan_problem = problem,
                                           .cluster_argument = cluster,
-                                          .command = command,
+                                          .command = json_get_string(past, "Command", bare_command),
+                                          .options = json_get_string(options, "Run", NULL),
                                           .mark_advice = &advice,
+                                          .locked_out = &locked_out,
                                           .replicated = &replicated,
                                           .failures = &failures};
     char *why = NULL;
-    cau_replace(&run->report, NULL);
-    int code = run_live_report(&run->live, &findings, &run->report, &why);
+    int code = fold_report(run, &findings, &why);
+    /* During a run marks come and go, and the commands that clear them are refused. */
+    if (marks->count > 0 && status.status != CAU_STATUS_NONE && status.why != CAU_WHY_LOCKED &&
+        status.why != CAU_WHY_LOCK_LOST) {
+        advise_on_marks(&advice, run, &request);
+        run_add_fail_counts(&failures, snapshot, marks);
+        code = fold_report(run, &findings, &why);
+    }
     return code != 0 ? run_say_why(run->request, why, code) : 0;
 }
 

@@ -58,24 +58,34 @@ int run_apply_marks(struct run *run, const struct real_answer *answer);
 
 bool plugin_can_undo(const char *plugin);
 
-/* Returns the arguments that name the cluster in an advised command, malloc'd. */
-char *run_cluster_argument(const struct run_request *request);
+/* Is nothing known to be broken on the node? */
+bool mark_is_only_unchecked(const struct mark *mark);
 
-/* These return malloc'd text. The description follows the node's name. */
+/* These return malloc'd text. A list names the first few; `filter` may be NULL. The description
+ * follows the node's name. */
+typedef bool suspect_filter(const struct marks *marks, const struct mark *mark, uint32_t update);
+char *marks_join_ids(const struct strv *ids);
+char *mark_list_suspects(const struct marks *marks, const struct mark *mark,
+                         suspect_filter *filter);
 char *mark_describe(const struct marks *marks, const struct mark *mark);
-char *mark_next_command(const struct marks *marks, const struct mark *mark,
-                        const struct run_request *request);
-char *mark_advise(const struct marks *marks, const struct mark *mark,
-                  const struct run_request *request);
-
-/* Adds the distinct advice for all marks. */
-void marks_advise(struct strv *advice, const struct marks *marks,
-                  const struct run_request *request);
 
 /* Prints a line for each mark. */
 void marks_show(FILE *file, const struct marks *marks);
 
 /* Adds the member "Marks". */
 void marks_put(struct json_writer *json, const struct marks *marks);
+
+/* ---- advise.c ---- */
+
+/* Adds the advice for all marks. `past` (account/past.h) may be NULL. */
+void marks_advise(struct strv *advice, const struct marks *marks, const struct run_request *request,
+                  const struct cJSON *past);
+
+/* For `caucus check`, with its options: the advice for one mark, and its first command; malloc'd.
+ */
+char *mark_advise(const struct marks *marks, const struct mark *mark,
+                  const struct run_request *request);
+char *mark_next_command(const struct marks *marks, const struct mark *mark,
+                        const struct run_request *request);
 
 #endif

@@ -203,6 +203,17 @@ static const char *find_suspect_run(struct rollback *rollback, const struct mark
     return mark->run;
 }
 
+/* Does no mark of the selected nodes, which all have one, name the selected run? */
+static bool is_innocent(const struct rollback *rollback)
+{
+    for (uint32_t i = 0; i < rollback->nodes.count; i++) {
+        if (streq(marks_find(&rollback->marks, rollback->nodes.list[i])->run, rollback->target)) {
+            return false;
+        }
+    }
+    return rollback->nodes.count > 0;
+}
+
 /* Prefers the run of a mark that is not undone yet. */
 static int choose_last_run(struct rollback *rollback)
 {
@@ -218,9 +229,17 @@ static int choose_last_run(struct rollback *rollback)
             list_nodes(rollback, id, find_run(&rollback->history, id), only_marked);
         }
     }
+    if (rollback->nodes.count > 0) {
+        return 0;
+    }
     for (uint32_t i = rollback->history.count; i-- > 0 && rollback->nodes.count == 0;) {
         const struct history_run *past = &rollback->history.runs[i];
         list_nodes(rollback, past->id, past, only_marked);
+    }
+    if (only_marked && is_innocent(rollback)) {
+        run_say(request, "nothing to undo: all suspects are undone already; to undo another run, "
+                         "name it (see `caucus report list`)");
+        return CAU_EXIT_REFUSED;
     }
     if (rollback->nodes.count > 0) {
         return 0;

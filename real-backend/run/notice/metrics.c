@@ -4,19 +4,21 @@
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/notice/receiver.h"
 
 #include <inttypes.h>
 
 enum service_gauge { DOWN, NO_SPARE, UNEXPECTED, SERVICE_GAUGES };
 
-static void append_service(struct cau_text *text, const char *gauge, const char *cluster,
-                           const char *service, cau_msec thousandths)
+/* `kind` is "service" or "node", and `name` that of one. */
+static void append_sample(struct cau_text *text, const char *kind, const char *gauge,
+                          const char *cluster, const char *name, cau_msec thousandths)
 {
-    CAU_OWNED char *label = cau_plain_line(xstrdup(service));
-    cau_text_printf(text, "caucus_service_%s{cluster=", gauge);
+    CAU_OWNED char *label = cau_plain_line(xstrdup(name));
+    cau_text_printf(text, "caucus_%s_%s{cluster=", kind, gauge);
     cau_text_quote(text, cluster);
-    cau_text_say(text, ",service=");
+    cau_text_printf(text, ",%s=", kind);
     cau_text_quote(text, label);
     cau_text_printf(text, "} %.15g\n", (double)thousandths / 1000);
 }
@@ -39,7 +41,7 @@ static void append_services(struct cau_text *text, const char *cluster,
             const cau_msec values[SERVICE_GAUGES] = {service->down_ms, service->no_spare_ms,
                                                      service->message != NULL ? 1000 : 0};
             if (values[k] != CAU_NO_DURATION) {
-                append_service(text, gauges[k].name, cluster, service->name, values[k]);
+                append_sample(text, "service", gauges[k].name, cluster, service->name, values[k]);
             }
         }
     }
@@ -55,6 +57,33 @@ static void append_omissions(struct cau_text *text, const char *cluster,
         cau_text_quote(text, cluster);
         cau_text_printf(text, ",kind=\"%s\"} %zu\n", cau_word(&cau_words_omission, kind),
                         left_out->nodes_by_kind[kind]);
+    }
+}
+
+/* The run's directory has what the earlier reports say, to which this run's results are added. */
+static void append_nodes(struct cau_text *text, const struct notice *notice,
+                         const struct cau_report *report)
+{
+    static const struct {
+        const char *name, *help;
+    } gauges[] = {
+        {"updated_timestamp_seconds", "When the node's last complete update began; 0 if unknown."},
+        {"behind", "1 unless the last run that included the node is known to have completed it."},
+    };
+    const char *slash = strrchr(notice->report, '/');
+    int size = slash != NULL ? (int)(slash - notice->report) : 0;
+    CAU_OWNED char *path = xasprintf("%.*s/" RUN_PAST_FILE, size, notice->report), *why = NULL;
+    CAU_OWNED char *json = slash != NULL ? cau_read_file(path, NULL, &why) : NULL;
+    JSON_OWNED *past = cJSON_Parse(json);
+    patched_add_report(past, report, cau_word_time(notice->run.began, (char[32]){0}));
+    for (size_t k = 0; past != NULL && k < ARRAY_SIZE(gauges); k++) {
+        cau_text_printf(text, "# HELP caucus_node_%s %s\n# TYPE caucus_node_%s gauge\n",
+                        gauges[k].name, gauges[k].help, gauges[k].name);
+        JSON_FOR_EACH (node, json_get_object(past, "Nodes")) {
+            const cau_msec values[] = {patched_last_complete(node) / 1000 * 1000,
+                                       patched_is_complete(node) ? 0 : 1000};
+            append_sample(text, "node", gauges[k].name, notice->cluster, node->string, values[k]);
+        }
     }
 }
 
@@ -99,6 +128,7 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         cau_text_printf(&text, "} %" PRId64 "\n", gauges[i].value);
     }
     append_omissions(&text, notice->cluster, &report.left_out);
+    append_nodes(&text, notice, &report);
     append_services(&text, notice->cluster, &report.downtime);
     CAU_OWNED char *path = xasprintf("%s/caucus-%s.prom", folder, notice->cluster);
     for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {

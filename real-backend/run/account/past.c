@@ -1,0 +1,233 @@
+/* Fetches the stored reports, and folds them, oldest first. See past.h. */
+#include "real-backend/run/account/past.h"
+
+#include "core/cli/hooks.h"
+#include "core/driver/exit.h"
+#include "core/driver/report/json_tree.h"
+#include "real-backend/run/account/commands.h"
+#include "real-backend/run/drive.h"
+#include "real-backend/run/history/history.h"
+
+#include <sys/param.h>
+
+/* Every node stores every report, and their size grows with the cluster. Several are asked because
+ * a node misses the runs during which it is down. */
+#define NODES_ASKED 5
+
+#define OPTIONS_FILE "advice-options.json"
+
+const cJSON *past_node(const cJSON *past, const char *node)
+{
+    return json_get_object(json_get(past, "Nodes"), node);
+}
+
+static cJSON *new_past(const struct snapshot *snapshot)
+{
+    cJSON *past = xcheck(cJSON_CreateObject());
+    cJSON *nodes = json_set(past, "Nodes", cJSON_CreateObject());
+    json_set(past, "Copies", cJSON_CreateArray());
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (snapshot->nodes[i].facts.kind == CAU_KIND_MEMBER) {
+            json_set(nodes, snapshot->nodes[i].name, cJSON_CreateObject());
+        }
+    }
+    return past;
+}
+
+/* ---- the runs whose single updates are needed, which the list of runs lacks ---- */
+
+struct range {
+    uint32_t first, end;
+};
+
+static bool was_healthy(const struct history_run *run, const char *name)
+{
+    const struct cau_node_result *node = cau_report_node(&run->result, name);
+    return streq(node->status, cau_word_status(CAU_STATUS_SUCCEEDED)) && node->conditions == 0;
+}
+
+/* Returns the runs that may have installed a suspect: up to a mark's run, and after the last one
+ * that finished its node, since the node would otherwise have got the suspect then. */
+static struct range find_suspect_runs(const struct history *history, const struct marks *marks)
+{
+    struct range range = {history->count, 0};
+    for (uint32_t i = 0; i < marks->count; i++) {
+        uint32_t at = 0;
+        while (at < history->count && !streq(history->runs[at].id, marks->list[i].run)) {
+            at++;
+        }
+        range.end = MAX(range.end, at + 1);
+        while (at > 0 && !was_healthy(&history->runs[at - 1], marks->list[i].node)) {
+            at--;
+        }
+        range.first = MIN(range.first, at);
+    }
+    return range;
+}
+
+static bool has_later_attempt(const struct history *history, uint32_t index, const char *node)
+{
+    for (uint32_t i = index + 1; i < history->count; i++) {
+        if (cau_report_node(&history->runs[i].result, node)->attempts > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool needs_details(const cJSON *past, const struct history *history, uint32_t index,
+                          struct range suspect_runs)
+{
+    const struct cau_report *report = &history->runs[index].result;
+    bool has_suspects = index >= suspect_runs.first && index < suspect_runs.end;
+    for (size_t i = 0; i < report->node_count; i++) {
+        const struct cau_node_result *node = &report->nodes[i];
+        if ((node->succeeded > 0 && (has_suspects || copies_are_on(past, node->name))) ||
+            (node->failed > 0 && !has_later_attempt(history, index, node->name))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- gathering ---- */
+
+static void copy_options(cJSON *to, const cJSON *from)
+{
+    static const char *const keys[] = {"Options", "TakeOverOptions", "RunId"};
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        if (json_get(from, keys[i]) != NULL) {
+            json_set(to, keys[i], cJSON_Duplicate(json_get(from, keys[i]), true));
+        }
+    }
+}
+
+static void on_options(void *ctx, const char *node, const struct wire_said *reply)
+{
+    (void)node;
+    cJSON **newest = ctx;
+    cJSON *file = reply->kind == WIRE_NOTE ? cJSON_Parse(reply->text) : NULL;
+    bool newer = strcmp(json_get_string(file, "Timestamp", ""),
+                        json_get_string(*newest, "Timestamp", "")) > 0;
+    cJSON_Delete(newer ? *newest : file);
+    *newest = newer ? file : *newest;
+}
+
+static void fetch_options(cJSON *past, struct history_source *source)
+{
+    JSON_OWNED *newest = NULL;
+    const struct wire_request request = {.verb = WIRE_FETCH, .name = OPTIONS_FILE};
+    history_ask(source, &request, on_options, &newest);
+    copy_options(past, newest);
+}
+
+cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
+                   const struct real_answer *answer, const struct run_told *told)
+{
+    const struct snapshot *snapshot = &answer->snapshot;
+    struct history_source source = {
+        .command = request->command->name, .cluster = *cluster, .answer = *answer};
+    for (uint32_t i = 0, asked = 0; i < snapshot->node_count; i++) {
+        const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
+        bool answers =
+            facts->member && facts->kind == CAU_KIND_MEMBER && (told == NULL || told[i].answered);
+        if (!answers || asked++ >= NODES_ASKED) {
+            run_pairs_add(&source.silent, snapshot->nodes[i].name, "");
+        }
+    }
+    MARKS marks = {0};
+    marks_parse(&marks, snapshot->marks);
+    CAU_AT_END(history_done) struct history history = {0};
+    history_gather(&source, NULL, &history);
+    const struct range suspect_runs = find_suspect_runs(&history, &marks);
+    cJSON *past = new_past(snapshot);
+    for (uint32_t i = 0; i < history.count; i++) {
+        CAU_AT_END(history_done) struct history details = {0};
+        if (needs_details(past, &history, i, suspect_runs)) {
+            history_gather(&source, history.runs[i].id, &details);
+        }
+        const struct history_run *run = details.count > 0 ? details.runs : &history.runs[i];
+        patched_add_report(past, &run->result, run->start);
+        copies_add_report(past, &run->result, &marks);
+    }
+    fetch_options(past, &source);
+    run_pairs_done(&source.silent);
+    return past;
+}
+
+/* ---- in a run ---- */
+
+static bool needs_reports(const struct cau_options *options, const struct snapshot *snapshot)
+{
+    MARKS marks = {0};
+    marks_parse(&marks, snapshot->marks);
+    bool needed = options->policy.rollback || marks.count > 0;
+    for (uint32_t i = 0; i < options->receiver_count; i++) {
+        needed |= cau_hook_of(options->receivers[i]).kind == CAU_HOOK_METRICS;
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) { /* it may be locked out */
+        const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
+        needed |= facts->kind == CAU_KIND_MEMBER && !facts->member;
+    }
+    return needed;
+}
+
+void run_read_past(struct run *run, const struct real_answer *answer, const struct run_told *told)
+{
+    const struct run_request *request = run->request;
+    const struct cau_policy *policy = &request->options.policy;
+    run->past = needs_reports(&request->options, &answer->snapshot)
+                    ? past_gather(request, &run->cluster, answer, told)
+                    : new_past(&answer->snapshot);
+    if (!policy->rollback) {
+        json_set(run->past, "Options", run_advice_options(request));
+    }
+    /* Nobody has typed a rollback that followed by itself, or that `caucus run` has taken over. */
+    bool derived = policy->rollback && !streq(request->command->name, "rollback");
+    CAU_OWNED char *cluster = run_cluster_argument(request);
+    CAU_OWNED char *command =
+        derived || (policy->rollback && policy->auto_rollback)
+            ? run_rollback_command(
+                  cluster, json_get(run->past, "Options"),
+                  (struct run_rollback_scope){.plugin = request->options.plugin_names[0]})
+            : run_repeat_command(request);
+    CAU_OWNED char *take_over = run_take_over_options(request);
+    json_set_string(run->past, "Command", command);
+    json_set_string(run->past, "TakeOverOptions", take_over);
+}
+
+int run_save_past(struct run *run)
+{
+    if (run->past == NULL) { /* a recovery */
+        return 0;
+    }
+    char *why = NULL;
+    CAU_OWNED char *text = json_print(run->past);
+    int rc = run_live_write(&run->live, RUN_PAST_FILE, text, strlen(text), &why);
+    return rc == 0 ? 0 : run_say_why(run->request, why, CAU_EXIT_INTERNAL);
+}
+
+const cJSON *run_load_past(struct run *run)
+{
+    if (run->past == NULL) {
+        CAU_OWNED char *text = run_live_text(&run->live, RUN_PAST_FILE);
+        run->past = cJSON_Parse(text);
+    }
+    return run->past;
+}
+
+void run_upload_options(struct run *run)
+{
+    const struct cau_status_run status = run_status(run);
+    if (!status.touched || status.rests_until != 0 || run_load_past(run) == NULL ||
+        json_get_bool(run->past, "Uploaded")) {
+        return;
+    }
+    json_set_string(run->past, "RunId", cau_word_guid(status.run, (char[37]){0}));
+    json_set(run->past, "Uploaded", cJSON_CreateTrue());
+    JSON_OWNED *file = xcheck(cJSON_CreateObject());
+    json_set_string(file, "Timestamp", cau_word_time(run_now(), (char[32]){0}));
+    copy_options(file, run->past);
+    CAU_OWNED char *text = json_print(file);
+    real_backend_save(run->backend, OPTIONS_FILE, text);
+}

@@ -1,0 +1,90 @@
+/* What the stored runs say about the cluster today. It is derived anew each time, as JSON:
+ *
+ *     {"Options": see commands.h, "TakeOverOptions": " ...", "RunId": of those options,
+ *      "Command": "caucus run ...",
+ *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
+ *                       LockedOut, RollbackFailed, Before}},
+ *      "Copies": [{Node, RunId, UpdateId, Package, Installed}]}
+ *
+ * Only a run has "Command", which repeats it. "Before" has a LastComplete for each run that
+ * installed something, to which a rollback returns. "Copies" are the suspects that nodes without a
+ * failure have; "Installed" counts all that their run installed there.
+ *
+ * A run keeps this in its directory, for `--resume` and for the process that writes the metrics. */
+#ifndef RUN_PAST_H
+#define RUN_PAST_H
+
+#include "core/driver/report/model.h"
+#include "core/util/json_write.h"
+#include "real-backend/coordinator/marks/marks.h"
+#include "real-backend/run/command.h"
+#include "real-backend/run/nodes.h"
+
+#define RUN_PAST_FILE "past.json"
+
+struct run;
+
+/* ---- past.c ---- */
+
+/* Reads the reports from the nodes. What they do not send stays unknown. `told` may be NULL; the
+ * caller deletes the result. */
+cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
+                   const struct real_answer *answer, const struct run_told *told);
+
+/* Sets run->past. The nodes are asked only if this run's advice or metrics need their reports. */
+void run_read_past(struct run *run, const struct real_answer *answer, const struct run_told *told);
+
+/* Writes RUN_PAST_FILE. Returns 0, or an exit code after a message. */
+int run_save_past(struct run *run);
+
+/* Stores the first line above on the nodes, once the run has the lock: it may die without a report.
+ */
+void run_upload_options(struct run *run);
+
+/* Returns run->past, which a resumed run reads from that file; NULL if there is none. */
+const cJSON *run_load_past(struct run *run);
+
+/* Returns a node's member of "Nodes", or NULL. */
+const cJSON *past_node(const cJSON *past, const char *node);
+
+/* ---- patched.c ---- */
+
+/* Updates "Nodes" with the next report. `started` is a timestamp. */
+void patched_add_report(cJSON *past, const struct cau_report *report, const char *started);
+
+/* Returns when the node's last complete update began, or 0 if that is unknown. */
+cau_msec patched_last_complete(const cJSON *node);
+bool patched_is_complete(const cJSON *node);
+
+/* Prints the lines "Updated" of `caucus status`, and adds a node's member "Update" to its JSON. */
+void patched_print(FILE *file, const cJSON *past);
+void patched_put(struct json_writer *json, const cJSON *node);
+
+/* ---- copies.c ---- */
+
+/* Updates "Copies" with the next report, which must have its InstallResults. */
+void copies_add_report(cJSON *past, const struct cau_report *report, const struct marks *marks);
+
+/* Does the node have one of the copies? */
+bool copies_are_on(const cJSON *past, const char *node);
+
+/* The suspects that one run has left on some nodes without a mark. */
+struct copy_group {
+    const char *run, *plugin;
+    struct strv nodes, updates, packages;
+    int64_t most_installed; /* by that run on one of the nodes, other updates included */
+};
+struct copy_groups {
+    struct copy_group *list;
+    size_t count;
+};
+#define COPY_GROUPS CAU_AT_END(copies_clear) struct copy_groups
+
+/* The result borrows from both arguments. */
+struct copy_groups copies_group(const cJSON *past, const struct marks *marks);
+void copies_clear(struct copy_groups *groups);
+
+/* Adds the member "SuspectsElsewhere". */
+void copies_put(struct json_writer *json, const cJSON *past, const struct marks *marks);
+
+#endif

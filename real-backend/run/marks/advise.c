@@ -1,0 +1,250 @@
+/* Advises how to clear the marks: first the rollback, if one can help, and then the next update. */
+#include "core/driver/report/advice.h"
+#include "real-backend/run/account/commands.h"
+#include "real-backend/run/account/past.h"
+#include "real-backend/run/marks/marks.h"
+
+#define INSTEAD   "or, instead of a rollback, "
+#define SELECTIVE "; to undo only some packages, add Query=NAME to --cau-plugin-arguments"
+
+struct adviser {
+    const struct marks *marks;
+    const cJSON *past, *options;
+    struct cau_advice_values values; /* those that all rows share */
+    bool after_rollback;
+    struct strv *lines;
+};
+
+static void add_line(const struct adviser *adviser, const char *prefix, enum cau_advice advice,
+                     const struct cau_advice_values *values)
+{
+    CAU_OWNED char *text = cau_advice_format(advice, values);
+    CAU_OWNED char *line = xasprintf("%s%s", prefix, text);
+    strv_add_once(adviser->lines, line);
+}
+
+static bool is_undone(const struct mark *mark)
+{
+    return mark_summarize(mark) == CAU_SUSPECTS_UNDONE;
+}
+
+static bool has_several_packages(const struct marks *marks, const struct mark *mark)
+{
+    STRV names = {0};
+    for (uint32_t i = 0; i < marks->update_count && names.count < 2; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE) {
+            strv_add_once(&names, marks->updates[i].name);
+        }
+    }
+    return names.count > 1;
+}
+
+/* ---- suspects that are offered again ---- */
+
+/* Is it offered to the node, which does not have it? After a retry the node has it again. */
+static bool has_returned(const struct marks *marks, const struct mark *mark, uint32_t update)
+{
+    return marks->updates[update].returned && mark_state(mark, update) == WIRE_SUSPECT_UNDONE;
+}
+
+/* Is there a newer version, which has not been tried in vain itself? */
+static bool is_superseded(const struct marks *marks, const struct mark *mark, uint32_t update)
+{
+    const struct suspect *suspect = &marks->updates[update];
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (marks->updates[i].returned && streq(marks->updates[i].name, suspect->name)) {
+            return false;
+        }
+    }
+    return suspect->superseded || mark_state(mark, update) == WIRE_SUSPECT_REPLACED;
+}
+
+/* Returns why the suspects are worth another try, malloc'd; or NULL. */
+static char *find_reason_to_retry(const struct marks *marks, const struct mark *mark)
+{
+    CAU_OWNED char *returned = mark_list_suspects(marks, mark, has_returned);
+    CAU_OWNED char *superseded = mark_list_suspects(marks, mark, is_superseded);
+    return *returned != '\0' && *superseded != '\0'
+               ? xasprintf("newer versions replace %s; still offered: %s", superseded, returned)
+               : NULL;
+}
+
+/* ---- the rollback ---- */
+
+static bool has_rollback_failed(const struct adviser *adviser, const struct mark *mark)
+{
+    return mark->rollback_failed ||
+           (!adviser->after_rollback && !is_undone(mark) &&
+            json_get_bool(past_node(adviser->past, mark->node), "RollbackFailed"));
+}
+
+/* Returns the plug-in with which a rollback would help this node, or NULL. */
+static const char *find_undoing_plugin(const struct adviser *adviser, const struct mark *mark)
+{
+    const struct marks *marks = adviser->marks;
+    CAU_OWNED char *retry = find_reason_to_retry(marks, mark);
+    if (is_undone(mark) || mark->has_left || retry != NULL || has_rollback_failed(adviser, mark) ||
+        (mark_is_only_unchecked(mark) && !adviser->after_rollback)) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && plugin_can_undo(marks->updates[i].plugin)) {
+            return marks->updates[i].plugin;
+        }
+    }
+    return NULL;
+}
+
+/* Returns whether it has advised one. */
+static bool advise_rollback(const struct adviser *adviser, const struct mark *first, uint32_t count)
+{
+    const char *plugin = NULL;
+    bool several = false;
+    for (const struct mark *mark = first; mark < first + count; mark++) {
+        const char *own = find_undoing_plugin(adviser, mark);
+        plugin = own != NULL ? own : plugin;
+        several |= own != NULL && has_several_packages(adviser->marks, mark);
+    }
+    if (plugin == NULL) {
+        return false;
+    }
+    struct cau_advice_values values = adviser->values;
+    CAU_OWNED char *command = run_rollback_command(values.cluster, adviser->options,
+                                                   (struct run_rollback_scope){.plugin = plugin});
+    CAU_OWNED char *detail =
+        xasprintf("%s%s", adviser->after_rollback ? " that are still installed" : "",
+                  several ? SELECTIVE : "");
+    values.rollback = command;
+    values.detail = detail;
+    add_line(adviser, "", CAU_ADVICE_ROLL_BACK, &values);
+    return true;
+}
+
+static void advise_on_copies(const struct adviser *adviser, const struct copy_group *group)
+{
+    struct cau_advice_values values = adviser->values;
+    CAU_OWNED char *nodes = strv_join(&group->nodes, ",");
+    CAU_OWNED char *names = strv_join(&group->nodes, ", ");
+    CAU_OWNED char *packages = strv_join(&group->packages, ",");
+    CAU_OWNED char *updates = marks_join_ids(&group->updates);
+    bool has_others = group->most_installed > (int64_t)group->updates.count;
+    const struct run_rollback_scope scope = {group->plugin, group->run, nodes,
+                                             has_others ? packages : NULL};
+    CAU_OWNED char *command = run_rollback_command(values.cluster, adviser->options, scope);
+    values.rollback = command;
+    values.nodes = names;
+    values.detail = updates;
+    add_line(adviser, "",
+             plugin_can_undo(group->plugin) ? CAU_ADVICE_ROLL_BACK_COPIES : CAU_ADVICE_WATCH_COPIES,
+             &values);
+}
+
+/* ---- the next update ---- */
+
+static enum cau_advice choose_update(const struct adviser *adviser, const struct mark *mark)
+{
+    CAU_OWNED char *retry = find_reason_to_retry(adviser->marks, mark);
+    bool failed_since = (mark->checks & CAU_CHECK_AFTER_UNDO) != 0;
+    bool retries_itself = json_get_bool(adviser->options, "AutoRollback");
+    if (mark->has_left) {
+        return CAU_ADVICE_NODE_HAS_LEFT;
+    }
+    if (retry != NULL && !retries_itself) {
+        return CAU_ADVICE_RETRY_SUSPECTS;
+    }
+    if (has_rollback_failed(adviser, mark)) {
+        return CAU_ADVICE_ROLLBACK_FAILED;
+    }
+    if (mark_is_only_unchecked(mark) && !adviser->after_rollback) {
+        return CAU_ADVICE_CHECK_AGAIN;
+    }
+    if (!is_undone(mark) || failed_since) {
+        return mark->moves.count > 0 ? CAU_ADVICE_PROVE_REPAIR : CAU_ADVICE_AFTER_REPAIR;
+    }
+    return has_several_packages(adviser->marks, mark) && !retries_itself
+               ? CAU_ADVICE_AFTER_ROLLBACK_OF_SEVERAL
+               : CAU_ADVICE_AFTER_ROLLBACK;
+}
+
+static void advise_update(const struct adviser *adviser, const struct mark *mark,
+                          const char *prefix)
+{
+    enum cau_advice advice = choose_update(adviser, mark);
+    struct cau_advice_values values = adviser->values;
+    CAU_OWNED char *retry = find_reason_to_retry(adviser->marks, mark);
+    CAU_OWNED char *moves = strv_join(&mark->moves, "; crm_resource --move ");
+    CAU_OWNED char *clears = strv_join(&mark->moves, "; crm_resource --clear ");
+    values.nodes = mark->node;
+    values.moves = moves;
+    values.clears = clears;
+    values.detail = advice == CAU_ADVICE_RETRY_SUSPECTS ? retry
+                    : is_undone(mark) ? "; a service has failed since the rollback"
+                                      : NULL;
+    add_line(adviser, prefix, advice, &values);
+}
+
+/* One run serves all marks, so it is advised once, with the condition that comes first in
+ * advice.def. Only the rows up to PROVE_REPAIR ask for something on each of their nodes. */
+static void advise_updates(const struct adviser *adviser, const struct mark *first, uint32_t count,
+                           const char *prefix)
+{
+    const struct mark *chosen = first;
+    for (const struct mark *mark = first; mark < first + count; mark++) {
+        enum cau_advice advice = choose_update(adviser, mark);
+        if (advice <= CAU_ADVICE_PROVE_REPAIR) {
+            advise_update(adviser, mark, prefix);
+        }
+        chosen = advice < choose_update(adviser, chosen) ? mark : chosen;
+    }
+    advise_update(adviser, chosen, prefix);
+}
+
+/* ---- all of it ---- */
+
+static void advise(struct adviser adviser, const struct mark *first, uint32_t count,
+                   const struct run_request *request)
+{
+    CAU_OWNED char *cluster = run_cluster_argument(request);
+    CAU_OWNED char *run = run_update_command(cluster, adviser.options);
+    adviser.values = (struct cau_advice_values){
+        .cluster = cluster, .run = run, .options = json_get_string(adviser.options, "Run", NULL)};
+    bool rolls_back = advise_rollback(&adviser, first, count);
+    COPY_GROUPS copies = copies_group(adviser.past, adviser.marks);
+    for (size_t i = 0; i < copies.count; i++) {
+        advise_on_copies(&adviser, &copies.list[i]);
+    }
+    advise_updates(&adviser, first, count, rolls_back ? INSTEAD : "");
+}
+
+void marks_advise(struct strv *advice, const struct marks *marks, const struct run_request *request,
+                  const cJSON *past)
+{
+    const struct adviser adviser = {.marks = marks,
+                                    .past = past,
+                                    .options = json_get_object(past, "Options"),
+                                    .after_rollback = request->options.policy.rollback,
+                                    .lines = advice};
+    if (marks->count > 0) {
+        advise(adviser, marks->list, marks->count, request);
+    }
+}
+
+char *mark_advise(const struct marks *marks, const struct mark *mark,
+                  const struct run_request *request)
+{
+    STRV lines = {0};
+    JSON_OWNED *options = run_advice_options(request);
+    advise((struct adviser){.marks = marks, .options = options, .lines = &lines}, mark, 1, request);
+    return strv_join(&lines, "; ");
+}
+
+char *mark_next_command(const struct marks *marks, const struct mark *mark,
+                        const struct run_request *request)
+{
+    CAU_OWNED char *cluster = run_cluster_argument(request);
+    JSON_OWNED *options = run_advice_options(request);
+    const char *plugin = find_undoing_plugin(&(struct adviser){.marks = marks}, mark);
+    return plugin != NULL ? run_rollback_command(cluster, options,
+                                                 (struct run_rollback_scope){.plugin = plugin})
+                          : run_update_command(cluster, options);
+}
