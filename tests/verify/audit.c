@@ -95,7 +95,7 @@ static struct scenario *generate(void)
 /* With all kinds, nearly every cluster with sites would fail, and no PASS could be challenged. */
 static uint32_t choose_kinds(const struct scenario *scenario)
 {
-    uint32_t kinds = KIND(WITNESS) | KIND(NO_RETURN);
+    uint32_t kinds = KIND(WITNESS_LOST) | KIND(NO_RETURN);
     if (scenario->site_count > 2 && between(0, 1) == 0) {
         return kinds | 1u << between(VERIFY_SITE_POWER, VERIFY_SITE_LINK);
     }

@@ -128,7 +128,7 @@ static void test_draws_reach_each_pair_once(void)
 
 static void test_parts_add_up_to_the_whole(void)
 {
-    open_space(KIND(CRASH) | KIND(WITNESS), false, 0);
+    open_space(KIND(CRASH) | KIND(WITNESS_LOST), false, 0);
     struct verify_search search = {.faults = 2, .budget = 600, .jobs = 2};
     struct verify_findings *whole = search_with(search), *sum = verify_findings_new(&pass.space);
     search.shards = 3;
