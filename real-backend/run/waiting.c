@@ -66,8 +66,9 @@ static int update_record(const struct run *run, const char *action)
         return code;
     }
     const struct role_place place = {run->request, &run->cluster, answer.contact};
+    /* An automatic rollback belongs to the scheduled run that has begun already. */
     code = run->request->as_role != NULL
-               ? check_role(&place, strcmp(action, WAITING_REMOVE) == 0)
+               ? check_role(&place, strcmp(action, WAITING_REMOVE) == 0 && run->after == NULL)
                : ask_entry(&place, action, cau_word_guid(run->plan.run, run_id));
     if (code == CAU_EXIT_CANCELED) {
         run_say(run->request, "canceled by `caucus %s`; nothing was changed",

@@ -62,8 +62,11 @@ ssh)
     echo "$node" >>"$paper/logins"
     grep -qx "$node" "$paper/members" || { echo "ssh: $node: No route to host" >&2 && exit 255; }
     echo $$ >>"$paper/$node/sessions"
+    set --
+    [ ! -e "$paper/$node/enter" ] || set -- "$paper/$node/enter" # see paper_apt.sh
     # shellcheck disable=SC2016 # for the inner shell
-    CAUCUS_NODE_ROOT=$paper/$node exec unshare --uts sh -c 'hostname "$1" && exec "$2" session' - "$node" "$paper/real/caucus-node"
+    CAUCUS_NODE_ROOT=$paper/$node exec "$@" unshare --uts sh -c 'hostname "$1" && exec "$2" session' - "$node" \
+        "$paper/real/caucus-node"
     ;;
 cibadmin)
     locked

@@ -1,0 +1,71 @@
+# shellcheck shell=sh
+# Read instead of paper.sh: a paper cluster with the clone `web`, in which each node has a real apt and dpkg of its own.
+# All share an archive that has only the newest version of a package. Each node starts with version 1 of app and tls.
+. tests/cli/paper.sh
+for tool in apt-get dpkg-deb; do
+    command -v $tool >/dev/null || { echo "$tool is missing" && exit 77; }
+done
+for directory in /var/log /var/cache /boot /srv; do # in this test's mount namespace
+    mount -t tmpfs -o mode=755 tmpfs $directory || { echo "$directory cannot be replaced here" && exit 77; }
+done
+mkdir /var/cache/apt /var/log/apt "$paper/archive" "$tmp/bin"
+cp "$CAUCUS" "$CAUCUS-run" "$CAUCUS-node" "$CAUCUS-sim" "$tmp/bin/" # without pictures, which only take time
+CAUCUS=$tmp/bin/caucus
+
+# release NAME VERSION [broken]: web cannot start on a node that has a broken version of app.
+release() {
+    rm -rf "$tmp/tree" "$paper/archive/$1"_*.deb
+    mkdir -p "$tmp/tree/DEBIAN"
+    printf '%s\n' "Package: $1" "Version: $2" 'Architecture: all' 'Maintainer: Test <test@example.invalid>' \
+        'Description: a test' >"$tmp/tree/DEBIAN/control"
+    {
+        echo '#!/bin/sh'
+        echo "echo \"\$(uname -n):$1=$2\" >>$paper/updated"
+        [ "$1" != app ] || echo "sed -i \"/@\$(uname -n)=/d\" $paper/broken"
+        [ $# = 2 ] || echo "echo \"--op-fail=web_start_0@\$(uname -n)=1\" >>$paper/broken"
+    } >"$tmp/tree/DEBIAN/postinst"
+    chmod 755 "$tmp/tree/DEBIAN" "$tmp/tree/DEBIAN/postinst"
+    dpkg-deb --root-owner-group -Znone -b "$tmp/tree" "$paper/archive" >/dev/null
+    for deb in "$paper"/archive/*.deb; do
+        dpkg-deb --field "$deb"
+        printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' "${deb##*/}" "$(stat -c %s "$deb")" "$(sha256sum <"$deb")"
+    done >"$paper/archive/Packages"
+}
+
+# cluster_with_apt COUNT. PAPER/NODE/enter runs a command with that node's directories.
+cluster_with_apt() {
+    cluster "$1" "$(clone web)"
+    release app 1
+    release tls 1
+    while read -r node; do
+        root=$paper/$node/apt
+        mkdir -p "$root/dpkg/info" "$root/dpkg/updates" "$root/lib/lists/partial" "$root/cache/archives/partial" \
+            "$root/etc/apt.conf.d" "$root/etc/preferences.d" "$root/etc/sources.list.d"
+        : >"$root/dpkg/status"
+        echo "deb [trusted=yes] copy:$paper/archive ./" >"$root/etc/sources.list"
+        echo 'APT::Sandbox::User "root";' >"$root/etc/apt.conf.d/paper"
+        cat >"$paper/$node/enter" <<END
+#!/bin/sh
+exec unshare --mount sh -c 'mount --bind $root/dpkg /var/lib/dpkg && mount --bind $root/lib /var/lib/apt &&
+    mount --bind $root/cache /var/cache/apt && mount --bind $root/etc /etc/apt && exec "\$@"' - "\$@"
+END
+        chmod 755 "$paper/$node/enter"
+        "$paper/$node/enter" sh -c 'apt-get -qq update && apt-get -qq -y install app tls' </dev/null >"$tmp/apt" 2>&1 ||
+            { cat "$tmp/apt" && exit 1; }
+    done <"$paper/nodes"
+}
+
+# night CODE [OPTION]...: a run with the nodes in their order. PAPER/updated lists what it has installed.
+night() {
+    night_code=$1
+    shift
+    : >"$paper/updated"
+    ends "$night_code" run root@n1 --force --no-forecast --node-order "$(paste -sd, "$paper/nodes")" \
+        --cau-plugin-name apt --cau-plugin-arguments NeedRestart=false "$@"
+}
+
+# versions_are NAME VERSIONS: of that package, node by node.
+versions_are() {
+    versions=$(xargs -I NODE dpkg-query --admindir="$paper/NODE/apt/dpkg" -W "$1" <"$paper/nodes" | cut -f2 | xargs)
+    want "$1 must be $2, is $versions: $(cat "$tmp/out" "$tmp/err")" [ "$versions" = "$2" ]
+}
