@@ -7,6 +7,12 @@
 
 #include "core/caucus.h"
 
+/* Is it the policy of such a rollback? */
+static inline bool cau_auto_rollback_is(const struct cau_policy *policy)
+{
+    return policy->rollback && policy->auto_rollback;
+}
+
 /* `update` is the last status of a run. */
 bool cau_auto_rollback_follows(const struct cau_status_run *update);
 

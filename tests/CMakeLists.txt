@@ -220,7 +220,7 @@ caucus_test_long(report.serve report report/serve.sh)
 foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
                         architectures packages undo upgrade role windows receivers check stack postgres services
                         tools minor_release large_cib verify margin questions databases outages crowded bad_update
-                        rehearsal life_cycle archive from_windows)
+                        rehearsal life_cycle archive from_windows six_nights)
     caucus_test_long(real.${script} real real/${script}.sh)
 endforeach()
 caucus_test_long(tune.bad_updates verify tune/bad_updates.sh)
@@ -253,7 +253,8 @@ foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many gold
                       cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt cli.campaign cli.wrong_inputs
                       cli.tune cli.bad_update_rates released.waiting_run real.verdicts cli.replication_local cli.capabilities_lost
                       cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts
-                      cli.auto_rollback cli.auto_rollback_role cli.members cli.marks plugin.undo_apt cli.watch cli.advice released.interrupted_run
+                      cli.auto_rollback cli.auto_rollback_role cli.advice_options cli.advice_suspects cli.patched
+                      cli.members cli.marks plugin.undo_apt cli.watch cli.advice released.interrupted_run
                       plugin.kernels cli.equivalent_cibs cli.from_windows manual.real_output cli.tables
                       cli.same_figures cli.safer_policy)
     math(EXPR cost "${cost} - 1")

@@ -1,7 +1,6 @@
 /* See auto_rollback.h. */
 #include "real-backend/run/auto_rollback.h"
 
-#include "core/auto_rollback.h"
 #include "real-backend/run/holder.h"
 
 static char *copy_text(const char *text)
@@ -122,7 +121,7 @@ int auto_rollback_apply_marks(struct run *run, const struct real_answer *answer)
     int code = run_apply_marks(run, answer);
     request->setting_count = setting_count;
     request->take_over = take_over;
-    if (auto_rollback_is(policy)) {
+    if (cau_auto_rollback_is(policy)) {
         cau_auto_rollback_policy(policy);
     }
     return code;

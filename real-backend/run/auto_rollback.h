@@ -3,6 +3,7 @@
 #ifndef RUN_AUTO_ROLLBACK_H
 #define RUN_AUTO_ROLLBACK_H
 
+#include "core/auto_rollback.h"
 #include "real-backend/run/drive.h"
 
 /* What the rollback needs of its update, which is freed before it starts. */
@@ -14,12 +15,6 @@ struct auto_rollback {
     cau_msec began;
     char *cluster;
 };
-
-/* Also true of one that this process continues. */
-static inline bool auto_rollback_is(const struct cau_policy *policy)
-{
-    return policy->rollback && policy->auto_rollback;
-}
 
 /* If a rollback follows the update that has ended, prepares it in `ret`, and returns true. run_done
  * frees it. */

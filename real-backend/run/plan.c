@@ -347,7 +347,7 @@ static void warn_of_other_options(const struct run *run, const struct snapshot *
 {
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(snapshot->progress, &size);
-    if (run->continues && !auto_rollback_is(&run->plan.policy) &&
+    if (run->continues && !cau_auto_rollback_is(&run->plan.policy) &&
         cau_progress_policy_differs(progress, size, run->plan.policy_digest)) {
         run_say(
             run->request,
@@ -541,7 +541,7 @@ int run_cmd_run(struct run_request *request)
         return CAU_EXIT_USAGE;
     }
     int code = coordinate(&run);
-    if (code == CAU_EXIT_SUCCEEDED && auto_rollback_is(&run.plan.policy)) {
+    if (code == CAU_EXIT_SUCCEEDED && cau_auto_rollback_is(&run.plan.policy)) {
         code = CAU_EXIT_FAILED; /* it has finished the rollback of an update that failed */
     }
     bool follows = auto_rollback_prepare(&run, &rollback);

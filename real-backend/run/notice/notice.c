@@ -50,7 +50,7 @@ struct notices {
 
 static const char *kind_of(const struct run *run)
 {
-    if (run->after != NULL || auto_rollback_is(&run->plan.policy)) {
+    if (run->after != NULL || cau_auto_rollback_is(&run->plan.policy)) {
         return "automatic rollback";
     }
     return run->plan.policy.rollback ? "rollback" : "update";
@@ -202,7 +202,7 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
         const struct receiver *receiver = &all->receivers[i];
         bool wanted = receiver->hook.kind == CAU_HOOK_METRICS
                           ? notice.run.touched && why != CAU_WHY_CONTINUED_ELSEWHERE &&
-                                !auto_rollback_is(&run->plan.policy)
+                                !cau_auto_rollback_is(&run->plan.policy)
                           : event != NOTICE_PROGRESS;
         if (wanted &&
             send(receiver->child.socket, &notice, size, MSG_NOSIGNAL | MSG_DONTWAIT) < 0) {
@@ -462,7 +462,7 @@ static void post_end(struct run *run, int exit_code)
     if (status.state == CAU_RUN_ENDED) {
         run->notices->needs_somebody =
             (status.notes & CAU_NOTE_LEFT_SUSPENDED) != 0 ||
-            (auto_rollback_is(&run->plan.policy) && status.status != CAU_STATUS_SUCCEEDED);
+            (cau_auto_rollback_is(&run->plan.policy) && status.status != CAU_STATUS_SUCCEEDED);
         post(run, NOTICE_END, CAU_NO_NODE, status.why, say_end(run));
     } else if (exit_code != CAU_EXIT_RESTING && status.touched) {
         run->notices->needs_somebody = true;

@@ -2,6 +2,7 @@
  * coordinator to the end of the last. */
 #include "sim/study/meter/costs.h"
 
+#include "core/auto_rollback.h"
 #include "core/util/alloc.h"
 #include "sim/run/turns.h"
 
@@ -219,6 +220,10 @@ void cost_meter_record(struct cost_meter *m, const struct cau_plan *plan,
     struct node_cost *node = &m->nodes[record->node];
     if (plan->window_count > 0 && sim_turn_ends(&node->turn, record)) {
         count_turn(m, plan, node->turn.began, record->at);
+    }
+    if (cau_auto_rollback_is(&plan->policy)) { /* its successes update nothing */
+        node->succeeded_at = record->type == CAU_REC_UPDATE_INSTALL_RESULT ? 0 : node->succeeded_at;
+        return;
     }
     if (record->type != CAU_REC_NODE_RESULT) {
         return;

@@ -1,6 +1,7 @@
 /* See meter.h. */
 #include "sim/study/meter/meter.h"
 
+#include "core/auto_rollback.h"
 #include "core/util/alloc.h"
 #include "sim/run/expect.h"
 
@@ -107,7 +108,7 @@ void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
 void sim_meter_record(struct sim_meter *meter, const struct cau_plan *plan,
                       const struct cau_record *record)
 {
-    if (!plan->policy.rollback || !plan->policy.auto_rollback) {
+    if (!cau_auto_rollback_is(&plan->policy)) {
         node_meter_record(&meter->nodes, record);
     } else if (record->type == CAU_REC_UPDATE_INSTALL_RESULT) {
         meter->nodes.nodes[record->node].patched = false; /* other results stay the update's */
