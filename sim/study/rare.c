@@ -2,6 +2,7 @@
 
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
+#include "sim/run/bad_update.h"
 #include "sim/study/pool.h"
 
 #include <errno.h>
@@ -22,6 +23,7 @@
 /* Roots first .. first + count - 1, and what came of them. */
 struct crop {
     struct sim_split_options split;
+    uint32_t skipped; /* as in the options */
     uint64_t first;
     uint32_t count, handed_out;
     double *weights;    /* of each, or NULL */
@@ -43,6 +45,11 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
     CAU_OWNED char *why = NULL;
     (void)cell;
     options.run = run;
+    enum scenario_bad_kind kind = sim_bad_kind_of(options.scenario, options.seed, run);
+    if ((((struct crop *)ctx)->skipped >> kind & 1) != 0) {
+        *(struct sim_split *)row = (struct sim_split){0};
+        return true;
+    }
     if (sim_split_root(&options, row, &why)) {
         return true;
     }
@@ -89,7 +96,8 @@ static struct crop sown(const struct sim_rare_options *options, const struct sim
     struct crop crop = {.split = {.scenario = options->scenario,
                                   .what = &options->what,
                                   .ladder = options->ladder,
-                                  .seed = options->seed}};
+                                  .seed = options->seed},
+                        .skipped = options->skipped};
     for (uint32_t i = 0; i < SIM_LEVELS; i++) {
         crop.split.factors[i] = rare->factors[i];
     }

@@ -45,6 +45,25 @@ scenario both '.nodes = [{count: 5, name: "n%", boot: "90s"}] | del(.roles) | .b
 "$CAUCUS" policy rare --on both.json --require 'P(quorum_lost)<1.15e-4' --roots 16000 --seed 2 --format json >out || true
 holds '.Verdict != "PASS"'
 
+echo "the two parts add up: 2 % from the update, and about as much from ordinary faults"
+scenario faults '.faults = [{kind: "crash", every: {exponential: {mean: "20h"}}}]'
+jq '.bad_updates = {crashes: 0.02, crash_delay: "40m"}' faults.json >sum.json
+ends 1 policy rare --on faults.json --require 'P(quorum_lost)<1e-5' --roots 1000 --format json
+ordinary=$(jq .Probability out)
+ends 1 policy rare --on sum.json --require 'P(quorum_lost)<1e-5' --roots 1000 --format json
+holds "$ordinary > 0.005 and (.Probability - $ordinary - 0.02 | fabs) < 0.002"
+scenario rarer '.bad_updates = {crashes: 6e-5, crash_delay: "40m"}'
+jq -s '.[0] + .[1]' faults.json rarer.json >sum.json
+ends 1 policy rare --on sum.json --require 'P(quorum_lost)<1e-5' --roots 1000 --format json
+holds "(.Probability - $ordinary - 6e-5 | fabs) < 1e-6"
+
+echo "no note calls the soak useless if a row has a canary"
+for values in canary=0,auto soak=0s,1s; do
+    ends 0 forecast late.json --runs 10 --canary-soak 1m --vary $values
+    grep -c 'no effect without a canary' err >>notes || :
+done
+want "only the table without a canary must have the note" [ "$(tr -d '\n' <notes)" = 01 ]
+
 echo "a rounded figure stays within its bounds"
 scenario close '.bad_updates = {crashes: 0.0016, crash_delay: "30m"}'
 ends 0 forecast close.json --runs 20000 --require 'P(quorum_lost)<0.19%' --format json

@@ -155,8 +155,11 @@ static int execute(void *arguments)
     struct scenario *scenario = question->scenario;
     struct sim_estimate_options options = required_options(&request->required, question);
     scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
+    if (request->vary.axis_count > 0) {
+        return compare(request, &options);
+    }
     cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
-    return request->vary.axis_count > 0 ? compare(request, &options) : forecast(request);
+    return forecast(request);
 }
 
 static const struct cau_command command = {

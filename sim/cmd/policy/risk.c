@@ -215,8 +215,8 @@ static int count_runs(struct request *request, const struct scenario *scenario)
 /* How many times the work counting would need for the same precision; 0: unknown. */
 static double gain_of(const struct sim_rare *rare)
 {
-    return sim_rare_plain_runs(rare) * rare->plain_turns /
-           (double)(rare->sum.turns + rare->lesson_turns);
+    uint64_t turns = rare->sum.turns + rare->lesson_turns; /* 0 if every root was skipped */
+    return turns > 0 ? sim_rare_plain_runs(rare) * rare->plain_turns / (double)turns : 0;
 }
 
 static void add_levels(struct output *out, const struct sim_rare_options *options,
@@ -288,13 +288,10 @@ static int split_and_judge(struct request *request, struct sim_rare *rare, char 
     CAU_AT_END(sim_estimate_done) struct sim_estimate estimate = {0};
     options.runs = EVIDENCE_RUNS;
     options.rare = 1;
-    int rc = sim_rare_run(&request->rare, rare, reterr_why);
-    if (rc != 0 || (rc = sim_estimate_make(&estimate, &options, reterr_why)) != 0) {
+    int rc = sim_estimate_make(&estimate, &options, reterr_why);
+    if (rc != 0 || (rc = sim_assess_split(&estimate, 0, request->rare, rare, reterr_why)) != 0) {
         return rc;
     }
-    sim_assess_add_split(&estimate, 0, rare);
-    const struct sim_count *count = &estimate.required[0];
-    rare->p = (struct stats_interval){count->probability, count->low, count->high};
     return sim_assess_sample(&request->assessment, &options, &estimate, reterr_why);
 }
 

@@ -2,6 +2,7 @@
 #include "sim/cmd/vary/table.h"
 
 #include "analysis/tradeoff/tradeoff.h"
+#include "core/cli/options_notes.h"
 #include "core/util/owned.h"
 #include "sim/cmd/answer.h"
 
@@ -81,6 +82,39 @@ static void add_current_values(struct vary_table *table)
     }
 }
 
+#define WARNINGS_MAX 16
+
+static bool has_warning(const struct scenario *scenario, const char *warning)
+{
+    const char *warnings[WARNINGS_MAX];
+    size_t count =
+        cau_options_warnings(&scenario->options, scenario->plugin_count, warnings, WARNINGS_MAX);
+    while (count > 0 && !streq(warnings[count - 1], warning)) {
+        count--;
+    }
+    return count > 0;
+}
+
+/* As cau_options_note_warnings, but omits a warning that some row does not deserve. */
+static void note_warnings(const struct vary_table *table)
+{
+    const struct scenario *base = table->question->scenario;
+    const char *warnings[WARNINGS_MAX];
+    size_t count = cau_options_warnings(&base->options, base->plugin_count, warnings, WARNINGS_MAX);
+    for (size_t i = 0; i < count; i++) {
+        bool everywhere = true;
+        for (uint32_t row = 0; row < table->vary->row_count; row++) {
+            everywhere &= has_warning(table->rows[row].scenario, warnings[i]);
+        }
+        if (everywhere) {
+            cau_say(table->vary->command, "note: %s", warnings[i]);
+        }
+    }
+    if (cau_options_raise_max_lost(&base->options)) {
+        cau_say(table->vary->command, CAU_MAX_LOST_NOTE, base->options.policy.max_failed_nodes);
+    }
+}
+
 int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes)
 {
     struct vary *vary = table->vary;
@@ -90,6 +124,9 @@ int vary_table_init(struct vary_table *table, const char **engine, struct cau_te
         if (code == 0 && i + 1 == vary->combinations) {
             add_current_values(table);
         }
+    }
+    if (code == 0) {
+        note_warnings(table);
     }
     if (code == 0 && !streq(*engine, "heap") && table->question->engine == NULL) {
         share_engine(table, *engine);

@@ -369,7 +369,6 @@ static int verify(struct request *request, const struct scenario *scenario)
     struct vary_table table = {
         .question = question, .vary = &request->vary, .required = &request->required};
     code = question_create_out(question, NULL);
-    cau_options_note_warnings(COMMAND, &scenario->options, scenario->plugin_count);
     code = code != 0 ? code
                      : verify_compare_values(&table, &search, &options, sample_options(request));
     return code <= CAU_EXIT_FAILED && keep_captured(question) != 0 ? CAU_EXIT_INPUT : code;

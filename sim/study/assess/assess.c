@@ -66,24 +66,30 @@ int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why)
 }
 
 /* Splitting draws bad updates at their own rates, so it can miss a rare one that causes the event.
- * How much of the strata's share it has found is not known: the result is at least the larger of
- * the two, and at most their sum. */
-void sim_assess_add_split(struct sim_estimate *estimate, uint32_t index,
-                          const struct sim_rare *rare)
+ * The kinds whose strata show the event are therefore counted, splitting estimates all other runs,
+ * and the two parts add up. */
+int sim_assess_split(struct sim_estimate *estimate, uint32_t index, struct sim_rare_options options,
+                     struct sim_rare *ret, char **reterr_why)
 {
-    struct sim_count *count = &estimate->required[index], split = sim_rare_count(rare);
-    struct stats_strata bad = estimate->strata.stats;
+    struct sim_count *count = &estimate->required[index];
+    struct stats_strata counted = estimate->strata.stats;
     for (uint32_t i = 0; i < STATS_STRATA_MAX; i++) {
-        bool counts = i != BAD_KINDS && count->by_stratum[i] > 0 && bad.weights[i] < 1;
-        bad.weights[i] = counts ? bad.weights[i] : 0;
+        if (i != BAD_KINDS && count->by_stratum[i] > 0 && counted.weights[i] < 1) {
+            options.skipped |= 1u << i;
+        } else {
+            counted.weights[i] = 0;
+        }
     }
-    struct stats_interval seen = stats_stratified_share(count->by_stratum, &bad, SIM_CONFIDENCE);
-    if (seen.value > 0) {
-        split.probability = fmax(split.probability, seen.value);
-        split.low = fmax(split.low, seen.low);
-        split.high = fmin(1, split.high + seen.high);
-    }
-    *count = split;
+    struct stats_interval seen =
+        stats_stratified_share(count->by_stratum, &counted, SIM_CONFIDENCE);
+    /* Splitting must stay below what the counted part leaves of the limit, if it leaves any. */
+    options.what.below -= seen.high < options.what.below ? seen.high : 0;
+    int rc = sim_rare_run(&options, ret, reterr_why);
+    ret->p =
+        (struct stats_interval){fmin(1, ret->p.value + seen.value), fmin(1, ret->p.low + seen.low),
+                                fmin(1, ret->p.high + seen.high)};
+    *count = sim_rare_count(ret);
+    return rc;
 }
 
 static int split_rare(const struct sim_estimate_options *options, struct sim_estimate *estimate,
@@ -102,8 +108,7 @@ static int split_rare(const struct sim_estimate_options *options, struct sim_est
                                                  .half_width = 0.1,
                                                  .until_decided = true};
             struct sim_rare rare;
-            rc = sim_rare_run(&how, &rare, reterr_why);
-            sim_assess_add_split(estimate, i, &rare);
+            rc = sim_assess_split(estimate, i, how, &rare, reterr_why);
         }
     }
     return rc;

@@ -31,9 +31,10 @@ int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why);
 int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estimate_options *options,
                       struct sim_estimate *estimate, char **reterr_why);
 
-/* Replaces the count of a requirement by the result of importance splitting. */
-void sim_assess_add_split(struct sim_estimate *estimate, uint32_t index,
-                          const struct sim_rare *rare);
+/* Runs importance splitting for a requirement, and replaces its count by the result. `ret` has the
+ * same probability. Returns as sim_rare_run does. */
+int sim_assess_split(struct sim_estimate *estimate, uint32_t index, struct sim_rare_options options,
+                     struct sim_rare *ret, char **reterr_why);
 
 /* Adds the judgements of a finished fault search. */
 void sim_assess_findings(struct sim_assessment *assessment,

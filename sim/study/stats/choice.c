@@ -362,7 +362,17 @@ static int compare_tied(const struct choice *choice, const struct choice_row *a,
     return order;
 }
 
-/* Is `a` as good as `b` in every printed figure, and better in one? */
+bool choice_looks_better(const struct choice *choice, const struct choice_row *a,
+                         const struct choice_row *b, size_t c)
+{
+    const double *of_a = c == MEASURE_HARMED ? a->means : a->figures;
+    const double *of_b = c == MEASURE_HARMED ? b->means : b->figures;
+    return compare_printed(choice, a, b, c) < 0 &&
+           measure_matters(measure_for(c), of_b[c] - of_a[c], of_a[c]);
+}
+
+/* Is `a` as good as `b` in every printed figure, and better in one? To replace a current policy
+ * that nothing has ruled out, it must be better by enough to matter. */
 static bool dominates(const struct choice *choice, const struct choice_row *a,
                       const struct choice_row *b)
 {
@@ -372,7 +382,8 @@ static bool dominates(const struct choice *choice, const struct choice_row *a,
         if (order > 0) {
             return false;
         }
-        better |= order < 0;
+        better |=
+            b->preferred && choice_remains(b) ? choice_looks_better(choice, a, b, c) : order < 0;
     }
     return better;
 }

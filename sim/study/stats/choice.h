@@ -97,6 +97,10 @@ bool choice_is_worse(const struct choice *choice, const struct choice_row *a,
 bool choice_beats(const struct choice *choice, const struct choice_row *a,
                   const struct choice_row *b, size_t criterion, bool narrowly);
 
+/* Has `a` the better printed figure, by enough to matter? That may be chance. */
+bool choice_looks_better(const struct choice *choice, const struct choice_row *a,
+                         const struct choice_row *b, size_t criterion);
+
 /* The number of options in which two rows differ. */
 size_t choice_count_changes(const struct choice *choice, const struct choice_row *a,
                             const struct choice_row *b);
@@ -104,7 +108,7 @@ size_t choice_count_changes(const struct choice *choice, const struct choice_row
 const struct choice_row *choice_current(const struct choice *choice);
 
 /* Returns the index of the chosen row. No other row is as good in all printed figures and better
- * in one. */
+ * in one, except that the current policy is not given up for a trifle that may be chance. */
 size_t choice_make(const struct choice *choice);
 
 static inline bool choice_remains(const struct choice_row *row)

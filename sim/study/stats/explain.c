@@ -172,9 +172,16 @@ static void append_gain(struct cau_text *text, const struct choice *choice,
         return;
     }
     size_t step = find_step(choice, without->best, without), c = choice_criterion_at(step);
-    if (step == STEPS) {
-        cau_text_say(text, "no clear gain by itself");
-        return;
+    for (size_t rank = 0; step == STEPS; rank++) {
+        if (rank == CHOICE_CRITERIA) {
+            cau_text_say(text, "no clear gain by itself");
+            return;
+        }
+        c = choice_criterion_at(rank);
+        if (choice_looks_better(choice, without->best, without, c)) {
+            cau_text_say(text, "possibly by chance, ");
+            break;
+        }
     }
     cau_text_say(text, choice_info(choice, c)->better);
     append_figures(text, choice, without->best, without, c);

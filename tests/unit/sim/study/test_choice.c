@@ -1,7 +1,7 @@
 /* Properties of the choice among policies on random tables, the coverage of stratified intervals,
  * and the digits of estimates. */
 #include "core/util/alloc.h"
-#include "sim/study/stats/choice.h"
+#include "sim/study/stats/explain.h"
 #include "sim/world/chance.h"
 #include "tests/lib/unit.h"
 
@@ -74,7 +74,11 @@ static bool is_dominated(const struct choice *choice, const struct choice_row *r
     for (size_t k = 0; k < COUNT(varied); k++) {
         double own = measure_round(varied[k], row->figures[varied[k]], choice->errors[varied[k]]);
         double other = measure_round(varied[k], by->figures[varied[k]], choice->errors[varied[k]]);
-        worse |= own > other;
+        const double *a = varied[k] == MEASURE_HARMED ? row->means : row->figures;
+        const double *b = varied[k] == MEASURE_HARMED ? by->means : by->figures;
+        worse |=
+            own > other && (!row->preferred ||
+                            measure_matters(varied[k], a[varied[k]] - b[varied[k]], b[varied[k]]));
         better |= own < other;
     }
     return worse && !better;
@@ -147,6 +151,55 @@ static void test_few_outages_outweigh_speed(void)
         choice_show_columns(&choice, &table[i]);
     }
     CU_ASSERT_EQUAL(choice_make(&choice), 1);
+}
+
+/* One run of the current policy is worse by `more`, which may be chance. Returns the choice. */
+static size_t choose_after_one_run(enum measure measure, float more, struct cau_text *gains)
+{
+    static const char *const names[] = {"current", "other"}, *const option = "x";
+    float values[2][RUNS] = {{more}};
+    struct choice_row table[2], *rows[] = {&table[0], &table[1]};
+    struct choice choice = {.rows = rows, .count = 2, .options = &option, .option_count = 1};
+    for (uint32_t i = 0; i < 2; i++) {
+        table[i] = (struct choice_row){.settings = &names[i], .runs = RUNS, .preferred = i == 0};
+        table[i].values[measure] = values[i];
+        choice_average(&table[i]);
+        choice_show_columns(&choice, &table[i]);
+    }
+    size_t chosen = choice_make(&choice);
+    CU_ASSERT_EQUAL(choice_remaining(&choice), 2);
+    choice_append_gains(gains, &choice);
+    return chosen;
+}
+
+static void test_trifle_keeps_current_policy(void)
+{
+    CAU_TEXT(gains);
+    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_UNPATCHED, RUNS * 0.05f, &gains), 0);
+    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_QUORUM_LOST, 1, &gains), 1);
+    CU_ASSERT_PTR_NOT_NULL(strstr(gains.data, "possibly by chance, quorum is lost less often"));
+}
+
+/* Two cases with different rates of bad updates, whose rows list their runs in different orders. */
+static void test_pairs_by_stratum(void)
+{
+    uint8_t first[] = {0, 1, 1, 0}, second[] = {1, 1, 0, 0, 1};
+    float worse[] = {3, 1, 2, 5}, better[] = {1, 2, 1, 3, 9};
+    const struct stats_strata strata[] = {{{0.1, 0.9}, {2, 2}, first},
+                                          {{0.1, 0.9}, {2, 3}, second},
+                                          {{0.5, 0.5}, {2, 2}, first},
+                                          {{0.5, 0.5}, {2, 3}, second}};
+    struct choice_row cells[4], *cases[] = {&cells[0], &cells[2], &cells[1], &cells[3]};
+    for (size_t i = 0; i < 4; i++) {
+        cells[i] = (struct choice_row){.runs = 4 + i % 2, .strata = &strata[i]};
+        cells[i].values[MEASURE_UNPATCHED] = i % 2 == 0 ? worse : better;
+    }
+    struct stats_interval one = choice_difference(&cells[0], &cells[1], MEASURE_UNPATCHED, 0.95);
+    CU_ASSERT_DOUBLE_EQUAL(one.low, 0.2, 1e-6);
+    CU_ASSERT_DOUBLE_EQUAL(one.high, 0.2, 1e-6);
+    const struct choice_row a = {.cases = cases, .case_count = 2},
+                            b = {.cases = cases + 2, .case_count = 2};
+    CU_ASSERT_DOUBLE_EQUAL(choice_difference(&a, &b, MEASURE_UNPATCHED, 0.95).value, 0.6, 1e-6);
 }
 
 /* ---- stratified estimates ---- */
@@ -246,6 +299,8 @@ int main(void)
         {"order and dominance", test_order_and_dominance},
         {"more runs do not favor trifles", test_more_runs_do_not_favor_trifles},
         {"few outages outweigh speed", test_few_outages_outweigh_speed},
+        {"trifle keeps current policy", test_trifle_keeps_current_policy},
+        {"pairs by stratum", test_pairs_by_stratum},
         {"coverage", test_coverage},
         {"no hit costs no more runs", test_no_hit_costs_no_more_runs},
         {"conditional mean", test_conditional_mean},
