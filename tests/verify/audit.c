@@ -164,10 +164,11 @@ static void challenge(const struct verify_worst *worst, struct tally *tally)
         bounded |= reported != SIM_NEVER;
         if (measures.down[i] - VERIFY_SECOND / 2 > reported) { /* it is printed in seconds */
             exceeded = true;
-            printf("cluster %" PRIu64 ": %s is down for %.0f s, reported %.0f s: %s, quorum %s\n",
+            printf("cluster %" PRIu64
+                   ": %s is down for %.3f s, reported %.3f s: %s at %.3f s, quorum %s\n",
                    chance.seed, variant.scenario.services[i].name, (double)measures.down[i] / 1e9,
                    (double)reported / 1e9, verify_kinds[fault->kind].word,
-                   measures.no_quorum > 0 ? "lost" : "held");
+                   (double)fault->when.at / 1e9, measures.no_quorum > 0 ? "lost" : "held");
         }
     }
     tally->runs++;

@@ -42,14 +42,16 @@ static void append(struct verify_moments *moments, sim_nsec at, bool idle)
     moments->last = at;
 }
 
-/* Adds the moment `at`, or brings it up to date if it is the last one. */
-static void mark(struct verify_moments *moments, sim_nsec at, enum verify_rank rank)
+/* Adds the moment `at`, or brings it up to date if it is the last one. After a pause, it first adds
+ * one that is `lead` earlier. */
+static void mark_with_lead(struct verify_moments *moments, sim_nsec at, enum verify_rank rank,
+                           sim_nsec lead)
 {
     if (at < moments->from) {
         return;
     }
     if (moments->count > 0 && moments->lead > 0 && at - moments->last > 2 * moments->lead) {
-        append(moments, at - moments->lead, rank == VERIFY_IDLE_MOMENT);
+        append(moments, at - lead, rank == VERIFY_IDLE_MOMENT);
     }
     if (at > moments->last) {
         append(moments, at, rank == VERIFY_IDLE_MOMENT);
@@ -62,6 +64,11 @@ static void mark(struct verify_moments *moments, sim_nsec at, enum verify_rank r
         moment->locked = moments->locked;
         moment->when.absent = moments->absent;
     }
+}
+
+static void mark(struct verify_moments *moments, sim_nsec at, enum verify_rank rank)
+{
+    mark_with_lead(moments, at, rank, moments->lead);
 }
 
 void verify_moments_restart(struct verify_moments *moments, sim_nsec from)
@@ -94,7 +101,9 @@ void verify_moments_event(struct verify_moments *moments, const struct sim_event
     case SIM_INSTALLING:
     case SIM_INSTALLED:
         if (just_after(event->at) > moments->last && moments->minor++ < VERIFY_MINOR_MAX) {
-            mark(moments, just_after(event->at), rank);
+            /* A fault in the last millisecond of a start wastes the most downtime. */
+            mark_with_lead(moments, just_after(event->at), rank,
+                           event->kind == SIM_ROLE_STARTED ? 2 * MSEC : moments->lead);
         }
         return;
     case SIM_LOCK_CHANGED:

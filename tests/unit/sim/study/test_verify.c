@@ -201,6 +201,9 @@ static void test_moments_of_a_pause_and_of_many_roles(void)
         mark_at(&moments, 60000 + i, SIM_ROLE_STARTED);
     }
     CU_ASSERT_EQUAL(moments.count, 3 + VERIFY_MINOR_MAX);
+    mark_at(&moments, 70000, SIM_RESUMED);
+    mark_at(&moments, 100000, SIM_ROLE_STARTED);
+    CU_ASSERT_EQUAL(moments.list[moments.count - 2].when.at, 99999 * (VERIFY_SECOND / 1000));
     verify_moments_done(&moments);
 }
 
