@@ -16,7 +16,7 @@
 
 /* ---- the tables ---- */
 
-static WORDS(engine, "engine", "heap", "simgrid");
+static WORDS(engine, "engine", ENGINE_NAMES);
 static WORDS(weather, "weather", "common", "independent");
 static WORDS(assume, "assume", "none", "typical", "bad-night");
 static WORDS(design, "kind", "grid", "latin_hypercube", "sobol");
@@ -263,9 +263,9 @@ static char *path_from(const struct campaign *campaign, const char *path)
     return *path == '/' ? xstrdup(path) : xasprintf("%s/%s", campaign->folder, path);
 }
 
-const char *campaign_engine(const struct campaign *campaign)
+enum engine_id campaign_engine(const struct campaign *campaign)
 {
-    return engine_words.list[campaign->simgrid];
+    return campaign->simgrid ? ENGINE_SIMGRID : ENGINE_HEAP;
 }
 
 char *campaign_profile_path(const struct campaign *campaign, uint32_t policy)

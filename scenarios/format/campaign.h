@@ -8,6 +8,7 @@
 
 #include "core/driver/words.h"
 #include "core/util/strv.h"
+#include "scenarios/format/engine_id.h"
 #include "scenarios/format/scenario.h"
 
 #define CAMPAIGN_RUNS_MAX  10000000u /* of a cell */
@@ -140,7 +141,7 @@ struct scenario *campaign_current(const struct campaign *campaign);
 char *campaign_moved(const struct campaign *campaign, const char *scenario, char *const *profiles);
 
 /* The word for its engine. */
-const char *campaign_engine(const struct campaign *campaign);
+enum engine_id campaign_engine(const struct campaign *campaign);
 
 /* A policy's profile as a path that can be opened, malloc'd; NULL: it has none. */
 char *campaign_profile_path(const struct campaign *campaign, uint32_t policy);

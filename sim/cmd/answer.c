@@ -18,7 +18,7 @@ void answer_begin_json(struct json_writer *json, const struct question *question
     }
     json_put_raw(json, "Seed", "\"%" PRIu64 "\"", question->seed);
     if (options != NULL) {
-        json_put_string(json, "Engine", options->engine);
+        json_put_string(json, "Engine", engine_name(options->engine));
     }
 }
 

@@ -2,6 +2,8 @@
 #ifndef SIM_COMMANDS_H
 #define SIM_COMMANDS_H
 
+#include "scenarios/format/engine_id.h"
+
 #define SIM(name, usage, what) int sim_cmd_##name(char **argv);
 #include "core/cli/commands.def"
 
@@ -9,6 +11,6 @@ int sim_cmd_policy_set(char **argv);
 int sim_cmd_policy_risk(char **argv); /* `policy validate` and `policy rare` */
 
 /* The engine used when none is named: SimGrid where it is installed. */
-const char *sim_default_engine(void);
+enum engine_id sim_default_engine(void);
 
 #endif

@@ -15,9 +15,9 @@ static const struct {
     {"policy", "rare", sim_cmd_policy_risk},
 };
 
-const char *sim_default_engine(void)
+enum engine_id sim_default_engine(void)
 {
-    return sim_simgrid_available() ? "simgrid" : "heap";
+    return sim_simgrid_available() ? ENGINE_SIMGRID : ENGINE_HEAP;
 }
 
 int main(int argc, char **argv)

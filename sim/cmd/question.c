@@ -131,7 +131,7 @@ static int read_decider(struct question *question)
 static int check_simgrid(const struct question *question)
 {
     const char *shared = NULL;
-    bool needed = question->engine == NULL && sim_simgrid_available() &&
+    bool needed = question->engine_flag == NULL && sim_simgrid_available() &&
                   scenario_contended(question->scenario, &shared);
     char *error = needed ? sim_simgrid_load() : NULL;
     if (error == NULL) {
@@ -191,7 +191,7 @@ int question_load(struct question *question)
     if (code != 0) {
         return code;
     }
-    if (streq(question->engine, "simgrid") && !sim_simgrid_available()) {
+    if (engine_from_name(question->engine_flag) == ENGINE_SIMGRID && !sim_simgrid_available()) {
         return cau_fail(command, CAU_EXIT_INPUT, "%s", SIM_SIMGRID_MISSING);
     }
     if (question->file_only && is_bare_name(question->subject)) {
@@ -246,22 +246,23 @@ struct sim_again question_again(const struct question *question)
                               .over = &question->over};
 }
 
-const char *question_engine(const struct question *question, const struct scenario *scenario,
-                            char **ret_note)
+enum engine_id question_engine(const struct question *question, const struct scenario *scenario,
+                               char **ret_note)
 {
-    const char *engine = question->engine, *shared = NULL;
+    enum engine_id engine = engine_from_name(question->engine_flag);
+    const char *shared = NULL;
     bool left_out;
-    if (engine == NULL) {
+    if (question->engine_flag == NULL) {
         engine = sim_estimate_engine(scenario, question->seed, &shared);
         left_out = shared != NULL;
     } else {
-        left_out = strcmp(engine, "heap") == 0 && scenario_contended(scenario, &shared);
+        left_out = engine == ENGINE_HEAP && scenario_contended(scenario, &shared);
     }
-    *ret_note = !left_out
-                    ? NULL
-                    : xasprintf("%s, but this is not simulated: %s", shared,
-                                question->engine == NULL ? "SimGrid is not available"
-                                                         : "the heap engine does not model it");
+    *ret_note =
+        !left_out ? NULL
+                  : xasprintf("%s, but this is not simulated: %s", shared,
+                              question->engine_flag == NULL ? "SimGrid is not available"
+                                                            : "the heap engine does not model it");
     return engine;
 }
 
@@ -301,10 +302,10 @@ void question_output_origin(struct output *out, const struct question *question)
 }
 
 void question_choose_engine(const struct question *question, const struct scenario *scenario,
-                            const char **engine, struct cau_text *notes)
+                            enum engine_id *engine, struct cau_text *notes)
 {
     CAU_OWNED char *note = NULL;
-    if (strcmp(*engine, "heap") == 0 && notes->size == 0) {
+    if (*engine == ENGINE_HEAP && notes->size == 0) {
         *engine = question_engine(question, scenario, &note);
     }
     if (note != NULL) {

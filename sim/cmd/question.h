@@ -19,8 +19,8 @@ struct question {
     const char *command_line; /* all of it, quoted for a shell */
     char *file_name; /* NAME.json for a bare name, which other commands would take for a host */
     const char *subject, *out;
-    const char *engine;  /* NULL: question_engine chooses */
-    const char *decider; /* as given */
+    const char *engine_flag; /* the value of --engine; NULL: question_engine chooses */
+    const char *decider;     /* as given */
     struct rival_decider who;
     struct added_faults faults;
     bool saves_options;        /* for a real run, so they have effects beyond the simulation */
@@ -45,7 +45,7 @@ struct question {
     {"--engine", "heap|simgrid",                                                                   \
      "simgrid models transfers that share a network link; heap does not, but is faster "           \
      "[simgrid if shared links change the duration by more than 5 %]",                             \
-     CAU_FLAG_WORD, CAU_FLAG_AT(question, engine)}
+     CAU_FLAG_WORD, CAU_FLAG_AT(question, engine_flag)}
 #define QUESTION_FORMAT_FLAG                                                                       \
     {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,                             \
      CAU_FLAG_AT(question, json)}
@@ -99,13 +99,13 @@ struct sim_again question_again(const struct question *question);
 
 /* The engine for this scenario. If shared links matter and it leaves them out, `*ret_note` is a
  * message that says so (malloc'd); otherwise NULL. */
-const char *question_engine(const struct question *question, const struct scenario *scenario,
-                            char **ret_note);
+enum engine_id question_engine(const struct question *question, const struct scenario *scenario,
+                               char **ret_note);
 
-/* Policies that are compared share one engine. Changes `*engine` from "heap" if this scenario needs
- * SimGrid. `notes` starts empty, and gets one line if shared links are left out. */
+/* Policies that are compared share one engine. Changes `*engine` from ENGINE_HEAP if this scenario
+ * needs SimGrid. `notes` starts empty, and gets one line if shared links are left out. */
 void question_choose_engine(const struct question *question, const struct scenario *scenario,
-                            const char **engine, struct cau_text *notes);
+                            enum engine_id *engine, struct cau_text *notes);
 
 /* Checks that the files of `groups` (see output.h) may be written to the directory of --out, if
  * there is one. */

@@ -71,7 +71,7 @@ struct sim_estimate_options required_options(const struct sim_requirements *requ
                                              const struct question *question)
 {
     return (struct sim_estimate_options){.scenario = question->scenario,
-                                         .engine = "heap",
+                                         .engine = ENGINE_HEAP,
                                          .requirements = required->sampled,
                                          .requirement_count = required->sampled_count,
                                          .subject = question_subject(question),
@@ -83,7 +83,7 @@ struct sim_estimate_options required_options(const struct sim_requirements *requ
 
 uint32_t required_least_runs(const struct sim_estimate_options *options)
 {
-    return strcmp(options->engine, "heap") == 0 ? 2000 : 200;
+    return options->engine == ENGINE_HEAP ? 2000 : 200;
 }
 
 int required_sample(struct sim_assessment *assessment, struct sim_estimate *estimate,

@@ -127,7 +127,7 @@ void sim_backend_init(struct sim_backend *backend, struct sim_world *world, uint
 }
 
 int sim_backend_open(struct sim_backend *backend, const struct sim_setup *setup,
-                     uint32_t coordinator, const char *engine, char **reterr_why)
+                     uint32_t coordinator, enum engine_id engine, char **reterr_why)
 {
     struct sim_ports ports = {.ctx = backend, .deliver = deliver, .news = news};
 
@@ -137,7 +137,8 @@ int sim_backend_open(struct sim_backend *backend, const struct sim_setup *setup,
     backend->inbox->last = &backend->inbox->first;
     if (sim_engine_kind(engine) != NULL && !sim_engine_kind(engine)->pauses) {
         sim_backend_close(backend);
-        *reterr_why = xasprintf("engine: must be one that can pause, is \"%s\"", engine);
+        *reterr_why =
+            xasprintf("engine: must be one that can pause, is \"%s\"", engine_name(engine));
         return -EINVAL;
     }
     int rc = sim_stage_init(backend->stage, setup, engine, NULL, &ports, reterr_why);

@@ -28,7 +28,7 @@ void sim_backend_init(struct sim_backend *backend, struct sim_world *world, uint
 /* A backend that stands alone with its own stage and one coordinator, which lives from the start
  * and is of the scenario's. Returns 0, or < 0 with a sentence (malloc'd). */
 int sim_backend_open(struct sim_backend *backend, const struct sim_setup *setup,
-                     uint32_t coordinator, const char *engine, char **reterr_why);
+                     uint32_t coordinator, enum engine_id engine, char **reterr_why);
 void sim_backend_close(struct sim_backend *backend);
 
 #endif

@@ -108,15 +108,15 @@ static void compare_never_drained(const struct scenario *scenario,
     }
 }
 
-uint32_t sim_expect(const struct scenario *scenario, const char *engine,
+uint32_t sim_expect(const struct scenario *scenario, enum engine_id engine,
                     const struct sim_outcome *outcome,
                     void (*tell)(void *ctx, const char *sentence), void *ctx)
 {
     struct scenario_differences d = {.tell = tell, .ctx = ctx};
     const struct scenario_expect *expect = &scenario->expect;
-    if (scenario->expect_simgrid.given && strcmp(engine, "simgrid") == 0) {
+    if (scenario->expect_simgrid.given && engine == ENGINE_SIMGRID) {
         expect = &scenario->expect_simgrid;
-    } else if (scenario->expect_heap.given && strcmp(engine, "heap") == 0) {
+    } else if (scenario->expect_heap.given && engine == ENGINE_HEAP) {
         expect = &scenario->expect_heap;
     }
     const struct sim_outcome_coordinator *principal =

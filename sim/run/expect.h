@@ -23,7 +23,7 @@ char *sim_earlier_records(const struct sim_outcome *outcome, uint32_t coordinato
 char *sim_report_of(const struct sim_outcome *outcome, uint32_t coordinator, char **reterr_why);
 
 /* Compares; each difference is one sentence, handed to `tell`. Returns how many there were. */
-uint32_t sim_expect(const struct scenario *scenario, const char *engine,
+uint32_t sim_expect(const struct scenario *scenario, enum engine_id engine,
                     const struct sim_outcome *outcome,
                     void (*tell)(void *ctx, const char *sentence), void *ctx);
 

@@ -23,9 +23,9 @@ void sim_note_inputs(struct strv *notes, const struct scenario *scenario)
     }
 }
 
-void sim_note_engine(struct strv *notes, const struct scenario *scenario, const char *engine)
+void sim_note_engine(struct strv *notes, const struct scenario *scenario, enum engine_id engine)
 {
-    if (scenario->platform.given && streq(engine, "heap")) {
+    if (scenario->platform.given && engine == ENGINE_HEAP) {
         strv_add(notes, "the heap engine " SIM_WITHOUT_PLATFORM);
     }
 }

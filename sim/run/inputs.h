@@ -3,6 +3,7 @@
 #define SIM_INPUTS_H
 
 #include "core/util/strv.h"
+#include "scenarios/format/engine_id.h"
 #include "scenarios/format/scenario.h"
 
 /* What the heap engine, and thus the fault search, does with a platform. */
@@ -13,7 +14,7 @@
 /* These add the notes that apply: what has no effect in any engine; what this engine leaves out
  * besides; and where in the failure trace this run starts. */
 void sim_note_inputs(struct strv *notes, const struct scenario *scenario);
-void sim_note_engine(struct strv *notes, const struct scenario *scenario, const char *engine);
+void sim_note_engine(struct strv *notes, const struct scenario *scenario, enum engine_id engine);
 void sim_note_trace_offset(struct strv *notes, const struct scenario *scenario, uint64_t run);
 
 /* Lets all runs start at the beginning of the failure trace, unless the scenario has an offset. */

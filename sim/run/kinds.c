@@ -1,8 +1,6 @@
-/* The engines by name. SimGrid fails to start if its module is not installed. */
+/* The table of engines. SimGrid fails to start if its module is not installed. */
 #include "core/util/alloc.h"
 #include "sim/run/stage.h"
-
-#include <string.h>
 
 static struct sim_engine *make_heap(const struct scenario *scenario, const char *context_factory,
                                     char **reterr_why)
@@ -13,16 +11,11 @@ static struct sim_engine *make_heap(const struct scenario *scenario, const char 
 }
 
 static const struct sim_engine_kind kinds[] = {
-    {"heap", make_heap, sim_heap_run, sim_heap_free, true, sim_heap_copy},
-    {"simgrid", sim_simgrid_new, sim_simgrid_run, sim_simgrid_free, false, NULL},
+    [ENGINE_HEAP] = {make_heap, sim_heap_run, sim_heap_free, true, sim_heap_copy},
+    [ENGINE_SIMGRID] = {sim_simgrid_new, sim_simgrid_run, sim_simgrid_free, false, NULL},
 };
 
-const struct sim_engine_kind *sim_engine_kind(const char *name)
+const struct sim_engine_kind *sim_engine_kind(enum engine_id engine)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
-        if (strcmp(kinds[i].name, name) == 0) {
-            return &kinds[i];
-        }
-    }
-    return NULL;
+    return engine < ARRAY_SIZE(kinds) ? &kinds[engine] : NULL;
 }

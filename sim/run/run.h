@@ -4,6 +4,7 @@
 
 #include "core/driver/exit.h"
 #include "core/driver/turn.h"
+#include "scenarios/format/engine_id.h"
 #include "sim/run/event_log.h"
 #include "sim/world/world.h"
 
@@ -41,7 +42,7 @@ struct sim_onlooker {
 struct sim_run_options {
     const struct scenario *scenario;
     uint64_t seed, run;
-    const char *engine;                            /* "simgrid" or "heap" */
+    enum engine_id engine;
     const char *context_factory;                   /* SimGrid's, or NULL */
     struct sim_engine *prepared;                   /* by sim_stage_prepare; or NULL */
     const struct cau_decider_ops *decider;         /* of all coordinators; NULL: the core */

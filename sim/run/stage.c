@@ -20,17 +20,17 @@ static void bind(struct sim_stage *stage)
     sim_world_bind(stage->world, &stage->ports);
 }
 
-static const struct sim_engine_kind *kind_of(const char *engine, char **reterr_why)
+static const struct sim_engine_kind *kind_of(enum engine_id engine, char **reterr_why)
 {
     const struct sim_engine_kind *kind = sim_engine_kind(engine);
 
     if (kind == NULL) {
-        *reterr_why = xasprintf("engine: this program was built without %s", engine);
+        *reterr_why = xasprintf("engine: this program was built without %s", engine_name(engine));
     }
     return kind;
 }
 
-struct sim_engine *sim_stage_prepare(const struct scenario *scenario, const char *engine,
+struct sim_engine *sim_stage_prepare(const struct scenario *scenario, enum engine_id engine,
                                      char **reterr_why)
 {
     const struct sim_engine_kind *kind = kind_of(engine, reterr_why);
@@ -38,9 +38,9 @@ struct sim_engine *sim_stage_prepare(const struct scenario *scenario, const char
     return kind != NULL ? kind->make(scenario, NULL, reterr_why) : NULL;
 }
 
-void sim_stage_call(const char *engine, void (*simulate)(void *ctx), void *ctx)
+void sim_stage_call(enum engine_id engine, void (*simulate)(void *ctx), void *ctx)
 {
-    if (strcmp(engine, "simgrid") != 0) {
+    if (engine != ENGINE_SIMGRID) {
         simulate(ctx);
         return;
     }
@@ -56,7 +56,7 @@ void sim_stage_call(const char *engine, void (*simulate)(void *ctx), void *ctx)
     }
 }
 
-int sim_stage_init(struct sim_stage *stage, const struct sim_setup *setup, const char *engine,
+int sim_stage_init(struct sim_stage *stage, const struct sim_setup *setup, enum engine_id engine,
                    const char *context_factory, const struct sim_ports *ports, char **reterr_why)
 {
     *stage = (struct sim_stage){

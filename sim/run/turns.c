@@ -77,7 +77,7 @@ static void rehearse_once(void *options)
 
 /* The same cluster and policy, with one coordinator that nothing cuts short. Faults of a certain
  * moment are left out, since nobody knows them beforehand; those that come at a rate stay. */
-static void rehearse(const struct scenario *scenario, uint32_t coordinator, const char *engine,
+static void rehearse(const struct scenario *scenario, uint32_t coordinator, enum engine_id engine,
                      uint32_t runs, struct lengths *ret)
 {
     struct scenario plain = *scenario;
@@ -124,7 +124,7 @@ static void rehearse(const struct scenario *scenario, uint32_t coordinator, cons
 }
 
 /* A node that never had a turn gets the longest of the others. */
-static void estimate(const struct scenario *scenario, uint32_t coordinator, const char *engine)
+static void estimate(const struct scenario *scenario, uint32_t coordinator, enum engine_id engine)
 {
     double probability = scenario->coordinators[coordinator].options.window_probability;
     uint32_t runs = (uint32_t)fmax(RUNS_LEAST, ceil(2 / (1 - probability)));
@@ -147,17 +147,17 @@ static void estimate(const struct scenario *scenario, uint32_t coordinator, cons
     }
 }
 
-void sim_turns_estimate(struct scenario_plan *plan, uint32_t coordinator, const char *engine)
+void sim_turns_estimate(struct scenario_plan *plan, uint32_t coordinator, enum engine_id engine)
 {
     const struct scenario *scenario = plan->scenario;
     if (!cau_options_need_estimate(&scenario->coordinators[coordinator].options)) {
         return;
     }
     const char *shared = NULL;
-    bool needs_simgrid = streq(engine, "simgrid") && scenario_contended(scenario, &shared);
+    bool needs_simgrid = engine == ENGINE_SIMGRID && scenario_contended(scenario, &shared);
     uint64_t key = plan->plan.policy_digest + needs_simgrid;
     if (scenario->nodes[0].turn_policy != key) {
-        estimate(scenario, coordinator, needs_simgrid ? "simgrid" : "heap");
+        estimate(scenario, coordinator, needs_simgrid ? ENGINE_SIMGRID : ENGINE_HEAP);
     }
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         scenario->nodes[i].turn_policy = key;
@@ -165,7 +165,7 @@ void sim_turns_estimate(struct scenario_plan *plan, uint32_t coordinator, const 
     }
 }
 
-void sim_turns_cache(const struct scenario *scenario, uint64_t seed, const char *engine)
+void sim_turns_cache(const struct scenario *scenario, uint64_t seed, enum engine_id engine)
 {
     struct scenario_plan plan;
     char *why = NULL;

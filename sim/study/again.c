@@ -51,6 +51,6 @@ void sim_again_say(struct cau_text *text, const struct sim_again *again)
     for (size_t i = 0; i < again->setting_count; i++) {
         append_setting(text, again->settings[i]);
     }
-    cau_text_printf(text, " --engine %s --seed %" PRIu64 " --run %" PRIu64, again->engine,
-                    again->seed, again->run);
+    cau_text_printf(text, " --engine %s --seed %" PRIu64 " --run %" PRIu64,
+                    engine_name(again->engine), again->seed, again->run);
 }

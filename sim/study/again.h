@@ -3,13 +3,15 @@
 #define SIM_AGAIN_H
 
 #include "core/util/text.h"
+#include "scenarios/format/engine_id.h"
 #include "sim/study/over.h"
 
 #include <stddef.h>
 #include <stdint.h>
 
 struct sim_again {
-    const char *scenario, *engine;
+    const char *scenario;
+    enum engine_id engine;
     const struct sim_over *over; /* or NULL */
     const char *decider;         /* NULL: the core */
     char *const *settings;       /* each "policy.NAME=VALUE", or NULL, which is left out */

@@ -300,7 +300,7 @@ static void keep_length(void *ctx, uint32_t index, const struct sim_run_figures 
     *(double *)ctx = result_length(&figures->result);
 }
 
-double sim_first_length(const struct scenario *scenario, uint64_t seed, const char *engine)
+double sim_first_length(const struct scenario *scenario, uint64_t seed, enum engine_id engine)
 {
     double length = -1;
     struct scenario plain = *scenario;
@@ -321,7 +321,7 @@ double sim_first_length(const struct scenario *scenario, uint64_t seed, const ch
 
 static bool heap_differs(const struct scenario *scenario, uint64_t seed, double with_links)
 {
-    double without = sim_first_length(scenario, seed, "heap");
+    double without = sim_first_length(scenario, seed, ENGINE_HEAP);
     return fabs(with_links - without) > SIM_ENGINE_TOLERANCE * without;
 }
 
@@ -334,23 +334,23 @@ static bool differs_without_deadlines(const struct scenario *scenario, uint64_t 
     CAU_AT_END(sim_view_done) struct scenario view;
     sim_view_init(&view, scenario);
     sim_timing_apply(&view, (struct sim_timing){.no_deadlines = true});
-    return heap_differs(&view, seed, sim_first_length(&view, seed, "simgrid"));
+    return heap_differs(&view, seed, sim_first_length(&view, seed, ENGINE_SIMGRID));
 }
 
-const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
-                                const char **ret_left_out)
+enum engine_id sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
+                                   const char **ret_left_out)
 {
     const char *shared = NULL;
     *ret_left_out = NULL;
     if (!scenario_contended(scenario, &shared)) {
-        return "heap";
+        return ENGINE_HEAP;
     }
-    double with_links = sim_first_length(scenario, seed, "simgrid");
+    double with_links = sim_first_length(scenario, seed, ENGINE_SIMGRID);
     if (with_links < 0) {
         *ret_left_out = shared;
-        return "heap";
+        return ENGINE_HEAP;
     }
     bool differs = scenario->platform.given || heap_differs(scenario, seed, with_links) ||
                    differs_without_deadlines(scenario, seed);
-    return differs ? "simgrid" : "heap";
+    return differs ? ENGINE_SIMGRID : ENGINE_HEAP;
 }

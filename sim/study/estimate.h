@@ -34,7 +34,7 @@ enum sim_verdict sim_verdict_of(const struct sim_count *count, double limit);
 
 struct sim_estimate_options {
     const struct scenario *scenario;
-    const char *engine;
+    enum engine_id engine;
     const struct cau_decider_ops *decider; /* NULL: the core */
     const struct sim_requirement *requirements;
     uint32_t requirement_count;
@@ -93,14 +93,14 @@ uint32_t sim_runs_needed(const struct sim_requirement *requirements, uint32_t co
 
 /* When the first run ends without a random bad update, aborted or not; < 0: this engine cannot make
  * it. */
-double sim_first_length(const struct scenario *scenario, uint64_t seed, const char *engine);
+double sim_first_length(const struct scenario *scenario, uint64_t seed, enum engine_id engine);
 
 #define SIM_ENGINE_TOLERANCE 0.05
 
-/* "simgrid" if shared links change the length of a run by more than 5 %, with or without its
- * deadlines, else "heap". If SimGrid would be needed to tell and is not installed, `*ret_left_out`
- * names what is shared. */
-const char *sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
-                                const char **ret_left_out);
+/* ENGINE_SIMGRID if shared links change the length of a run by more than 5 %, with or without its
+ * deadlines, else ENGINE_HEAP. If SimGrid would be needed to tell and is not installed,
+ * `*ret_left_out` names what is shared. */
+enum engine_id sim_estimate_engine(const struct scenario *scenario, uint64_t seed,
+                                   const char **ret_left_out);
 
 #endif

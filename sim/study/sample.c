@@ -176,7 +176,7 @@ int sim_sample_run(const struct sim_sample *sample, char **reterr_why)
     const struct sim_pool pool = {.ctx = &state,
                                   .jobs = sample->jobs,
                                   .row_size = row_size(sample),
-                                  .apart = strcmp(sample->engine, "simgrid") == 0,
+                                  .apart = sample->engine == ENGINE_SIMGRID,
                                   .stop = sample->stop,
                                   .next = next,
                                   .enter = enter,

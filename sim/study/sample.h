@@ -28,7 +28,7 @@ struct sim_cell {
 
 struct sim_sample {
     void *ctx;
-    const char *engine;
+    enum engine_id engine;
     uint64_t seed;
     const struct sim_requirement *requirements; /* for each result's `down_too_long` */
     uint32_t requirement_count;

@@ -134,7 +134,7 @@ bool sim_split_root(const struct sim_split_options *options, struct sim_split *r
     const struct sim_run_options how = {.scenario = options->scenario,
                                         .seed = options->seed,
                                         .run = options->run,
-                                        .engine = "heap",
+                                        .engine = ENGINE_HEAP,
                                         .watch = &ready(&climb)->watch,
                                         .quiet = true};
     *ret = (struct sim_split){0};

@@ -30,7 +30,7 @@ struct sum {
 struct bench {
     struct scenario *scenario;
     struct sim_engine *prepared; /* in a worker */
-    const char *engine;
+    enum engine_id engine;
     uint64_t runs, handed_out;
     bool quiet, texts;
     struct sum sum;
@@ -190,7 +190,7 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
 static void make_all(struct bench *bench)
 {
     char *why = NULL;
-    if (strcmp(bench->engine, "heap") != 0) {
+    if (bench->engine != ENGINE_HEAP) {
         const struct sim_pool pool = {.ctx = bench,
                                       .jobs = 1,
                                       .row_size = sizeof(struct sum),
@@ -250,7 +250,7 @@ int main(int argc, char **argv)
     }
     uint64_t nodes = meter_number("NODES", argv[2], 4);
     struct bench bench = {.scenario = make_scenario(nodes, faults, parallel),
-                          .engine = argv[1],
+                          .engine = engine_from_name(argv[1]),
                           .runs = meter_number("RUNS", argv[3], 1),
                           .quiet = quiet,
                           .texts = texts};
@@ -260,7 +260,7 @@ int main(int argc, char **argv)
            " notes=%" PRIu64 " turns=%" PRIu64 " ended=%" PRIu64 " died=%" PRIu64 " struck=%" PRIu64
            " kept_bytes=%" PRIu64 " text_bytes=%" PRIu64 " cpu_us=%" PRId64 " held_kib=%" PRId64
            " peak_kib=%" PRId64,
-           bench.engine, nodes, faults ? "on" : "off", bench.runs, bench.sum.messages,
+           engine_name(bench.engine), nodes, faults ? "on" : "off", bench.runs, bench.sum.messages,
            bench.sum.notes, bench.sum.turns, bench.sum.ended, bench.sum.died, bench.sum.faults,
            bench.sum.kept, bench.sum.text, meter_cpu_us() - before, held, meter_peak_kib());
     print_sizes(bench.scenario);

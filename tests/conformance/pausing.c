@@ -79,19 +79,14 @@ static struct sim_engine *make_heap(const struct scenario *scenario, const char 
     return sim_heap_new(scenario);
 }
 
-const struct sim_engine_kind *sim_engine_kind(const char *name)
+const struct sim_engine_kind *sim_engine_kind(enum engine_id engine)
 {
     static const struct sim_engine_kind kinds[] = {
-        {"heap", make_heap, sim_heap_run, sim_heap_free, true, sim_heap_copy},
+        [ENGINE_HEAP] = {make_heap, sim_heap_run, sim_heap_free, true, sim_heap_copy},
 #if CAUCUS_WITH_SIMGRID
-        {"simgrid", sim_simgrid_new, run_simgrid, sim_simgrid_free, true, NULL},
+        [ENGINE_SIMGRID] = {sim_simgrid_new, run_simgrid, sim_simgrid_free, true, NULL},
 #endif
     };
 
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-        if (strcmp(kinds[i].name, name) == 0) {
-            return &kinds[i];
-        }
-    }
-    return NULL;
+    return engine < sizeof kinds / sizeof kinds[0] ? &kinds[engine] : NULL;
 }

@@ -116,7 +116,7 @@ static void listen_sim(struct cau_backend *backend, void (*delivered)(void *ctx)
 
 /* --- Running ---------------------------------------------------------------------------------- */
 
-static void run_suite(const struct weather *weather, uint64_t seed, const char *engine,
+static void run_suite(const struct weather *weather, uint64_t seed, enum engine_id engine,
                       const struct broken_kind *kind, struct suite_report *ret)
 {
     struct scenario *s = load(weather);
@@ -147,13 +147,13 @@ static void run_suite(const struct weather *weather, uint64_t seed, const char *
     for (uint32_t f = 0; f < s->fault_count; f++) { /* bad weather is bad */
         CU_ASSERT(sim_world_fault_count(backend.world, f) > 3);
     }
-    if (strcmp(engine, "heap") == 0) { /* the other engine goes with its process */
+    if (engine == ENGINE_HEAP) { /* the other engine goes with its process */
         sim_backend_close(&backend);
         scenario_free(s);
     }
 }
 
-static void must_conform(const struct weather *weather, const char *engine,
+static void must_conform(const struct weather *weather, enum engine_id engine,
                          const struct suite_report *report)
 {
     uint32_t broken = 0;
@@ -162,15 +162,16 @@ static void must_conform(const struct weather *weather, const char *engine,
         broken += report->broken[r];
     }
     if (broken > 0) {
-        printf("\n    %s, %s: %u breaches, the first: %s", engine, weather->name, broken,
-               report->first);
+        printf("\n    %s, %s: %u breaches, the first: %s", engine_name(engine), weather->name,
+               broken, report->first);
     }
     CU_ASSERT_EQUAL(broken, 0);
     CU_ASSERT(report->operations > 700);
     CU_ASSERT(report->events > 3000);
     for (uint32_t k = CAU_ACT_LOCK_READ; k < CAU_ACT_KINDS; k++) {
         if (report->done[k] == 0) {
-            printf("\n    %s, %s: no action of kind %u succeeded", engine, weather->name, k);
+            printf("\n    %s, %s: no action of kind %u succeeded", engine_name(engine),
+                   weather->name, k);
         }
         CU_ASSERT(report->done[k] > 0); /* in bad weather too, something succeeds */
     }
@@ -182,8 +183,8 @@ static void test_heap(void)
         for (uint64_t seed = 1; seed <= (weathers[i].faulty ? SEEDS : 1); seed++) {
             struct suite_report report;
 
-            run_suite(&weathers[i], seed, "heap", NULL, &report);
-            must_conform(&weathers[i], "heap", &report);
+            run_suite(&weathers[i], seed, ENGINE_HEAP, NULL, &report);
+            must_conform(&weathers[i], ENGINE_HEAP, &report);
         }
     }
 }
@@ -206,12 +207,12 @@ static void test_simgrid(void)
         *report = (struct suite_report){0};
         child = fork();
         if (child == 0) {
-            run_suite(&weathers[i], 1, "simgrid", NULL, report);
+            run_suite(&weathers[i], 1, ENGINE_SIMGRID, NULL, report);
             _exit(0);
         }
         CU_ASSERT(child > 0 && waitpid(child, &status, 0) == child);
         CU_ASSERT(WIFEXITED(status) && WEXITSTATUS(status) == 0);
-        must_conform(&weathers[i], "simgrid", report);
+        must_conform(&weathers[i], ENGINE_SIMGRID, report);
     }
     munmap(report, sizeof *report);
 #else
@@ -227,7 +228,7 @@ static void test_broken_backends_are_caught(void)
         struct suite_report report;
 
         CU_ASSERT_EQUAL(kind->defect, i);
-        run_suite(&weathers[0], 1, "heap", kind, &report);
+        run_suite(&weathers[0], 1, ENGINE_HEAP, kind, &report);
         for (uint32_t r = 0; r < SUITE_RULES; r++) {
             broken += report.broken[r];
         }

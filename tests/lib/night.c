@@ -81,7 +81,7 @@ struct night night_play_until(const char *word, const char *rest, sim_nsec limit
     sim_checker_set_rival(checker);
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = 1,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .decider = rival_decider_ops(&decider),
                                             .watch = &watch,
                                             .limit = limit};

@@ -209,7 +209,7 @@ void rig_begin(struct rig *rig, uint64_t seed)
     struct sim_ports ports = {.ctx = rig, .deliver = deliver, .news = news, .happened = happened};
     char *why = NULL;
 
-    if (sim_stage_init(&rig->stage, &setup, "heap", NULL, &ports, &why) < 0) {
+    if (sim_stage_init(&rig->stage, &setup, ENGINE_HEAP, NULL, &ports, &why) < 0) {
         fprintf(stderr, "%s\n", why);
         abort();
     }

@@ -160,7 +160,7 @@ static void dies_everywhere(const struct cluster *cluster, const struct way *way
                  d += step) {
                 struct sim_run_options options = {.scenario = s,
                                                   .seed = 1,
-                                                  .engine = "heap",
+                                                  .engine = ENGINE_HEAP,
                                                   .quiet = true,
                                                   .die_turn = k + 1,
                                                   .die_part = (enum cau_turn_part)part};
@@ -230,7 +230,8 @@ static void test_feature(void)
 static void test_points_are_real(void)
 {
     struct scenario *s = load(&plain, "{\"name\":\"c2\",\"start\":\"90d\"}");
-    struct sim_run_options options = {.scenario = s, .seed = 1, .engine = "heap", .quiet = true};
+    struct sim_run_options options = {
+        .scenario = s, .seed = 1, .engine = ENGINE_HEAP, .quiet = true};
     cau_msec *at;
     uint32_t turns = undisturbed(&plain, &at);
 

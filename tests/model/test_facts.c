@@ -217,8 +217,8 @@ static struct scenario *read(const char *text)
 
 static struct result measure(const struct scenario *scenario, uint64_t run)
 {
-    struct result ret = measured_result(
-        (struct sim_run_options){.scenario = scenario, .engine = "heap", .seed = 1, .run = run});
+    struct result ret = measured_result((struct sim_run_options){
+        .scenario = scenario, .engine = ENGINE_HEAP, .seed = 1, .run = run});
     CU_ASSERT_EQUAL(ret.of[RESULT_VIOLATIONS], 0);
     return ret;
 }

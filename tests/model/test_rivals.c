@@ -31,8 +31,8 @@ static void choose(const char *word, struct rival_decider *ret)
 }
 
 /* One engine of SimGrid in a process. */
-static struct result measure(const char *word, const struct scenario *scenario, const char *engine,
-                             uint64_t seed)
+static struct result measure(const char *word, const struct scenario *scenario,
+                             enum engine_id engine, uint64_t seed)
 {
     struct rival_decider decider;
     choose(word, &decider);
@@ -59,8 +59,8 @@ static void test_quiet_night(void)
     struct scenario *s = quiet_night();
     for (size_t i = 0; i < QUIET; i++) {
         for (uint64_t seed = 1; seed <= 3; seed++) {
-            struct result m = measure(quiet[i], s, "heap", seed);
-            struct result again = measure(quiet[i], s, "heap", seed);
+            struct result m = measure(quiet[i], s, ENGINE_HEAP, seed);
+            struct result again = measure(quiet[i], s, ENGINE_HEAP, seed);
             if (m.of[RESULT_OUTCOME] != RESULT_SUCCEEDED || m.of[RESULT_VIOLATIONS] > 0) {
                 fprintf(stderr, "%s, seed %d: %s\n", quiet[i], (int)seed,
                         result_outcome_words[m.of[RESULT_OUTCOME]]);
@@ -72,7 +72,7 @@ static void test_quiet_night(void)
             CU_ASSERT_EQUAL(m.of[RESULT_LEFT_SUSPENDED], 0);
             CU_ASSERT_EQUAL(memcmp(&m, &again, sizeof m), 0);
 #if CAUCUS_WITH_SIMGRID
-            struct result other = measure(quiet[i], s, "simgrid", seed);
+            struct result other = measure(quiet[i], s, ENGINE_SIMGRID, seed);
             CU_ASSERT_EQUAL(memcmp(&m, &other, sizeof m), 0);
 #endif
         }
@@ -111,7 +111,7 @@ static sim_nsec watch_weather(const char *word, const struct scenario *scenario,
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = 5,
                                             .run = 3,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .decider = rival_decider_ops(&decider),
                                             .watch = &watch};
     struct sim_outcome outcome;
@@ -194,7 +194,7 @@ static void test_copy(void)
         ops.step = step_twice;
         steps = differing = 0;
         const struct sim_run_options options = {
-            .scenario = s, .seed = 2, .engine = "heap", .decider = &ops, .quiet = true};
+            .scenario = s, .seed = 2, .engine = ENGINE_HEAP, .decider = &ops, .quiet = true};
         struct sim_outcome outcome;
         CU_ASSERT_EQUAL_FATAL(sim_run(&options, &outcome, &why), 0);
         CU_ASSERT_TRUE(outcome.coordinators[0].ended);
@@ -231,7 +231,7 @@ static void test_faults(void)
         struct scenario *s = scenario_read_file(path, NULL, &why);
         CU_ASSERT_PTR_NOT_NULL_FATAL(s);
         for (size_t r = 0; r < QUIET; r++) {
-            struct result m = measure(quiet[r], s, "heap", 7);
+            struct result m = measure(quiet[r], s, ENGINE_HEAP, 7);
             bool may_not_end = s->coordinator_count > 1; /* a death is for good */
             CU_ASSERT_TRUE(m.of[RESULT_OUTCOME] != RESULT_NOT_ENDED || may_not_end);
             for (uint32_t f = 0; f < s->fault_count; f++) {
@@ -253,7 +253,7 @@ static void test_a_thousand_nodes(void)
     static const char *const words[] = {"kured:period=1m,concurrency=20", "ansible:forks=1000",
                                         "mco:maxUnavailable=40%"};
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        struct result m = measure(words[i], s, "heap", 1);
+        struct result m = measure(words[i], s, ENGINE_HEAP, 1);
         CU_ASSERT_TRUE(m.of[RESULT_RESTARTS] >= 1000);
         CU_ASSERT_EQUAL(m.of[RESULT_NODES_FAILED], 0);
     }

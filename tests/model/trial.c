@@ -157,7 +157,7 @@ void trial_run(struct trial *trial, const struct sim_run_options *options)
 void trial_run_plain(struct trial *trial, const struct scenario *scenario)
 {
     struct sim_run_options options = {
-        .scenario = scenario, .seed = 1, .engine = "heap", .quiet = true};
+        .scenario = scenario, .seed = 1, .engine = ENGINE_HEAP, .quiet = true};
 
     trial_run(trial, &options);
 }

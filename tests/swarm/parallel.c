@@ -42,7 +42,7 @@ static struct verdict run_with(const struct scenario *given, const struct cau_de
     struct sim_checker *checker = sim_checker_new(&scenario);
     const struct sim_run_options options = {.scenario = &scenario,
                                             .seed = scenario.seed,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .decider = decider,
                                             .watch = sim_checker_watch(checker),
                                             .quiet = true};

@@ -164,7 +164,7 @@ static void judge(struct cursor *cursor, struct sim_play *simulation, struct sim
 }
 
 /* Leaves its moments in cursor->latest, and what it broke in cursor->finding. */
-static void play(struct cursor *cursor, const struct scenario *scenario, const char *engine,
+static void play(struct cursor *cursor, const struct scenario *scenario, enum engine_id engine,
                  const struct cau_decider_ops *decider, bool follows_up)
 {
     struct cau_decider_ops role = cau_decider_core;
@@ -233,7 +233,7 @@ static void play_seed(struct cursor *cursor, const struct swarm *swarm,
     }
     placement_apply(placement, cluster, &disturbed);
     /* Only the heap engine can continue a simulation that has ended. */
-    bool follows_up = !swarm->skips_follow_up && strcmp(swarm->engine, "heap") == 0;
+    bool follows_up = !swarm->skips_follow_up && swarm->engine == ENGINE_HEAP;
     play(cursor, &disturbed.scenario, swarm->engine, swarm->decider, follows_up);
     if (follows_up && cursor->run == 0) {
         compare_parallel(cursor, cluster, swarm->decider);
@@ -268,7 +268,7 @@ static void work(struct cursor *cursor, const void *arg)
         struct scenario *cluster = swarm_cluster(cursor->cluster);
         do {
             play_seed(cursor, swarm, cluster);
-            more = cursor->finding[0] == '\0' && strcmp(swarm->engine, "heap") == 0;
+            more = cursor->finding[0] == '\0' && swarm->engine == ENGINE_HEAP;
             if (cursor->finding[0] == '\0') {
                 advance(cursor, swarm);
             }
@@ -341,7 +341,7 @@ char *swarm_scenario(uint64_t cluster, uint32_t run, const struct cau_decider_op
                                 .clusters = 1,
                                 .first_run = run,
                                 .runs = run + 1,
-                                .engine = "heap",
+                                .engine = ENGINE_HEAP,
                                 .decider = decider};
     struct scenario *plain = swarm_cluster(cluster);
     struct swarm_result result;
@@ -364,7 +364,7 @@ static void try_one(struct cursor *cursor, const void *arg)
     char *why = NULL;
     struct scenario *scenario = scenario_read(attempt->text, strlen(attempt->text), NULL, &why);
     if (scenario != NULL) {
-        play(cursor, scenario, "heap", attempt->decider, true);
+        play(cursor, scenario, ENGINE_HEAP, attempt->decider, true);
         compare_parallel(cursor, scenario, attempt->decider);
     } else {
         snprintf(cursor->finding, sizeof cursor->finding, "it cannot be read: %s", why);
@@ -387,7 +387,7 @@ static void play_file(struct cursor *cursor, const void *path)
     char *why = NULL;
     struct scenario *scenario = scenario_read_file(path, NULL, &why);
     if (scenario != NULL && scenario->coordinator_count <= SWARM_COORDINATORS_MAX) {
-        play(cursor, scenario, "heap", NULL, false); /* the repair knows only drawn defects */
+        play(cursor, scenario, ENGINE_HEAP, NULL, false); /* the repair knows only drawn defects */
     }
     scenario_free(scenario);
     free(why);

@@ -16,7 +16,7 @@
 struct swarm {
     uint64_t first, clusters;
     uint32_t first_run, runs; /* of each cluster; those before first_run only where needed */
-    const char *engine;
+    enum engine_id engine;
     const struct cau_decider_ops *decider; /* NULL: the core */
     bool skips_follow_up;                  /* and the comparison with a parallel run: L9 and L10 */
     /* Called in the parent for each run that broke something. False ends the swarm. */

@@ -100,7 +100,7 @@ static void draws_every_option(void)
 
 static void every_fault_happens(void)
 {
-    const struct swarm swarm = {.clusters = 250, .runs = 7, .engine = "heap"};
+    const struct swarm swarm = {.clusters = 250, .runs = 7, .engine = ENGINE_HEAP};
     struct swarm_result result;
     swarm_run(&swarm, &result);
     for (unsigned k = 0; k < PLACED_KINDS; k++) {
@@ -149,7 +149,7 @@ static void outlives_an_assertion_and_writes_its_seed(void)
     struct first first = {0};
     const struct swarm swarm = {.clusters = 10,
                                 .runs = 10,
-                                .engine = "heap",
+                                .engine = ENGINE_HEAP,
                                 .decider = &decider,
                                 .found = keep_first,
                                 .ctx = &first};
@@ -207,7 +207,7 @@ static uint32_t check(const struct scenario *scenario, const struct cau_decider_
         {&h, halter_event, halter_record, copies ? &h.halt : NULL, on_operation, NULL},
         .checker = sim_checker_watch(checker)};
     const struct sim_run_options options = {.scenario = scenario,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .decider = decider,
                                             .watch = &h.watch,
                                             .quiet = true};

@@ -32,7 +32,7 @@ int main(int argc, char **argv)
         struct hunt hunt = {.mutant = &mutants[i]};
         const struct swarm swarm = {.clusters = 5000,
                                     .runs = 4,
-                                    .engine = "heap",
+                                    .engine = ENGINE_HEAP,
                                     .decider = &decider,
                                     .skips_follow_up = strcmp(mutants[i].finding, "L9") != 0 &&
                                                        strcmp(mutants[i].finding, "L10") != 0,

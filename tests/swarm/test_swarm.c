@@ -32,7 +32,7 @@ static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char 
     return true;
 }
 
-static uint64_t series(const char *engine, uint64_t first, uint64_t clusters, uint32_t runs)
+static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
 {
     const struct swarm swarm = {.first = first,
                                 .clusters = clusters,
@@ -41,8 +41,8 @@ static uint64_t series(const char *engine, uint64_t first, uint64_t clusters, ui
                                 .found = print_finding};
     struct swarm_result result;
     swarm_run(&swarm, &result);
-    printf("%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64 " broken\n", engine,
-           first, first + clusters - 1, result.runs, result.broken);
+    printf("%s: clusters %" PRIu64 "..%" PRIu64 ", %" PRIu64 " runs, %" PRIu64 " broken\n",
+           engine_name(engine), first, first + clusters - 1, result.runs, result.broken);
     counts_add(&counts, &result.counts);
     options = result.options;
     return result.broken + counts_check_ceilings(&result.counts, result.runs, runs);
@@ -77,7 +77,7 @@ static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
         return 0;
     }
     printf("commit %s\n", hash);
-    return series("heap", strtoull(hash, NULL, 16), clusters, runs);
+    return series(ENGINE_HEAP, strtoull(hash, NULL, 16), clusters, runs);
 }
 
 static int print_seed(uint64_t cluster, uint32_t run)
@@ -113,7 +113,7 @@ static int run_arguments(int argc, char **argv)
     if (argc <= 3 && read_number(&range, "..", &first) && read_number(&range, "", &last) &&
         (argc == 2 || read_number(&count, "", &runs)) && first <= last && runs > 0 &&
         runs < INT32_MAX) {
-        uint64_t broken = series("heap", first, last - first + 1, (uint32_t)runs);
+        uint64_t broken = series(ENGINE_HEAP, first, last - first + 1, (uint32_t)runs);
         counts_print(&counts);
         return counts_check_rules(&counts) > 0 || broken > 0;
     }
@@ -131,12 +131,13 @@ int main(int argc, char **argv)
         return run_arguments(argc, argv);
     }
     bool is_long = getenv("CAUCUS_LONG") != NULL;
-    uint64_t broken = is_long ? series("heap", 0, 10000, LONG_RUNS) : series("heap", 0, 480, 10);
+    uint64_t broken =
+        is_long ? series(ENGINE_HEAP, 0, 10000, LONG_RUNS) : series(ENGINE_HEAP, 0, 480, 10);
     unsigned gaps = promises_check(&options);
     broken += is_long ? series_of_commit(300, LONG_RUNS) : 0;
 #if CAUCUS_WITH_SIMGRID
     sim_simgrid_preload();
-    broken += series("simgrid", 0, is_long ? 2000 : 40, 7);
+    broken += series(ENGINE_SIMGRID, 0, is_long ? 2000 : 40, 7);
 #endif
     if (broken > 0) {
         printf("`%s CLUSTER.RUN > FILE` writes a seed as a scenario\n", argv[0]);

@@ -360,7 +360,7 @@ bool year_judge(const char *text, struct year_verdict *ret, char **reterr_why)
     const struct sim_watch watch = {.ctx = &year, .event = on_event, .record = on_record};
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = scenario->seed,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .watch = &watch,
                                             .quiet = true};
     struct sim_play *simulation = sim_play_begin(&options, reterr_why);

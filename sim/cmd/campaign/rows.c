@@ -40,7 +40,7 @@ static int print_cell(const char *dir, uint32_t cell)
     }
     fputs(scenario, stdout);
     cau_say("campaign", "run R of this cell is `caucus simulate FILE --engine %s --run %s%s`%s",
-            campaign_engine(c.campaign), common ? "R" : "W", flag.data,
+            engine_name(campaign_engine(c.campaign)), common ? "R" : "W", flag.data,
             common ? "" : ", where W is its column weather in results.csv");
     return 0;
 }
@@ -76,8 +76,8 @@ static int repeat(const char *dir, uint32_t cell, uint64_t run, const struct rep
     union {
         const char *lent[15];
         char *argv[15];
-    } command = {{"simulate", path, "--engine", campaign_engine(c.campaign), "--seed", seed,
-                  "--run", number, "--out", to->out, "--decider", decider}};
+    } command = {{"simulate", path, "--engine", engine_name(campaign_engine(c.campaign)), "--seed",
+                  seed, "--run", number, "--out", to->out, "--decider", decider}};
     size_t count = 12;
     if (to->force) {
         command.lent[count++] = "--force";

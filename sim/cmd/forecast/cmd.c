@@ -112,7 +112,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     }
     bool mixed = false;
     for (uint32_t i = 0; i < request->vary.row_count; i++) {
-        mixed |= !streq(table.engines[i], options->engine);
+        mixed |= table.engines[i] != options->engine;
     }
     OUTPUT *out = vary_table_output(&table);
     CAU_OWNED char *assumed = scenario_assumptions(options->scenario);
@@ -122,7 +122,7 @@ static int compare(struct request *request, struct sim_estimate_options *options
     output_field(out, "Based on",
                  "%" PRIu32
                  " simulated runs per row, under the same random conditions (engine %s%s).",
-                 options->runs, options->engine,
+                 options->runs, engine_name(options->engine),
                  mixed ? ", or heap where shared links change the duration by 5 % or less" : "");
     forecast_output_strata(out, &table.rows[0].estimate);
     forecast_output_before(out, &table.rows[0].estimate);

@@ -312,7 +312,7 @@ static void output_unknowns(struct output *out, const struct plan *plan)
         "new versions work, and does not model lost writes. Two faults at once were not tried.%s",
         plan->answer.forecast.estimate.runs,
         scenario->platform.given ? " The fault search " SIM_WITHOUT_PLATFORM "."
-        : streq(plan->answer.options.engine, "heap")
+        : plan->answer.options.engine == ENGINE_HEAP
             ? ""
             : " The worst cases ignore delays on shared network links.");
     if (scenario->captured && scenario->note != NULL) {

@@ -17,7 +17,7 @@
 static struct plan_spread measure_spread(const struct plan *plan, const struct scenario *scenario)
 {
     const struct sim_estimate_options options = {.scenario = scenario,
-                                                 .engine = "heap",
+                                                 .engine = ENGINE_HEAP,
                                                  .seed = plan->question.seed,
                                                  .jobs = plan->question.jobs};
     uint32_t runs = MIN(MAX(scenario->service_count, RUNS_MIN), RUNS_MAX);
@@ -32,7 +32,7 @@ static double measure_length(const struct plan *plan, const struct scenario *sce
 {
     CAU_AT_END(verify_base_done) struct verify_base base;
     verify_base_init(&base, scenario, (struct sim_timing){.kind = SIM_TIMING_TYPICAL});
-    return sim_first_length(&base.scenario, plan->question.seed, "heap");
+    return sim_first_length(&base.scenario, plan->question.seed, ENGINE_HEAP);
 }
 
 /* A broken service shows at once, so a policy that had no canary needs no soak for it. */

@@ -85,14 +85,14 @@ static const struct cau_flag flag_list[] = {
 
 /* ---- both answers ---- */
 
-static struct output *begin_output(const struct request *request, uint32_t runs, const char *engine,
-                                   const char *note)
+static struct output *begin_output(const struct request *request, uint32_t runs,
+                                   enum engine_id engine, const char *note)
 {
     const struct question *question = &request->question;
     struct output *out = answer_begin(question);
     required_output(out, &request->required, &request->assessment);
     output_field(out, "Scenario", "%s, %" PRIu32 " runs of seed %" PRIu64 ", engine %s",
-                 question->scenario->name, runs, question->seed, engine);
+                 question->scenario->name, runs, question->seed, engine_name(engine));
     if (question->who.rival == NULL) {
         output_field(out, "Policy", "%s", sim_over_name(&question->over));
     }
@@ -155,7 +155,7 @@ static void print_counts_json(const struct request *request,
     json_put_string(&json, "Decider", request->question.decider);
     json_put_uint(&json, "Violations", sim_count_total(&estimate->broken));
     json_put_uint(&json, "Runs", estimate->runs);
-    json_put_string(&json, "Engine", options->engine);
+    json_put_string(&json, "Engine", engine_name(options->engine));
     json_put_raw(&json, "ConfidenceEachSide", "%g", SIM_CONFIDENCE);
     json_begin_object(&json, "LengthSeconds");
     for (size_t i = 0; i < ARRAY_SIZE(shares); i++) {
@@ -308,7 +308,7 @@ static int split_runs(struct request *request, const struct scenario *scenario)
             COMMAND,
             "--require: this method cannot estimate downtime; use `caucus forecast --require`");
     }
-    question->engine = "heap";
+    question->engine_flag = engine_name(ENGINE_HEAP);
     question_engine(question, scenario, &note);
     options->scenario = scenario;
     options->seed = question->seed;
@@ -325,7 +325,7 @@ static int split_runs(struct request *request, const struct scenario *scenario)
     if (question->json) {
         print_levels_json(request, &rare);
     } else {
-        OUTPUT *out = begin_output(request, rare.roots, "heap", note);
+        OUTPUT *out = begin_output(request, rare.roots, ENGINE_HEAP, note);
         add_levels(out, options, &rare);
         fputs(output_text(out), stdout);
     }
@@ -345,13 +345,13 @@ static int execute(void *arguments)
     if (request->splits && request->required.count != 1) {
         return cau_usage_error(COMMAND, "--require: must be given exactly once");
     }
-    if (request->splits &&
-        (!streq(question->decider, "core") || streq(question->engine, "simgrid"))) {
+    if (request->splits && (!streq(question->decider, "core") ||
+                            engine_from_name(question->engine_flag) == ENGINE_SIMGRID)) {
         return cau_usage_error(
             COMMAND,
             "%s: importance splitting works only for Caucus itself on the heap engine; use "
             "`caucus policy validate`",
-            question->engine != NULL ? "--engine" : "--decider");
+            question->engine_flag != NULL ? "--engine" : "--decider");
     }
     if (first != NULL && strcmp(first, question->over.profile) != 0) {
         cau_say(COMMAND, CAU_FLAG_REPEATED, "--profile", question->over.profile, first);

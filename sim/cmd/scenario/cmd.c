@@ -78,7 +78,8 @@ static void check(const struct scenario *scenario, const char *path, bool json)
 
 /* One file on one engine. */
 struct test {
-    const char *path, *engine;
+    const char *path;
+    enum engine_id engine; /* ENGINE_IDS if the file cannot be read */
     bool json;
 };
 
@@ -90,7 +91,7 @@ static void print_test_json(const struct test *test, const char *error,
     struct json_writer json = {.out = &text};
     json_begin_object(&json, NULL);
     json_put_string(&json, "File", test->path);
-    json_put_string(&json, "Engine", test->engine);
+    json_put_string(&json, "Engine", test->engine < ENGINE_IDS ? engine_name(test->engine) : NULL);
     json_put_bool(&json, "AsExpected", error == NULL && differences->count == 0);
     json_put_string(&json, "Error", error);
     answer_print_list(&json, "Differences", differences);
@@ -103,10 +104,11 @@ static void print_test(const struct test *test, const char *error, const struct 
         return;
     }
     for (uint32_t i = 0; i < differences->count; i++) {
-        printf("%s (%s): %s\n", test->path, test->engine, differences->list[i]);
+        printf("%s (%s): %s\n", test->path, engine_name(test->engine), differences->list[i]);
     }
     if (differences->count == 0) {
-        printf("%s (%s): %s\n", test->path, test->engine, error != NULL ? error : "as expected");
+        printf("%s (%s): %s\n", test->path, engine_name(test->engine),
+               error != NULL ? error : "as expected");
     }
 }
 
@@ -158,16 +160,17 @@ static int test_engine(const struct scenario *scenario, const struct test *test)
     return code;
 }
 
-static int test(const struct scenario *scenario, const char *path, const char *engine, bool json)
+static int test(const struct scenario *scenario, const char *path, const char *engine_flag,
+                bool json)
 {
     int worst = 0;
-    bool both = strcmp(engine, "both") == 0;
-    if (strcmp(both ? sim_default_engine() : engine, "simgrid") == 0) {
+    enum engine_id engine = engine_from_name(engine_flag); /* none for "both" */
+    if ((engine == ENGINE_IDS ? sim_default_engine() : engine) == ENGINE_SIMGRID) {
         sim_simgrid_preload();
-        worst = test_engine(scenario, &(struct test){path, "simgrid", json});
+        worst = test_engine(scenario, &(struct test){path, ENGINE_SIMGRID, json});
     }
-    if (strcmp(engine, "simgrid") != 0) {
-        int code = test_engine(scenario, &(struct test){path, "heap", json});
+    if (engine != ENGINE_SIMGRID) {
+        int code = test_engine(scenario, &(struct test){path, ENGINE_HEAP, json});
         worst = code > worst ? code : worst;
     }
     return worst;
@@ -183,7 +186,7 @@ struct request {
 static int refuse(const struct request *request, const char *path, char *why)
 {
     if (streq(request->verb, "test")) {
-        return refuse_test(&(struct test){path, NULL, request->json}, why);
+        return refuse_test(&(struct test){path, ENGINE_IDS, request->json}, why);
     }
     if (request->json) {
         print_json(path, why, NULL, &(struct strv){0});

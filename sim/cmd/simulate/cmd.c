@@ -59,7 +59,7 @@ static const struct cau_flag flag_list[] = {
     {"--engine", "simgrid|heap",
      "simgrid models transfers that share a network link; heap does not, but is faster [simgrid, "
      "if installed]",
-     CAU_FLAG_WORD, AT(question.engine)},
+     CAU_FLAG_WORD, AT(question.engine_flag)},
     {"--decider", "NAME[:SETTING=VALUE,...]",
      "simulate another update tool instead of Caucus; `caucus campaign deciders` lists them. That "
      "tool ignores the scenario's "
@@ -130,7 +130,7 @@ static char *manifest_of(const struct request *r, const struct scenario *scenari
     json_put_string(&json, "caucus", CAUCUS_VERSION);
     json_put_uint(&json, "core", CAU_CORE_VERSION);
     json_put_uint(&json, "progress", CAU_PROGRESS_VERSION);
-    json_put_string(&json, "engine", r->question.engine);
+    json_put_string(&json, "engine", r->question.engine_flag);
     json_put_uint(&json, "seed", r->question.seed);
     json_put_uint(&json, "run", r->run);
     json_put_bool(&json, "simulated", true);
@@ -160,7 +160,7 @@ static char *command_of(const struct request *r)
         "#!/bin/sh\n# Simulates this run again: sh cmd.sh --out DIR. Set CAUCUS to use another "
         "program.\nexec \"${CAUCUS:-caucus}\" simulate \"$(dirname \"$0\")/scenario.json\" "
         "--seed %llu --run %llu --engine %s%s%s \"$@\"\n",
-        (unsigned long long)r->question.seed, (unsigned long long)r->run, r->question.engine,
+        (unsigned long long)r->question.seed, (unsigned long long)r->run, r->question.engine_flag,
         r->question.who.rival != NULL ? " --decider " : "",
         r->question.who.rival != NULL ? r->question.decider : "");
 }
@@ -240,7 +240,7 @@ static int write_rundir(struct cau_rundir *dir, const struct request *r,
     struct writer to = {.dir = dir, .outcome = outcome, .result = &run->result};
     put_run(&to, r, scenario);
     put(&to, "", "trace.paje", sim_paje_trace(outcome, sim_principal(outcome)));
-    if (streq(r->question.engine, "simgrid")) {
+    if (engine_from_name(r->question.engine_flag) == ENGINE_SIMGRID) {
         put(&to, "", "platform.xml", sim_platform_file(scenario));
     }
     bool pictures = to.error == 0 && !r->no_charts && render(dir->stage);
@@ -409,7 +409,7 @@ static bool play(const struct request *r, struct sim_measurement *run, struct ca
     const struct sim_run_options options = {.scenario = r->question.scenario,
                                             .seed = r->question.seed,
                                             .run = r->run,
-                                            .engine = r->question.engine,
+                                            .engine = engine_from_name(r->question.engine_flag),
                                             .context_factory = r->factory,
                                             .decider = rival_decider_ops(&r->question.who),
                                             .onlooker = r->speed > 0       ? &show.onlooker
@@ -478,10 +478,10 @@ static int simulate(const struct request *r)
 static int execute(void *request)
 {
     struct request *r = request;
-    if (r->factory != NULL && strcmp(r->question.engine, "simgrid") != 0) {
+    if (r->factory != NULL && engine_from_name(r->question.engine_flag) != ENGINE_SIMGRID) {
         return cau_usage_error("simulate",
                                "--context-factory: works only with --engine simgrid, not %s",
-                               r->question.engine);
+                               r->question.engine_flag);
     }
     int code = question_load(&r->question);
     if (code != 0) {
@@ -504,7 +504,7 @@ static int execute(void *request)
         sim_trace_from_start(scenario);
     }
     STRV notes = {0};
-    sim_note_engine(&notes, scenario, r->question.engine);
+    sim_note_engine(&notes, scenario, engine_from_name(r->question.engine_flag));
     sim_note_trace_offset(&notes, scenario, r->run);
     for (uint32_t i = 0; i < notes.count; i++) {
         cau_say("simulate", "note: %s", notes.list[i]);
@@ -530,7 +530,8 @@ static const struct cau_command command = {
 
 int sim_cmd_simulate(char **argv)
 {
-    struct request request = {.question = {.engine = sim_default_engine(), .file_only = true}};
+    struct request request = {
+        .question = {.engine_flag = engine_name(sim_default_engine()), .file_only = true}};
     int code = question_run(&command, &request.question, argv + 1);
     return code;
 }

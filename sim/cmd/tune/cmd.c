@@ -213,7 +213,7 @@ static int search(struct tune *tune, struct question *question)
     }
     CAU_TEXT(notes);
     choose_engine(tune, question, &notes);
-    if (question->engine == NULL && !streq(tune->again.engine, "heap")) {
+    if (question->engine_flag == NULL && tune->again.engine != ENGINE_HEAP) {
         cau_say("tune", "shared links change the duration, so SimGrid is used; --engine heap "
                         "ignores them, and is 30 to 50 times faster");
     }
@@ -280,7 +280,7 @@ static int execute(void *request)
                         .again = question_again(question),
                         .stop = &stopped};
     tune.again.seed = question->seed;
-    tune.again.engine = "heap";
+    tune.again.engine = ENGINE_HEAP;
     tune_limits_init(&tune.limits, arguments->required.sampled, arguments->required.sampled_count);
     code = set_knobs(&space, arguments);
     return code != 0 ? code : search(&tune, question);

@@ -407,7 +407,7 @@ void tune_output(struct output *out, const struct tune *tune, const char *flags,
                  "%" PRIu64 ", engine %s",
                  tune->count - 1, runs,
                  tune->again.scenario != NULL ? tune->again.scenario : "the captured cluster",
-                 tune->again.seed, tune->again.engine);
+                 tune->again.seed, engine_name(tune->again.engine));
     add_notes(out, tune);
     add_table(out, tune);
     add_harm(out, tune);

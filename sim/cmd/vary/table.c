@@ -13,14 +13,14 @@
 
 /* The engine must not decide between two rows, so they share it if they have the same parallelism
  * or a similar duration. Other rows keep the engine that their plan would use. */
-static void share_engine(struct vary_table *table, const char *engine)
+static void share_engine(struct vary_table *table, enum engine_id engine)
 {
     uint32_t count = table->vary->row_count, queue[VARY_ROWS_MAX], queued = 0;
     double lengths[VARY_ROWS_MAX];
     for (uint32_t i = 0; i < count; i++) {
         lengths[i] =
             sim_first_length(table->rows[i].scenario, table->question->seed, table->engines[i]);
-        if (streq(table->engines[i], engine)) {
+        if (table->engines[i] == engine) {
             queue[queued++] = i;
         }
     }
@@ -30,7 +30,7 @@ static void share_engine(struct vary_table *table, const char *engine)
         for (uint32_t i = 0; i < count; i++) {
             bool alike = table->rows[i].scenario->options.policy.max_parallel_nodes == parallel ||
                          fabs(lengths[i] - lengths[row]) <= 2 * SIM_ENGINE_TOLERANCE * lengths[i];
-            if (alike && !streq(table->engines[i], engine)) {
+            if (alike && table->engines[i] != engine) {
                 table->engines[i] = engine;
                 queue[queued++] = i;
             }
@@ -44,7 +44,7 @@ static bool has_current_value(const struct vary_table *table, uint32_t row, uint
                             &table->question->scenario->options, table->vary->axes[axis].option);
 }
 
-static int init_row(struct vary_table *table, uint32_t index, const char **engine,
+static int init_row(struct vary_table *table, uint32_t index, enum engine_id *engine,
                     struct cau_text *notes)
 {
     const struct vary *vary = table->vary;
@@ -54,9 +54,9 @@ static int init_row(struct vary_table *table, uint32_t index, const char **engin
     if (code != 0) {
         return code;
     }
-    table->engines[index] = "heap";
+    table->engines[index] = ENGINE_HEAP;
     question_choose_engine(table->question, row->scenario, &table->engines[index], notes);
-    *engine = streq(*engine, "heap") ? table->engines[index] : *engine;
+    *engine = *engine == ENGINE_HEAP ? table->engines[index] : *engine;
     row->row.preferred = true; /* among equals, the policy stays as it is */
     row->row.settings = table->settings[index];
     for (uint32_t k = 0; k < vary->axis_count; k++) {
@@ -115,7 +115,7 @@ static void note_warnings(const struct vary_table *table)
     }
 }
 
-int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes)
+int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau_text *notes)
 {
     struct vary *vary = table->vary;
     int code = vary_expand(vary, table->question->scenario);
@@ -128,7 +128,7 @@ int vary_table_init(struct vary_table *table, const char **engine, struct cau_te
     if (code == 0) {
         note_warnings(table);
     }
-    if (code == 0 && !streq(*engine, "heap") && table->question->engine == NULL) {
+    if (code == 0 && *engine != ENGINE_HEAP && table->question->engine_flag == NULL) {
         share_engine(table, *engine);
     }
     return code;

@@ -13,7 +13,7 @@ struct vary_table {
     struct sim_variant rows[VARY_ROWS_MAX];
     const struct sim_requirements *required;
     struct choice_row *choice_rows[VARY_ROWS_MAX];
-    const char *engines[VARY_ROWS_MAX]; /* by row */
+    enum engine_id engines[VARY_ROWS_MAX]; /* by row */
     const char *options[VARY_OPTIONS_MAX], *settings[VARY_ROWS_MAX][VARY_OPTIONS_MAX];
     struct choice rule;
     struct strv names; /* of the rows */
@@ -25,7 +25,7 @@ struct vary_table {
 
 /* Expands the values, makes the scenario of each row, and passes it to question_choose_engine.
  * Returns 0, or an exit code after a message. vary_table_clear is due in any case. */
-int vary_table_init(struct vary_table *table, const char **engine, struct cau_text *notes);
+int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau_text *notes);
 void vary_table_clear(struct vary_table *table);
 
 /* Chooses one of the rows, which have their figures, and starts an output with the answer. */

@@ -192,7 +192,7 @@ static int give_answer(const struct request *request, struct verify_worst *worst
         &request->required,
         &assessment,
         options,
-        streq(sample.engine, "heap") ? notes.data : VERIFY_LINKS_NOTE};
+        sample.engine == ENGINE_HEAP ? notes.data : VERIFY_LINKS_NOTE};
     JSON_OWNED *root = verify_json(&answer);
     CAU_OWNED char *json = json_print(root);
     cau_replace(&json, xasprintf("%s\n", json));

@@ -12,7 +12,7 @@
 static double time_without_spare_copy(const struct verify_space *space)
 {
     const struct sim_run_options options = {.scenario = &space->base.scenario,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .seed = space->judge.seed,
                                             .quiet = true};
     CAU_OWNED char *why = NULL;
@@ -136,6 +136,6 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
                  search->faults > 1 ? " Combinations of faults count only for the requirements."
                                     : "");
     forecast_output_assumptions(out, sample.scenario);
-    output_field(out, "Note", "%s", streq(sample.engine, "heap") ? note.data : VERIFY_LINKS_NOTE);
+    output_field(out, "Note", "%s", sample.engine == ENGINE_HEAP ? note.data : VERIFY_LINKS_NOTE);
     return vary_table_answer(table, out, &json);
 }

@@ -45,7 +45,7 @@ int sim_assess_plan(struct sim_estimate_options *options, char **reterr_why)
 {
     struct sim_estimate_options pilot = *options;
     struct sim_estimate seen;
-    bool fast = strcmp(options->engine, "heap") == 0;
+    bool fast = options->engine == ENGINE_HEAP;
     pilot.first_run = PILOT_FIRST;
     pilot.runs = fast ? PILOT_RUNS : PILOT_RUNS / 10;
     int rc = sim_estimate_make(&seen, &pilot, reterr_why);
@@ -317,7 +317,7 @@ int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estima
 static bool needs_simgrid(const struct sim_requirement *requirement,
                           const struct sim_estimate_options *options)
 {
-    return strcmp(options->engine, "heap") != 0 &&
+    return options->engine != ENGINE_HEAP &&
            (requirement->quantity == SIM_DURATION ||
             (requirement->quantity == SIM_DOWNTIME && options->scenario->platform.given));
 }

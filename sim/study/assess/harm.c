@@ -192,7 +192,7 @@ char *sim_harm_describe_delayed(const struct scenario *scenario, uint64_t seed)
         return NULL;
     }
     const struct sim_estimate_options options = {
-        .scenario = scenario, .engine = "heap", .seed = seed, .jobs = 1};
+        .scenario = scenario, .engine = ENGINE_HEAP, .seed = seed, .jobs = 1};
     struct sim_harm harm = {0};
     sim_harm_measure_kind(&harm, &options, BAD_CRASHES, BRIEF_RUNS);
     return xasprintf("An update that crashes its node about %s later reaches %.1f of the %" PRIu32

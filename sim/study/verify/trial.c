@@ -55,8 +55,11 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
                         char **reterr_why)
 {
-    const struct sim_run_options options = {
-        .scenario = scenario, .seed = seed, .engine = "heap", .watch = &ret->watch, .quiet = true};
+    const struct sim_run_options options = {.scenario = scenario,
+                                            .seed = seed,
+                                            .engine = ENGINE_HEAP,
+                                            .watch = &ret->watch,
+                                            .quiet = true};
     bool has_run = scenario->coordinators[0].start != SIM_NEVER;
     *ret = (struct verify_trial){.watch = {.ctx = ret,
                                            .event = on_event,

@@ -195,7 +195,7 @@ static void play(const char *path)
         uint64_t before = differing + wrong;
         const struct sim_run_options options = {.scenario = scenario,
                                                 .seed = seed,
-                                                .engine = "heap",
+                                                .engine = ENGINE_HEAP,
                                                 .decider = &watched,
                                                 .quiet = true};
         struct sim_outcome outcome;

@@ -227,7 +227,7 @@ static void add_run(struct sums *sums, const struct scenario *scenario, uint64_t
     const struct sim_run_options options = {.scenario = observer.scenario,
                                             .seed = seed,
                                             .run = run,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .watch = &watch,
                                             .quiet = true};
     CAU_OWNED char *why = NULL;

@@ -149,7 +149,7 @@ static struct scenario *load(const char *rest)
 static struct sim_outcome run(const struct scenario *scenario, const struct sim_onlooker *onlooker)
 {
     struct sim_run_options options = {
-        .scenario = scenario, .seed = 3, .engine = "heap", .onlooker = onlooker};
+        .scenario = scenario, .seed = 3, .engine = ENGINE_HEAP, .onlooker = onlooker};
     struct sim_outcome outcome;
     char *why = NULL;
     if (sim_run(&options, &outcome, &why) < 0) {

@@ -289,8 +289,11 @@ static void hold_to_live(const struct scenario *s, const struct sim_outcome *out
 
 static void hold_run(const struct scenario *s, uint64_t die_turn, enum cau_turn_part part)
 {
-    struct sim_run_options options = {
-        .scenario = s, .seed = s->seed, .engine = "heap", .die_turn = die_turn, .die_part = part};
+    struct sim_run_options options = {.scenario = s,
+                                      .seed = s->seed,
+                                      .engine = ENGINE_HEAP,
+                                      .die_turn = die_turn,
+                                      .die_part = part};
     struct sim_outcome outcome;
     char *why = NULL;
     uint32_t held = 0;

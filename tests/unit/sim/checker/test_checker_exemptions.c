@@ -78,7 +78,7 @@ static void try_edge(const struct edge *edge, defect_fn *defect, const char *fin
     const struct sim_watch watch = {&trial,          on_event,     on_record,
                                     &trial.at_known, on_operation, NULL};
     const struct sim_run_options options = {
-        .scenario = scenario, .seed = 1, .engine = "heap", .watch = &watch, .quiet = true};
+        .scenario = scenario, .seed = 1, .engine = ENGINE_HEAP, .watch = &watch, .quiet = true};
     char *why = NULL;
     struct sim_play *play = sim_play_begin(&options, &why);
 

@@ -69,7 +69,7 @@ static void run(const struct row *row)
     struct sim_watch watch = *sim_checker_watch(checker);
     struct cau_decider_ops decider = cau_decider_core;
     const struct sim_run_options options = {.scenario = followed,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .decider = &decider,
                                             .watch = &watch,
                                             .quiet = true};

@@ -70,7 +70,7 @@ static struct result simulate(const struct scenario *scenario, uint64_t die_turn
 {
     struct sim_checker *checker = sim_checker_new(scenario);
     const struct sim_run_options options = {.scenario = scenario,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .quiet = true,
                                             .watch = sim_checker_watch(checker),
                                             .die_turn = die_turn,

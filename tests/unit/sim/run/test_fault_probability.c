@@ -62,7 +62,7 @@ static struct seen simulate(const struct scenario *scenario, uint64_t run, enum 
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = 1,
                                             .run = run,
-                                            .engine = "heap",
+                                            .engine = ENGINE_HEAP,
                                             .watch = &watch,
                                             .quiet = true};
     struct sim_outcome outcome;

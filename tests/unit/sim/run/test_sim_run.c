@@ -32,7 +32,7 @@ static struct sim_outcome run(const struct scenario *scenario,
                               const struct cau_decider_ops *decider)
 {
     struct sim_run_options options = {
-        .scenario = scenario, .seed = 3, .engine = "heap", .decider = decider};
+        .scenario = scenario, .seed = 3, .engine = ENGINE_HEAP, .decider = decider};
     struct sim_outcome outcome;
     char *why = NULL;
 
@@ -237,13 +237,13 @@ static void test_runs_that_do_not_end(void)
 static void test_no_such_engine(void)
 {
     struct scenario *s = load("");
-    struct sim_run_options options = {.scenario = s, .engine = "steam"};
+    struct sim_run_options options = {.scenario = s, .engine = ENGINE_IDS};
     struct sim_outcome o;
     char *why = NULL;
 
     CU_ASSERT(sim_run(&options, &o, &why) < 0);
     CU_ASSERT_PTR_NOT_NULL_FATAL(why);
-    CU_ASSERT_PTR_NOT_NULL(strstr(why, "steam"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "unknown"));
     CU_ASSERT_PTR_NULL(o.coordinators);
     free(why);
     scenario_free(s);
@@ -261,7 +261,7 @@ static void test_backend_waits(void)
     char *why = NULL;
     int results = 0, rc;
 
-    CU_ASSERT_EQUAL_FATAL(sim_backend_open(&backend, &setup, 0, "heap", &why), 0);
+    CU_ASSERT_EQUAL_FATAL(sim_backend_open(&backend, &setup, 0, ENGINE_HEAP, &why), 0);
     backend.base.ops->submit(&backend.base, &scan);
     rc = backend.base.ops->wait(&backend.base, s->start_ms + 1000, &event);
     CU_ASSERT_EQUAL(rc, 1);
@@ -342,8 +342,11 @@ static void copy_at(const struct scenario *scenario, uint32_t event,
                     const struct sim_outcome *whole)
 {
     struct halter halter = {.left = event}, other = {.left = 0};
-    struct sim_run_options options = {
-        .scenario = scenario, .seed = 3, .engine = "heap", .watch = &halter.watch, .quiet = true};
+    struct sim_run_options options = {.scenario = scenario,
+                                      .seed = 3,
+                                      .engine = ENGINE_HEAP,
+                                      .watch = &halter.watch,
+                                      .quiet = true};
     struct sim_outcome first, second;
     struct sim_play *play, *copy;
     char *why = NULL;
@@ -372,7 +375,7 @@ static void copies_of(const struct scenario *s)
 {
     struct halter counter = {.left = 0};
     struct sim_run_options options = {
-        .scenario = s, .seed = 3, .engine = "heap", .watch = &counter.watch, .quiet = true};
+        .scenario = s, .seed = 3, .engine = ENGINE_HEAP, .watch = &counter.watch, .quiet = true};
     struct sim_outcome whole;
     char *why = NULL;
 
@@ -421,7 +424,7 @@ static void test_quiet_is_the_same(void)
     for (size_t i = 0; i < sizeof rest / sizeof rest[0]; i++) {
         struct scenario *s = load(rest[i]);
         struct sim_run_options options = {
-            .scenario = s, .seed = 3, .engine = "heap", .quiet = true};
+            .scenario = s, .seed = 3, .engine = ENGINE_HEAP, .quiet = true};
         struct sim_outcome whole = run(s, NULL), quiet;
         char *why = NULL;
 

@@ -11,15 +11,15 @@ static void test_commands(void)
         struct sim_again again;
         const char *command;
     } rows[] = {
-        {{.scenario = "s.json", .engine = "heap", .seed = 7, .run = 3},
+        {{.scenario = "s.json", .engine = ENGINE_HEAP, .seed = 7, .run = 3},
          "caucus simulate s.json --engine heap --seed 7 --run 3"},
-        {{.scenario = "a night.json", .engine = "simgrid", .over = &over, .run = UINT64_MAX},
+        {{.scenario = "a night.json", .engine = ENGINE_SIMGRID, .over = &over, .run = UINT64_MAX},
          "caucus simulate 'a night.json' --profile 'p q' --set policy.node_order=b,a --engine "
          "simgrid --seed 0 --run "
          "18446744073709551615"},
-        {{.scenario = "s.json", .engine = "heap", .decider = "ansible:serial=2"},
+        {{.scenario = "s.json", .engine = ENGINE_HEAP, .decider = "ansible:serial=2"},
          "caucus simulate s.json --decider ansible:serial=2 --engine heap --seed 0 --run 0"},
-        {{.scenario = "s.json", .engine = "heap", .settings = settings, .setting_count = 3},
+        {{.scenario = "s.json", .engine = ENGINE_HEAP, .settings = settings, .setting_count = 3},
          "caucus simulate s.json --set policy.max_retries_per_node=2 --set policy.node_order=b,a "
          "--engine heap --seed 0 --run 0"},
     };

@@ -40,7 +40,7 @@ static uint32_t count_recognized(const char *text)
         const struct sim_run_options options = {.scenario = scenario,
                                                 .seed = SEED,
                                                 .run = number,
-                                                .engine = "heap",
+                                                .engine = ENGINE_HEAP,
                                                 .draws = sim_known_runs_log(known),
                                                 .quiet = true};
         char *why = NULL;

@@ -16,7 +16,7 @@ static struct scenario *read(const char *name)
     return scenario;
 }
 
-static struct result measure(const struct scenario *scenario, const char *engine, uint64_t seed,
+static struct result measure(const struct scenario *scenario, enum engine_id engine, uint64_t seed,
                              uint64_t run)
 {
     return measured_result(
@@ -26,7 +26,7 @@ static struct result measure(const struct scenario *scenario, const char *engine
 static struct result of(const char *name)
 {
     struct scenario *scenario = read(name);
-    struct result ret = measure(scenario, "heap", scenario->seed, 0);
+    struct result ret = measure(scenario, ENGINE_HEAP, scenario->seed, 0);
     scenario_free(scenario);
     return ret;
 }
@@ -76,8 +76,8 @@ static void test_digest(void)
     struct scenario *scenario = read("a-bad-night");
     uint64_t digests[40];
     for (uint64_t run = 0; run < 40; run++) {
-        struct result m = measure(scenario, "heap", 1, run);
-        struct result again = measure(scenario, "heap", 1, run);
+        struct result m = measure(scenario, ENGINE_HEAP, 1, run);
+        struct result again = measure(scenario, ENGINE_HEAP, 1, run);
         CU_ASSERT_EQUAL(memcmp(&m, &again, sizeof m), 0);
         digests[run] = (uint64_t)m.of[RESULT_DIGEST];
         for (uint64_t other = 0; other < run; other++) {
@@ -90,11 +90,11 @@ static void test_digest(void)
 static void test_what_cannot_be_run(void)
 {
     struct scenario *scenario = read("two-nodes-plain");
-    const struct sim_run_options options = {.scenario = scenario, .engine = "none"};
+    const struct sim_run_options options = {.scenario = scenario, .engine = ENGINE_IDS};
     struct sim_measurement run;
     char *why = NULL;
     CU_ASSERT_FALSE(sim_measure_run(&run, options, &why));
-    CU_ASSERT_PTR_NOT_NULL(strstr(why, "none"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(why, "unknown"));
     free(why);
     sim_measure_clear(&run);
     scenario_free(scenario);

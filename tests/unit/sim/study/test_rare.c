@@ -65,7 +65,7 @@ static void test_beyond_in_a_list(void)
 static struct result measure(const struct scenario *scenario, uint64_t number)
 {
     return measured_result((struct sim_run_options){
-        .scenario = scenario, .engine = "heap", .seed = 11, .run = number});
+        .scenario = scenario, .engine = ENGINE_HEAP, .seed = 11, .run = number});
 }
 
 static struct sim_split root(const struct scenario *scenario, const char *what, uint32_t factor,

@@ -328,7 +328,7 @@ static void search(struct tune *ret, struct tune_space *space, uint64_t seed)
                          .test_runs = 400,
                          .jobs = 1,
                          .max_harmed = space->base->node_count,
-                         .again = {.engine = "heap", .seed = seed}};
+                         .again = {.engine = ENGINE_HEAP, .seed = seed}};
     for (uint32_t i = 0; i < space->count; i++) {
         const char *name = space->knobs[i].option->name;
         space->knobs[i].free =

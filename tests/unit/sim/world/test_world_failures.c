@@ -33,8 +33,8 @@ static void begin(const char *keys)
         printf("\n  %s\n", why);
     }
     CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
-    simulation =
-        sim_play_begin(&(struct sim_run_options){.scenario = scenario, .engine = "heap"}, &why);
+    simulation = sim_play_begin(
+        &(struct sim_run_options){.scenario = scenario, .engine = ENGINE_HEAP}, &why);
     CU_ASSERT_PTR_NOT_NULL_FATAL(simulation);
 }
 

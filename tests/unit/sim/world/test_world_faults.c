@@ -78,7 +78,7 @@ static void test_every_kind_happens(void)
         CU_ASSERT_PTR_NOT_NULL_FATAL(kind);
         CU_ASSERT_PTR_NOT_NULL_FATAL(examples[k].members);
         struct scenario *s = with_fault(kind, examples[k].members);
-        struct sim_run_options options = {.scenario = s, .seed = 1, .engine = "heap"};
+        struct sim_run_options options = {.scenario = s, .seed = 1, .engine = ENGINE_HEAP};
         struct sim_outcome outcome;
         CU_ASSERT_EQUAL(s->faults[0].kind, k);
         CU_ASSERT_EQUAL_FATAL(sim_run(&options, &outcome, &why), 0);

@@ -122,7 +122,7 @@ static void watch_best(const struct scenario *s, uint64_t seed, struct seen *see
 {
     const struct sim_watch watch = {.ctx = seen, .event = compare};
     const struct sim_run_options options = {
-        .scenario = s, .seed = seed, .engine = "heap", .watch = &watch, .quiet = true};
+        .scenario = s, .seed = seed, .engine = ENGINE_HEAP, .watch = &watch, .quiet = true};
     char *why = NULL;
     struct sim_outcome outcome;
 
@@ -193,7 +193,7 @@ static void test_file(void)
     struct sim_outcome outcome;
     struct scenario *s = scenario_read(text, strlen(text), NULL, &why);
     CU_ASSERT_PTR_NOT_NULL_FATAL(s);
-    const struct sim_run_options options = {.scenario = s, .seed = 1, .engine = "heap"};
+    const struct sim_run_options options = {.scenario = s, .seed = 1, .engine = ENGINE_HEAP};
     unsigned lines = 0, out = 0;
     char *votes;
 

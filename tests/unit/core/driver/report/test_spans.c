@@ -116,7 +116,7 @@ static size_t check_scenario(const char *path)
                               .lanes = xcalloc(scenario->node_count, sizeof *watcher.lanes)};
     const struct sim_watch watch = {.ctx = &watcher, .event = on_event, .record = on_record};
     const struct sim_run_options options = {
-        .scenario = scenario, .seed = 1, .engine = "heap", .watch = &watch, .quiet = true};
+        .scenario = scenario, .seed = 1, .engine = ENGINE_HEAP, .watch = &watch, .quiet = true};
     struct sim_outcome outcome;
     CU_ASSERT_EQUAL(sim_run(&options, &outcome, &why), 0);
     for (uint32_t i = 0; i < scenario->node_count; i++) {
