@@ -6,7 +6,7 @@
  * again when it is resumed. */
 #include "real-backend/run/drive.h"
 #include "real-backend/run/account/account.h"
-#include "real-backend/run/auto_rollback.h"
+#include "real-backend/run/marks/auto_rollback.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/rest.h"
 #include "real-backend/run/saved_plan/saved_plan.h"

@@ -2,8 +2,6 @@
  * stands for itself, then the references. */
 #include "scenarios/format/read.h"
 
-#include "scenarios/format/rollbacks.h"
-
 #include <errno.h>
 #include <string.h>
 

@@ -476,7 +476,7 @@ struct scenario_coordinator {
     uint8_t takeover;          /* enum cau_takeover */
     bool resumes;              /* on the same host with the journal of `predecessor` */
     uint32_t predecessor;
-    bool automatic; /* the rollback that follows the update of `undoes`: see rollbacks.h */
+    bool automatic; /* the rollback that follows the update of `undoes` */
     uint32_t undoes;
     sim_nsec clock_skew;
     bool plugins_outdated;      /* its plug-ins are older than the updates */
@@ -666,6 +666,20 @@ bool scenario_has_service_events(const struct scenario *scenario);
 
 /* Does an update break a service, or a former primary not rejoin? */
 bool scenario_starts_can_fail(const struct scenario *scenario);
+
+/* The rollback that auto_rollback starts has a coordinator of its own, which is listed after that
+ * of the update, and starts only if the core asks for it. Returns that one, or CAU_NO_NODE. */
+uint32_t scenario_rollback_of(const struct scenario *scenario, uint32_t coordinator);
+
+/* Does it have auto_rollback, but no coordinator for that yet? */
+bool scenario_lacks_rollback(const struct scenario *scenario, uint32_t coordinator);
+
+/* Returns such a coordinator. It borrows the name and the options' texts of the given one. */
+struct scenario_coordinator scenario_rollback_after(const struct scenario *scenario,
+                                                    uint32_t coordinator);
+
+/* Appends all that are lacking. The reader does that. */
+void scenario_add_rollbacks(struct scenario *scenario);
 
 /* True when the engines may differ: two bulk flows can share a link, or there is a platform. */
 bool scenario_contended(const struct scenario *scenario, const char **ret_why);

@@ -1,6 +1,5 @@
 /* S76: an automatic rollback follows an update that broke a node, and nothing else. The rules about
  * deadlines and windows hold it to those of its update, by means of `spent`. */
-#include "scenarios/format/rollbacks.h"
 #include "sim/checker/state.h"
 
 void checker_note_update_result(struct sim_checker *c, uint32_t coordinator,

@@ -4,7 +4,6 @@
 #include "core/util/owned.h"
 #include "core/util/strv.h"
 #include "scenarios/format/expect.h"
-#include "scenarios/format/rollbacks.h"
 #include "sim/run/play.h"
 
 #include <stdlib.h>

@@ -5,7 +5,6 @@
 #include "core/driver/exit.h"
 #include "core/driver/journal.h"
 #include "core/util/owned.h"
-#include "scenarios/format/rollbacks.h"
 #include "sim/run/play.h"
 
 #include <assert.h>

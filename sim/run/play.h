@@ -28,7 +28,7 @@ struct sim_host {
     uint32_t ticks; /* at this moment */
     sim_nsec ticked_at;
     cau_msec update_began; /* of an automatic rollback */
-    uint8_t run_state; /* last seen */
+    uint8_t run_state;     /* last seen */
     enum cau_turn_part cut;
     bool made, dying;
     bool may_die_within; /* a turn: the scenario has a fault for that */

@@ -2,7 +2,6 @@
 #include "tests/swarm/faults.h"
 
 #include "core/driver/turn.h"
-#include "scenarios/format/rollbacks.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -7,8 +7,8 @@
 #include "tests/swarm/dice.h"
 
 #define SWARM_FAULTS_MAX       3u
-#define SWARM_COORDINATORS_MAX                                                                     \
-    (2 * (2 + SWARM_LATER_RUNS + 2 * SWARM_FAULTS_MAX)) /* with rollbacks */
+/* Each may have a further one for its automatic rollback. */
+#define SWARM_COORDINATORS_MAX (2 * (2 + SWARM_LATER_RUNS + 2 * SWARM_FAULTS_MAX))
 #define SWARM_MOMENTS_MAX      1024u
 
 /* When something happened in a run, in rising order, and on which node. */

@@ -7,7 +7,7 @@
 #include "core/util/plain.h"
 #include "real-backend/coordinator/outside.h"
 #include "real-backend/run/account/account.h"
-#include "real-backend/run/auto_rollback.h"
+#include "real-backend/run/marks/auto_rollback.h"
 #include "real-backend/run/notice/receiver.h"
 #include "real-backend/run/rest.h"
 

@@ -1,5 +1,5 @@
 /* See auto_rollback.h. */
-#include "real-backend/run/auto_rollback.h"
+#include "real-backend/run/marks/auto_rollback.h"
 
 #include "real-backend/run/holder.h"
 
