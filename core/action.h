@@ -15,8 +15,9 @@ enum cau_action_kind {
     CAU_ACT_CANCEL,     /* ask operation `target` to end early; its own result still comes */
     CAU_ACT_LOCK_READ,  /* result: lock, and the progress that was written with it */
     CAU_ACT_LOCK_WRITE, /* compare-and-swap lock_expect -> lock_want, progress beside it */
-    CAU_ACT_SCAN,       /* ask plug-in `plugin` on `node` for applicable updates */
-    CAU_ACT_STAGE,      /* download and prepare them */
+    CAU_ACT_SCAN,       /* ask plug-in `plugin` on `node` for applicable updates; `mode` is enum
+                           cau_allowed_suspects */
+    CAU_ACT_STAGE,      /* download and prepare them; `mode` is that of the scan */
     CAU_ACT_INSTALL,    /* install what is staged; `mode` is enum cau_install; disturbing */
     CAU_ACT_PRE_SCRIPT,
     CAU_ACT_POST_SCRIPT,

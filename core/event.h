@@ -40,16 +40,33 @@ enum cau_update_outcome {
  * with the outcome of an earlier installation in the same run, which the node remembers in case
  * nobody heard it. */
 struct cau_update {
-    uint64_t id;   /* interned by the shell, never 0 */
-    int32_t error; /* 0, or the installer's code */
+    uint64_t id;        /* interned by the shell, never 0 */
+    cau_msec marked_at; /* SCAN: the oldest mark that has it, or a suspect that it needs */
+    int32_t error;      /* 0, or the installer's code */
     uint8_t outcome;
     bool restart_required; /* may be true for a failed update as well */
     bool long_restart_hint;
     bool feature_set;   /* it changes the cluster software's feature set */
     bool cluster_stack; /* it replaces Corosync or Pacemaker, or a library that they run on */
-    bool suspect; /* SCAN: another node's mark has it, or does not know its suspects [SPEC 10.2] */
-    bool undone;  /* SCAN: this node's own mark has it, and it is known to have been installed */
+    bool suspect;  /* SCAN: another node's mark has it, or does not know its suspects [SPEC 10.2] */
+    bool undone;   /* SCAN: this node's own mark has it, and it is known to have been installed */
+    bool left_out; /* SCAN: the plug-in will not install it, since it is withheld or needs one that
+                      is */
+    bool replaces_suspect; /* SCAN: it is a later version of a suspect of this node's own mark */
 };
+
+/* The suspects that a SCAN may offer, as a set of bits in its mode [SPEC 10.2]. */
+enum cau_allowed_suspects {
+    CAU_ALLOW_OWN = 1 << 0,    /* those that are undone on the node */
+    CAU_ALLOW_OTHERS = 1 << 1, /* those of other marks */
+    CAU_ALLOW_ALL = CAU_ALLOW_OWN | CAU_ALLOW_OTHERS,
+};
+
+static inline bool cau_update_is_forbidden(const struct cau_update *update, uint8_t allowed)
+{
+    return update->undone ? !(allowed & CAU_ALLOW_OWN)
+                          : update->suspect && !(allowed & CAU_ALLOW_OTHERS);
+}
 
 struct cau_result {
     uint64_t id; /* of the operation */

@@ -1,4 +1,5 @@
-/* The run's stream: seven types of record, as [CAU 8.3] names them. The report is their fold.
+/* The run's stream: seven types of record, as [CAU 8.3] names them, and UpdateWithheld. The report
+ * is their fold.
  *
  * The core fills in numbers; the shell adds names, texts and time stamps. Lists inside NodeResult
  * and ClusterResult (InstallResults, TransientInstallErrors, NodeResults) are folded by the shell
@@ -20,7 +21,16 @@ enum cau_record_type {
     /* A node's standby and whether it is down, when first seen and at each change. It is no step of
      * the node, and is written as a NodeStatusNotification that repeats its state. */
     CAU_REC_NODE_FACTS,
+    CAU_REC_UPDATE_WITHHELD, /* every scan repeats it [SPEC 10.2] */
     CAU_REC_TYPES
+};
+
+/* Why an update is withheld. */
+enum cau_withheld {
+    CAU_WITHHELD_NO,
+    CAU_WITHHELD_SUSPECT,
+    CAU_WITHHELD_NEEDS_SUSPECT,
+    CAU_WITHHELD_SAME_PLUGIN, /* its plug-in has a suspect, and cannot tell what needs that */
 };
 
 enum cau_node_state {
@@ -180,8 +190,11 @@ struct cau_record {
     cau_msec suspended_at; /* NODE_RESULT: first suspend, or CAU_NEVER */
     cau_msec suspended_ms; /* NODE_RESULT: time out of service, all attempts */
     cau_msec run_ms;       /* CLUSTER_RESULT: duration */
-    cau_msec run_start;    /* CLUSTER_RESULT */
-    struct cau_guid run;   /* ACTIVITY_ID_MAP, CLUSTER_RESULT */
+    union {
+        cau_msec run_start; /* CLUSTER_RESULT */
+        cau_msec marked_at; /* UPDATE_WITHHELD */
+    };
+    struct cau_guid run; /* ACTIVITY_ID_MAP, CLUSTER_RESULT */
     struct cau_guid orchestrator;
     uint64_t update;       /* UPDATE_* */
     uint64_t epoch;        /* ACTIVITY_ID_MAP */
@@ -203,11 +216,12 @@ struct cau_record {
     uint8_t why;                /* enum cau_reason */
     uint8_t cause;              /* CLUSTER_RESULT: the first reason why it did not succeed */
     uint8_t plugin;
-    uint8_t outcome; /* UPDATE_*: enum cau_update_outcome */
-    uint8_t boot;    /* NODE_RESULT: enum cau_boot of its last restart */
-    uint8_t soft;    /* NODE_RESULT: enum cau_soft_boot, likewise */
-    uint8_t standby; /* NODE_FACTS: enum cau_standby */
-    bool down;       /* NODE_FACTS: cau_counts_as_down() */
+    uint8_t outcome;  /* UPDATE_*: enum cau_update_outcome */
+    uint8_t withheld; /* UPDATE_WITHHELD: enum cau_withheld */
+    uint8_t boot;     /* NODE_RESULT: enum cau_boot of its last restart */
+    uint8_t soft;     /* NODE_RESULT: enum cau_soft_boot, likewise */
+    uint8_t standby;  /* NODE_FACTS: enum cau_standby */
+    bool down;        /* NODE_FACTS: cau_counts_as_down() */
     bool restart_required;
     bool long_restart_hint;
     bool feature_set;     /* UPDATE_*: it changes the cluster software's feature set */

@@ -122,6 +122,8 @@ struct cau_row { /* one update of one node */
     bool feature;         /* changes the feature set */
     bool stack;           /* replaces the cluster stack */
     bool suspect, undone; /* by the latest scan */
+    bool announced;       /* its UpdateInfo is written */
+    bool withheld;        /* by the latest scan; it is not `offered` then */
 };
 
 /* A node's flags are grouped by lifetime, longest first. Each group is reset by one assignment, so
@@ -140,8 +142,9 @@ struct cau_node_stored {
     uint8_t watch;        /* enum cau_watch */
     uint8_t checks_due;   /* enum cau_check_kind: those that `unchecked` stands for */
     uint8_t waited_for;   /* enum cau_reason: what held it up in earlier windows [SPEC 2.14], */
-    uint32_t waited_s;    /* and for how many seconds */
-    uint32_t trouble_s;   /* when it first failed or went down: 1 + seconds into the run, or 0 */
+    uint8_t reserved[3];
+    uint32_t waited_s;  /* and for how many seconds */
+    uint32_t trouble_s; /* when it first failed or went down: 1 + seconds into the run, or 0 */
 };
 
 /* For as long as this coordinator, or a replay of its journal, drives the run. */
@@ -155,6 +158,8 @@ struct cau_node_local {
     bool was_canary;
     bool installed_unseen; /* an installation was begun whose result never came */
     bool booted;           /* it has booted since it was first worked on */
+    bool fix_offered;      /* a scan has listed a later version of one of its suspects */
+    uint8_t allowed;       /* enum cau_allowed_suspects: the mode of its latest scan */
     uint8_t recorded;      /* cau_facts_code() of its last CAU_REC_NODE_FACTS, or 0 */
 };
 
@@ -236,6 +241,8 @@ struct cau_node_mark {
     uint8_t why, checks; /* as in cau_mark_change */
     bool changed;
     bool inherited; /* it is set for abandoned_run */
+    bool acquits;
+    uint8_t reserved[3];
 };
 
 /* What this coordinator has seen happen to the node's services [SPEC 9.17, 9.18]. */
@@ -440,7 +447,6 @@ struct cau_core {
     uint8_t idle_windows;    /* in a row, in which no node got any further [SPEC 2.14] */
     uint8_t idle_window_tag; /* of the latest window that was used, or counted as idle */
     bool gates_owed;         /* by some node */
-    bool suspect_offered;    /* by some scan */
     bool mark_cleared;       /* by this coordinator, so earlier scans may list too many suspects */
 };
 

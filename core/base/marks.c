@@ -21,6 +21,16 @@ struct cau_node_mark cau_mark_of(const struct cau_node *node)
 void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
 {
     struct cau_node_mark old = cau_mark_of(node);
+    /* The rollback has ended the first cause, so later updates need no evidence about it. */
+    if (!node->mark.changed && node->facts.suspects == CAU_SUSPECTS_UNDONE &&
+        node->facts.evidence != CAU_EVIDENCE_FAILED && !(old.checks & CAU_CHECK_AFTER_UNDO) &&
+        !core->plan.policy.rollback) {
+        old.why = CAU_WHY_ROLLED_BACK;
+    }
+    /* Unchecked nodes may get each other's suspects, which must not include undone ones. */
+    if (old.why == CAU_WHY_ROLLED_BACK && mark.why == CAU_WHY_UNCHECKED) {
+        mark.why = CAU_WHY_ROLLED_BACK;
+    }
     bool names_cause =
         old.why != CAU_WHY_NONE && old.why != CAU_WHY_UNCHECKED && old.why != CAU_WHY_ROLLED_BACK;
     bool kernel = old.why == CAU_WHY_KERNEL_FAILED || mark.why == CAU_WHY_KERNEL_FAILED;
@@ -72,7 +82,8 @@ uint32_t cau_mark_changes(const struct cau_core *core, struct cau_mark_change *r
                                          .node = i,
                                          .service = mark->service,
                                          .why = mark->why,
-                                         .checks = mark->checks};
+                                         .checks = mark->checks,
+                                         .acquits = mark->acquits};
         }
     }
     return count;

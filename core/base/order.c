@@ -141,8 +141,9 @@ static bool may_overtake(const struct cau_core *core, uint32_t first, uint32_t s
 
 static bool is_candidate(const struct cau_core *core, const struct cau_node *node)
 {
-    return !cau_final(node->state) && !node->stored.begun && !cau_work_none(core, node) &&
-           !node->facts.maintenance;
+    /* The trials may release what is withheld from it. */
+    bool has_work = !cau_work_none(core, node) || (node->stored.withholds && !node->local.on_trial);
+    return !cau_final(node->state) && !node->stored.begun && has_work && !node->facts.maintenance;
 }
 
 /* The self-updating role does not count: the choice would follow it from node to node forever. */

@@ -111,7 +111,7 @@ static void settle_tried(struct cau_core *core, struct cau_node *node, uint8_t p
             continue;
         }
         row->tried = false;
-        if (!row->offered) { /* the installer did not say so, but it is there */
+        if (!row->offered && !row->withheld) { /* the installer did not say so, but it is there */
             row->outcome = CAU_UPDATE_SUCCEEDED;
             node->stored.feature_installed |= row->feature;
             struct cau_update update = {.id = row->id,
@@ -163,6 +163,48 @@ static bool take_known(struct cau_core *core, struct cau_node *node, struct row_
     return true;
 }
 
+/* Returns a forbidden update that the plug-in has not left out, or NULL. */
+static const struct cau_update *find_forbidden(const struct cau_node *node,
+                                               const struct cau_result *result)
+{
+    for (uint32_t i = 0; i < result->update_count; i++) {
+        const struct cau_update *update = &result->updates[i];
+        if (update->outcome == CAU_UPDATE_OFFERED && !update->left_out &&
+            cau_update_is_forbidden(update, node->local.allowed)) {
+            return update;
+        }
+    }
+    return NULL;
+}
+
+/* With a `forbidden` update, the plug-in installs nothing: any other may need it [SPEC 10.2]. */
+static void withhold(struct cau_core *core, const struct cau_node *node, uint8_t plugin,
+                     const struct cau_update *update, const struct cau_update *forbidden,
+                     struct cau_actions *ret)
+{
+    cau_emit_update(core, ret, node, update, plugin, CAU_REC_UPDATE_WITHHELD);
+    struct cau_record *record = &ret->list[ret->count - 1].record;
+    record->marked_at = update->marked_at;
+    if (cau_update_is_forbidden(update, node->local.allowed)) {
+        record->withheld = CAU_WITHHELD_SUSPECT;
+    } else if (update->left_out) {
+        record->withheld = CAU_WITHHELD_NEEDS_SUSPECT;
+    } else {
+        record->withheld = CAU_WITHHELD_SAME_PLUGIN;
+        record->marked_at = forbidden->marked_at;
+    }
+}
+
+static bool has_withheld_row(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        if (cau_row_at(core, i)->withheld) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Takes in what a plug-in offers. False when the node has more updates than the bounds allow. */
 bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
                    const struct cau_result *result, struct cau_actions *ret)
@@ -172,8 +214,10 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
     }
     for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
         struct cau_row *row = cau_row_at(core, i);
-        row->offered = row->plugin == plugin ? false : row->offered;
+        row->offered &= row->plugin != plugin;
+        row->withheld &= row->plugin != plugin;
     }
+    const struct cau_update *forbidden = find_forbidden(node, result);
     struct row_index index;
     index_rows(core, node, plugin, result->update_count, &index);
     for (uint32_t i = 0; i < result->update_count; i++) {
@@ -185,24 +229,28 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
             continue;
         }
         struct cau_row *row = find(core, node, &index, plugin, update->id);
-        if (row == NULL) {
-            row = add(core, node, &index, plugin, update->id);
-            if (row == NULL) {
-                return false;
-            }
-            cau_emit_update(core, ret, node, update, plugin, CAU_REC_UPDATE_INFO);
+        if (row == NULL && (row = add(core, node, &index, plugin, update->id)) == NULL) {
+            return false;
+        }
+        row->withheld = update->left_out || forbidden != NULL;
+        if (row->withheld) {
+            withhold(core, node, plugin, update, forbidden, ret);
         } else if (row->outcome == CAU_UPDATE_SUCCEEDED && !row->offered) {
             offered_again(core, node, row, update, ret);
+        } else if (row->outcome == CAU_UPDATE_OFFERED && !row->announced) {
+            row->announced = true;
+            cau_emit_update(core, ret, node, update, plugin, CAU_REC_UPDATE_INFO);
         }
-        row->offered = true;
+        row->offered = !row->withheld;
         row->long_hint = update->long_restart_hint;
         row->feature |= update->feature_set;
         row->stack = update->cluster_stack;
         row->suspect = update->suspect;
         row->undone = update->undone;
-        core->suspect_offered |= update->suspect || update->undone;
-        core->feature_offered |= update->feature_set;
+        node->local.fix_offered |= update->replaces_suspect;
+        core->feature_offered |= update->feature_set && row->offered;
     }
+    node->stored.withholds = has_withheld_row(core, node);
     if (result->code == CAU_RC_OK) { /* what a failed scan leaves out need not be installed */
         settle_tried(core, node, plugin, ret);
     }
@@ -218,7 +266,7 @@ void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plu
     for (uint32_t i = 0; i < result->update_count; i++) {
         const struct cau_update *update = &result->updates[i];
         struct cau_row *row = find(core, node, &index, plugin, update->id);
-        if (row == NULL) {
+        if (row == NULL || row->withheld) {
             continue; /* never offered: not ours to count */
         }
         cau_emit_update(core, ret, node, update, plugin,

@@ -189,6 +189,11 @@ static void say_update(struct json_writer *json, const struct cau_record *record
     if (change.name != NULL) {
         append_package(json, &change, record->type == CAU_REC_UPDATE_INFO);
     }
+    if (record->type == CAU_REC_UPDATE_WITHHELD) {
+        json_put_string(json, "Reason", cau_word(&cau_words_withheld, record->withheld));
+        say_time(json, "Since", record->marked_at);
+        return;
+    }
     if (record->type == CAU_REC_UPDATE_INFO) {
         if (record->feature_set) {
             json_put_bool(json, "FeatureSet", true);
@@ -309,6 +314,7 @@ static void say_record(struct json_writer *json, const struct cau_record *record
         say_node_status(json, record, names);
         break;
     case CAU_REC_UPDATE_INFO:
+    case CAU_REC_UPDATE_WITHHELD:
     case CAU_REC_UPDATE_STAGING_RESULT:
     case CAU_REC_UPDATE_INSTALL_RESULT:
         say_update(json, record, names);

@@ -198,6 +198,9 @@ static const struct cau_field list_update[] = {
     PLAIN(struct cau_update, cluster_stack, BOOL),
     PLAIN(struct cau_update, suspect, BOOL),
     PLAIN(struct cau_update, undone, BOOL),
+    PLAIN(struct cau_update, left_out, BOOL),
+    PLAIN(struct cau_update, replaces_suspect, BOOL),
+    PLAIN(struct cau_update, marked_at, MSEC),
 };
 TABLE(PUBLIC, struct cau_update, update);
 
@@ -244,6 +247,7 @@ static const struct cau_field list_record[] = {
     PLAIN(struct cau_record, update, HEX),
     PLAIN(struct cau_record, plugin, UINT),
     WORD(struct cau_record, outcome, outcome),
+    WORD(struct cau_record, withheld, withheld),
     PLAIN(struct cau_record, error, INT),
     PLAIN(struct cau_record, restart_required, BOOL),
     PLAIN(struct cau_record, long_restart_hint, BOOL),

@@ -275,6 +275,7 @@ static int trace_record(const struct cau_log_writer *writer, cau_msec at,
         say_update(&text, writer->names, record);
         break;
     case CAU_REC_UPDATE_INFO:
+    case CAU_REC_UPDATE_WITHHELD:
     case CAU_REC_NODE_FACTS:
     case CAU_REC_TYPES:
         cau_text_done(&text);
@@ -302,7 +303,8 @@ static void say_arguments(struct cau_text *text, const struct cau_names *names,
     case CAU_ACT_INSTALL:
         cau_text_say(text, " plugin=");
         say_value(text, cau_name_plugin(names, action->plugin));
-        say_flag(text, action->mode == CAU_INSTALL_STACK_STOPPED, "stack-stopped");
+        say_flag(text, action->kind == CAU_ACT_INSTALL && action->mode == CAU_INSTALL_STACK_STOPPED,
+                 "stack-stopped");
         break;
     case CAU_ACT_SUSPEND:
         say_word(text, " mode=", cau_word(&cau_words_pause, action->mode));

@@ -106,8 +106,17 @@ static const char *const list_record[] = {
     [CAU_REC_UPDATE_STAGING_RESULT] = "UpdateStagingResult",
     [CAU_REC_UPDATE_INSTALL_RESULT] = "UpdateInstallResult",
     [CAU_REC_NODE_FACTS] = "NodeFacts", /* only in journals */
+    [CAU_REC_UPDATE_WITHHELD] = "UpdateWithheld",
 };
 WORDS(record, "record type", CAU_REC_TYPES);
+
+static const char *const list_withheld[] = {
+    [CAU_WITHHELD_NO] = "No",
+    [CAU_WITHHELD_SUSPECT] = "Suspect",
+    [CAU_WITHHELD_NEEDS_SUSPECT] = "NeedsSuspect",
+    [CAU_WITHHELD_SAME_PLUGIN] = "SamePlugin",
+};
+WORDS(withheld, "reason for withholding", CAU_WITHHELD_SAME_PLUGIN + 1);
 
 /* Notes are bits, their tables go by the number of the bit. */
 static const char *const list_note[] = {

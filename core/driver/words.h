@@ -57,6 +57,7 @@ extern const struct cau_words cau_words_event;      /* enum cau_event_kind: "Tic
 extern const struct cau_words cau_words_result;     /* enum cau_result_code: "OK" .. */
 extern const struct cau_words cau_words_outcome;    /* enum cau_update_outcome: "Offered" .. */
 extern const struct cau_words cau_words_record;     /* enum cau_record_type: "ActivityIdMap" .. */
+extern const struct cau_words cau_words_withheld;   /* enum cau_withheld: "Suspect" .. */
 extern const struct cau_words cau_words_condition;  /* by number of the bit: "Down" .. */
 extern const struct cau_words cau_words_note;       /* by number of the bit: "WarnAfter" .. */
 extern const struct cau_words cau_words_pause;      /* enum cau_pause: "ForcePauseNoDrain" .. */

@@ -60,10 +60,15 @@ void cau_window_count_idle(struct cau_core *core, const struct cau_node *next);
 /* ---- suspects.c ---- */
 /* Do marks hold this run back? */
 bool cau_marks_enforced(const struct cau_core *core);
-/* Is the node offered a suspect of a mark that stands? */
-bool cau_suspect_is_offered(const struct cau_core *core, const struct cau_node *node);
-/* Must nothing be installed on it for that reason? */
-bool cau_suspect_blocks(const struct cau_core *core, const struct cau_node *node);
+/* The mode of the node's next scan: enum cau_allowed_suspects. */
+uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node *node);
+/* Has its scan listed a suspect that only other marks have? */
+bool cau_lacks_foreign_suspect(const struct cau_core *core, const struct cau_node *node);
+bool cau_withholds_own_suspect(const struct cau_core *core, const struct cau_node *node);
+/* Would a scan now withhold other updates than its last one, because the mode has changed? */
+bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *node);
+/* Is it still broken after a rollback, with no fix on offer? Updates would only become suspects. */
+bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node);
 /* For a node on trial. These assume that the run's gates and post script agree. */
 enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const struct cau_node *node);
 enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_node *node);

@@ -21,34 +21,56 @@ static bool other_is_marked(const struct cau_core *core, const struct cau_node *
     return false;
 }
 
-static bool is_offered(const struct cau_core *core, const struct cau_node *node,
-                       enum cau_reason ignored)
+uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node *node)
 {
-    bool suspect = false, undone = false;
-    if (!core->suspect_offered || !cau_marks_enforced(core)) {
-        return false;
+    if (!cau_marks_enforced(core)) {
+        return CAU_ALLOW_ALL;
     }
-    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
-        const struct cau_row *row = cau_row_at(core, i);
-        suspect |= row->offered && row->suspect;
-        undone |= row->offered && row->undone;
-    }
-    /* The scans of a dry run do not know which marks it would clear. */
-    bool by_scan =
-        ignored == CAU_WHY_NONE && !(core->plan.mode == CAU_MODE_WHAT_IF && core->mark_cleared);
-    return undone || (suspect && (by_scan || other_is_marked(core, node, ignored)));
-}
-
-bool cau_suspect_is_offered(const struct cau_core *core, const struct cau_node *node)
-{
-    return is_offered(core, node, CAU_WHY_NONE);
-}
-
-bool cau_suspect_blocks(const struct cau_core *core, const struct cau_node *node)
-{
     /* Nodes whose installations were interrupted together would wait for each other. */
-    bool interrupted = cau_mark_of(node).why == CAU_WHY_UNCHECKED;
-    return is_offered(core, node, interrupted ? CAU_WHY_UNCHECKED : CAU_WHY_NONE);
+    bool interrupted = cau_mark_of(node).why == CAU_WHY_UNCHECKED &&
+                       !other_is_marked(core, node, CAU_WHY_UNCHECKED);
+    /* The scans of a dry run do not know which marks it would clear. */
+    bool cleared = core->plan.mode == CAU_MODE_WHAT_IF && core->mark_cleared &&
+                   !other_is_marked(core, node, CAU_WHY_NONE);
+    /* A failure would be rolled back, so the fix is tried with the other suspects [SPEC 10.7]. */
+    bool retries = core->plan.policy.auto_rollback && node->local.fix_offered;
+    return (interrupted || cleared ? CAU_ALLOW_OTHERS : 0) | (retries ? CAU_ALLOW_OWN : 0);
+}
+
+bool cau_lacks_foreign_suspect(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = node->rows; cau_marks_enforced(core) && i != CAU_NONE;
+         i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        if ((row->offered || row->withheld) && row->suspect && !row->undone) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cau_withholds_own_suspect(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        if (cau_row_at(core, i)->withheld && cau_row_at(core, i)->undone) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *node)
+{
+    uint8_t allowed = cau_suspects_allowed(core, node);
+    return (node->stored.withholds && (allowed & ~node->local.allowed) != 0) ||
+           ((node->local.allowed & ~allowed) != 0 && cau_lacks_foreign_suspect(core, node));
+}
+
+bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->local.on_trial && cau_withholds_own_suspect(core, node) &&
+           !node->local.fix_offered && !node->stored.begun &&
+           cau_trial_evidence(core, node) == CAU_EVIDENCE_FAILED;
 }
 
 static uint32_t checks_applied(const struct cau_core *core, const struct cau_node *node)

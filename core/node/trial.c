@@ -99,7 +99,7 @@ static void fail_trial(struct cau_core *core, struct cau_node *node)
 {
     bool broken = node->why == CAU_WHY_STILL_BROKEN || !cau_is_there(node);
     if (cau_node_was_updated(core, node)) { /* the newer versions are suspect too */
-        cau_mark_broken(core, node, (enum cau_reason)cau_mark_of(node).why, 0, 0);
+        cau_mark_broken(core, node, CAU_WHY_UNCHECKED, 0, 0);
     }
     cau_service_stop_run(core, broken ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN,
                          node->facts.evidence_service);
@@ -107,9 +107,15 @@ static void fail_trial(struct cau_core *core, struct cau_node *node)
 
 /* Other nodes must not get a suspect that this one no longer has, or has not tried its service
  * with. */
-static bool success_ends_mark(const struct cau_node *node)
+static bool success_ends_mark(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
+    if (cau_withholds_own_suspect(core, node) && !facts->mark_deleted) {
+        return false; /* the facts may be older than its scan */
+    }
+    if (node->why == CAU_WHY_WHAT_IF && node->local.fix_offered) {
+        return true;
+    }
     if (facts->mark_deleted || facts->suspects == CAU_SUSPECTS_REPLACED) {
         return true;
     }
@@ -135,12 +141,18 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
         if (node->why != CAU_WHY_EXCLUDED) {
             fail_trial(core, node);
         }
-    } else if (!cau_stopping(core) && success_ends_mark(node)) {
+    } else if (!cau_stopping(core) && success_ends_mark(core, node)) {
         if (node->facts.evidence == CAU_EVIDENCE_GOOD &&
             cau_mark_of(node).why == CAU_WHY_SERVICE_FAILED) {
             share_evidence(core, node);
         }
         clear_mark(core, node);
+    } else if (!cau_stopping(core) && node->facts.suspects == CAU_SUSPECTS_MIXED &&
+               node->facts.evidence == CAU_EVIDENCE_GOOD && !would_update) {
+        /* It works with the installed suspects, so only the undone ones remain. */
+        struct cau_node_mark mark = cau_mark_of(node);
+        mark.acquits = true;
+        cau_mark_replace(core, node, mark);
     }
 }
 

@@ -114,6 +114,7 @@ static bool for_plugins(struct cau_core *core, struct cau_node *node, uint8_t ki
         }
         struct cau_action *action = cau_emit(core, ret, kind, cau_index(core, node), limit_ms);
         action->plugin = plugin;
+        action->mode = node->local.allowed;
         node->epoch.plugin_op[plugin] = action->id;
     }
     return !any_in_flight(core, node);
@@ -221,6 +222,9 @@ void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_acti
     if (lost_while_preparing(core, node, ret) || waits_for_installer(core, node, ret)) {
         return;
     }
+    if (node->plugin == 0) {
+        node->local.allowed = cau_suspects_allowed(core, node);
+    }
     if (!for_plugins(core, node, CAU_ACT_SCAN, core->plan.policy.scan_limit_ms, ret)) {
         limit_confirmation(core, node, ret);
         return;
@@ -234,8 +238,15 @@ void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_acti
         }
         return;
     }
-    if (node->epoch.in_turn && !cau_stopping(core) && cau_suspect_blocks(core, node)) {
-        cau_service_stop_run(core, CAU_WHY_SUSPECT_UPDATE, 0);
+    if (!cau_stopping(core) && cau_scan_is_outdated(core, node)) {
+        node->plugin = 0;
+        cau_touch(core, node);
+        return;
+    }
+    if (!node->epoch.in_turn && node->error == CAU_WHY_NONE && cau_work_left(core, node) &&
+        cau_trial_is_futile(core, node)) {
+        cau_trial_judge(core, node, ret);
+        cau_node_finish(core, node, CAU_STATUS_FAILED, CAU_WHY_STILL_BROKEN, ret);
         return;
     }
     bool work = cau_work_left(core, node);
@@ -305,8 +316,6 @@ void cau_work_dry_run(struct cau_core *core, struct cau_node *node, struct cau_a
     }
     if (node->error != CAU_WHY_NONE) {
         cau_node_finish(core, node, CAU_STATUS_FAILED, (enum cau_reason)node->error, ret);
-    } else if (cau_suspect_blocks(core, node)) {
-        cau_run_stop(core, CAU_WHY_SUSPECT_UPDATE);
     } else if (cau_work_none(core, node)) {
         cau_node_finish(core, node, CAU_STATUS_SUCCEEDED, CAU_WHY_NONE, ret);
     } else if (cau_guard_never_allows(core, cau_index(core, node))) {

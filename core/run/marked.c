@@ -20,7 +20,7 @@ static enum rank turn_rank(const struct cau_core *core, const struct cau_node *n
     if (!node->local.on_trial) {
         return RANK_UNMARKED;
     }
-    if (cau_suspect_is_offered(core, node)) {
+    if (cau_lacks_foreign_suspect(core, node)) {
         return RANK_SUSPECTS;
     }
     if (cau_work_none(core, node)) {
@@ -46,6 +46,18 @@ static bool waits_for_trial(const struct cau_core *core, const struct cau_node *
     return core->mark_changes > 0 && (lock->tell || lock->op != 0 || lock->at != CAU_NEVER);
 }
 
+/* May the turn of a marked node have taken a suspect out of its mark? */
+static bool marks_may_have_changed(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        const struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
+        if (node->mark.changed || node->stored.begun) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
 {
     if (node->stored.begun || cau_is_suspended(node)) {
@@ -54,17 +66,21 @@ bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
     if (core->trial_count > 0 && waits_for_trial(core, node)) {
         return true;
     }
-    if (!cau_suspect_blocks(core, node)) {
-        return false;
-    }
-    if (core->mark_cleared) {
+    if (cau_scan_is_outdated(core, node) ||
+        (node->stored.withholds && marks_may_have_changed(core))) {
         node->epoch.scanned = false;
-        return false;
     }
-    if (core->turn_count == 0) {
-        cau_service_stop_run(core, CAU_WHY_SUSPECT_UPDATE, 0);
+    return false;
+}
+
+bool cau_marks_withhold(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        if (cau_node_at(core, i)->stored.withholds) {
+            return true;
+        }
     }
-    return true;
+    return false;
 }
 
 static struct cau_node_mark mark_for_result(const struct cau_node *node, uint8_t stop_why)

@@ -87,6 +87,13 @@ static void dry_run(struct cau_core *core, struct cau_actions *ret)
             core->more = true;
             return;
         }
+        if (node->epoch.first_scan) {
+            return;
+        }
+        if (!cau_final(node->state) && node->epoch.scanned && cau_scan_is_outdated(core, node)) {
+            cau_run_await_scan(core, node);
+            return;
+        }
         if (!cau_final(node->state)) {
             cau_work_dry_run(core, node, ret);
             cau_recount(core, node);

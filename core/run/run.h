@@ -15,6 +15,8 @@ void cau_level_conclude(struct cau_core *core);
 /* ---- marked.c ---- */
 /* Must the node's turn wait for a marked node? Stops the run if it is offered a suspect. */
 bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node);
+/* Has the run withheld an update from some node? */
+bool cau_marks_withhold(const struct cau_core *core);
 /* When all nodes have their results: marks those that were lost or cut short. */
 void cau_marks_at_end(struct cau_core *core);
 /* Marks a node that an abandoned run has changed and not checked. `stored` is its progress. */

@@ -2,7 +2,8 @@
  * reports, or is aborted. */
 #include "core/run/run.h"
 
-/* Why the run as a whole did not come to its end: a stop, or no time left to begin some node. */
+/* Why the run as a whole did not come to its end: a stop, no time left to begin some node, or
+ * withheld updates. */
 static enum cau_reason cause(const struct cau_core *core)
 {
     if (cau_stopping(core)) {
@@ -14,7 +15,10 @@ static enum cau_reason cause(const struct cau_core *core)
             return why;
         }
     }
-    return core->spoiled_count == 0 ? (enum cau_reason)core->closing_why : CAU_WHY_NONE;
+    if (core->spoiled_count == 0 && core->closing_why != CAU_WHY_NONE) {
+        return (enum cau_reason)core->closing_why;
+    }
+    return cau_marks_withhold(core) ? CAU_WHY_SUSPECT_UPDATE : CAU_WHY_NONE;
 }
 
 static enum cau_status outcome(const struct cau_core *core, enum cau_reason why)
@@ -22,7 +26,7 @@ static enum cau_status outcome(const struct cau_core *core, enum cau_reason why)
     if (cau_reason_has(why, CAU_REASON_CANCELS_RUN)) {
         return CAU_STATUS_CANCELED;
     }
-    if (cau_stopping(core)) {
+    if (cau_stopping(core) || why == CAU_WHY_SUSPECT_UPDATE) {
         return CAU_STATUS_FAILED;
     }
     if (core->spoiled_count == 0) {

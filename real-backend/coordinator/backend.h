@@ -38,18 +38,20 @@ struct op {
     struct cau_action action; /* its progress is not kept: see `progress` */
     struct cau_result result;
     struct cau_update *updates;
-    struct cau_mark_change *marks; /* LOCK_WRITE */
-    struct wire_update *asked;     /* STAGE, INSTALL: what it is about */
-    char *progress;                /* LOCK_WRITE: base64; LOCK_READ: what came, bytes */
-    char *away;                    /* SUSPEND, RESUME: roles apart by blanks */
-    char *simulate;                /* SUSPEND: what would be */
+    struct cau_update *first_offer; /* SCAN: before suspects were left out, or NULL */
+    struct cau_mark_change *marks;  /* LOCK_WRITE */
+    struct wire_update *asked;      /* STAGE, INSTALL: what it is about */
+    char *progress;                 /* LOCK_WRITE: base64; LOCK_READ: what came, bytes */
+    char *away;                     /* SUSPEND, RESUME: roles apart by blanks */
+    char *simulate;                 /* SUSPEND: what would be */
     cau_msec submitted;
     cau_msec begun;      /* when it was sent last, or its write was done */
     cau_msec wait_until; /* how long it may stay queued; RESUME, GATE, SCAN: or watched */
     uint64_t n;          /* its latest request, */
     uint32_t asked_node; /* the node that got it, */
     bool pending;        /* and whether its END is still to come */
-    uint32_t update_count, asked_count;
+    uint64_t first_n;    /* of the request that gave first_offer */
+    uint32_t update_count, asked_count, first_count;
     struct real_child child; /* GATE: asks Prometheus and commands */
     enum op_step step;
     bool canceled;
@@ -268,6 +270,29 @@ struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_
 bool marks_on_note(struct real_backend *backend, const struct op *op, const struct wire_said *note);
 /* Records what a finished operation has done to the suspects. */
 void marks_on_result(struct real_backend *backend, const struct op *op, enum cau_result_code code);
+
+/* ---- marks/withhold.c ---- */
+
+/* What a request points to after withhold_prepare_scan(). */
+struct withheld_scan {
+    struct wire_pair *arguments, *pins;
+    char *names;
+};
+void withhold_clear(struct withheld_scan *scan);
+
+/* After a scan's answer. True: it has to be sent again, to leave the suspects out. */
+bool withhold_begin(const struct real_backend *backend, struct op *op);
+void withhold_prepare_scan(const struct real_backend *backend, const struct op *op,
+                           struct wire_request *request, struct withheld_scan *ret);
+/* Does the answer have a forbidden suspect, so that nothing of it will be installed? */
+bool withhold_takes_all(const struct op *op);
+/* Adds what was left out to the scan's result. */
+void withhold_finish(const struct real_backend *backend, struct op *op);
+/* Would the note present a withheld package as one that the user has excluded? */
+bool withhold_hides_note(const struct op *op, const struct wire_said *said);
+/* Calls on_reply. Both scans appear as one, which ends with notes about what is withheld. */
+void withhold_pass_on(struct real_backend *backend, const struct op *op,
+                      const struct wire_said *said);
 
 /* ---- gate.c ---- */
 

@@ -39,7 +39,10 @@ uint64_t link_send(struct link *link, struct wire_request *request)
     const struct marks *marks = real_view_marks(link->backend->view);
     CAU_TEXT(runs);
     for (uint32_t i = 0; request->run != NULL && i < marks->count; i++) {
-        cau_text_item(&runs, " ", "%s", marks->list[i].run);
+        /* Such a mark may stand for months, and nothing is left to undo for it. */
+        if (mark_summarize(&marks->list[i]) != CAU_SUSPECTS_UNDONE) {
+            cau_text_item(&runs, " ", "%s", marks->list[i].run);
+        }
     }
     struct wire_request sent = *request;
     sent.marked_runs = runs.size > 0 ? runs.data : NULL;

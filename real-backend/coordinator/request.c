@@ -362,15 +362,13 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
 void request_said(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     CAU_AT_END(real_reply_clear) struct real_reply reply = {0};
-    if (marks_on_note(backend, op, said)) {
+    if (marks_on_note(backend, op, said) || withhold_hides_note(op, said)) {
         return;
     }
     if (request_on_node(op->action.kind)) {
         real_reply_redact(&reply, &backend->options, said);
         said = &reply.said;
-        if (backend->options.on_reply != NULL) {
-            backend->options.on_reply(backend->options.ctx, &op->action, said);
-        }
+        withhold_pass_on(backend, op, said);
     }
     switch ((enum wire_kind)said->kind) {
     case WIRE_UPDATE:

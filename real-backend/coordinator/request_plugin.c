@@ -63,9 +63,11 @@ bool request_plugin_send(struct real_backend *backend, struct op *op)
         .stop_stack = action->kind == CAU_ACT_INSTALL && action->mode == CAU_INSTALL_STACK_STOPPED,
         .skip_checks = scan && options->skip_checks};
     request.packages.keep_old = options->escapes != NULL && options->escapes->keep_old_packages;
+    CAU_AT_END(withhold_clear) struct withheld_scan narrowed = {0};
     if (scan) {
         request.pin_count = real_texts_pins(options->texts, action->plugin, &request.pins);
         real_texts_prepare_scan(options->texts, action->plugin, &request);
+        withhold_prepare_scan(backend, op, &request, &narrowed);
     }
     op->update_count = 0;
     if (!request_send_to(backend, op, action->node, &request, OP_SENT)) {
@@ -244,17 +246,27 @@ static bool store_pins(struct real_backend *backend, struct op *op)
     return upload_pending(backend, PINS_PREFIX);
 }
 
+static void scan_again(struct real_backend *backend, struct op *op)
+{
+    op->step = OP_QUEUED;
+    if (!request_send(backend, op)) {
+        op_finish(op, CAU_RC_UNKNOWN, 0);
+    }
+}
+
 void request_scanned(struct real_backend *backend, struct op *op)
 {
-    if (pin_updates(backend, op, op->pinned) && !op->pinned) {
+    if (withhold_begin(backend, op)) {
+        scan_again(backend, op);
+        return;
+    }
+    if (!withhold_takes_all(op) && pin_updates(backend, op, op->pinned) && !op->pinned) {
         op->pinned = true;
-        op->step = OP_QUEUED;
-        if (!request_send(backend, op)) {
-            op_finish(op, CAU_RC_UNKNOWN, 0);
-        }
+        scan_again(backend, op);
         return;
     }
     offer(backend, op, CAU_UPDATE_OFFERED);
+    withhold_finish(backend, op);
     if (store_pins(backend, op)) {
         op->step = OP_WATCHED;
     } else {

@@ -312,6 +312,7 @@ static void on_record(struct run *run, const struct cau_record *record)
         strv_add_once(&run->request->plan.installed_on, run->names.nodes[record->node]);
         break;
     case CAU_REC_UPDATE_INFO:
+    case CAU_REC_UPDATE_WITHHELD:
     case CAU_REC_UPDATE_STAGING_RESULT:
     case CAU_REC_NODE_FACTS:
     case CAU_REC_TYPES:

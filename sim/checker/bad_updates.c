@@ -1,5 +1,8 @@
-/* Rules that span runs: S62 and S63. What is bad comes from the scenario, not from the marks. */
+/* Rules that span runs: S62, S63 and S75. What is bad comes from the scenario, not from the marks.
+ */
 #include "sim/checker/state.h"
+
+#include <string.h>
 
 /* A cleanup or a restart erases the record of a failed start. */
 static void forget_erased_failures(struct sim_checker *c, const struct sim_world *world,
@@ -57,10 +60,16 @@ static bool explains(const struct sim_checker *c, const struct scenario_update *
            (failure->why == CAU_WHY_GATE_STOPPED && update->fails_gate);
 }
 
-static bool any_run_retries(const struct sim_checker *c)
+/* Has a run been told to install the update although it is a suspect? */
+static bool was_released(const struct sim_checker *c, uint32_t update)
 {
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
-        if (c->coordinators[i].has_run && policy_of(c, i)->retry_suspects) {
+        const struct cau_options *options = &c->scenario->coordinators[i].options;
+        bool releases = options->keep_suspect_count > 0;
+        for (uint32_t k = 0; k < options->keep_suspect_count; k++) {
+            releases &= strcmp(options->keep_suspects[k], c->scenario->updates[update].id) != 0;
+        }
+        if (c->coordinators[i].has_run && (releases || policy_of(c, i)->retry_suspects)) {
             return true;
         }
     }
@@ -95,7 +104,7 @@ void checker_note_harm(struct sim_checker *c, const struct sim_world *world)
 
 static bool is_known_to(const struct sim_checker *c, uint32_t coordinator, uint32_t update)
 {
-    return c->harms[update].node != 0 && !any_run_retries(c) &&
+    return c->harms[update].node != 0 && !was_released(c, update) &&
            !cau_guid_equal(c->harms[update].run, c->coordinators[coordinator].run);
 }
 
@@ -119,6 +128,25 @@ static void note_undone_cure(struct sim_checker *c, const struct sim_world *worl
     }
 }
 
+/* With auto_rollback, a marked node tries its suspects again once one has a later version. */
+static bool has_second_try(const struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *event)
+{
+    if (!policy_of(c, event->coordinator)->auto_rollback ||
+        !sim_world_is_suspect(world, event->node, event->value)) {
+        return false;
+    }
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        const struct scenario_update *fix = &c->scenario->updates[u];
+        for (uint32_t i = 0; fix->appears <= event->at && i < fix->replace_count; i++) {
+            if (sim_world_is_suspect(world, event->node, fix->replaces[i]) && !c->harms[u].undone) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event)
 {
@@ -133,6 +161,8 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
         note_undone_cure(c, world, event);
         c->harms[event->value] =
             (struct known_harm){.run = c->run.id, .node = 1 + event->node, .undone = true};
+    } else if (has_second_try(c, world, event)) {
+        c->harms[event->value] = (struct known_harm){.installer = 1 + event->coordinator};
     } else if (violates_unless(c, RULE_S62,
                                is_known_to(c, event->coordinator, event->value) &&
                                    c->coordinators[event->coordinator].epoch >= c->epoch,
@@ -159,6 +189,44 @@ void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint
                             unseen ? EXEMPT_EARLIER_CAUSE : exempt_if_earlier(c, u))) {
             checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",
                               node_name(c, node), c->scenario->updates[u].id);
+        }
+    }
+}
+
+bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32_t node,
+                    uint32_t update)
+{
+    const struct claim *claim = &c->turns[node].claim;
+    bool marked = false, suspect = false;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        marked |= c->nodes[n].was_marked || actual_node(world, n).mark != CAU_WHY_NONE;
+        suspect |= sim_world_is_suspect(world, n, update);
+    }
+    if (!marked || policy_of(c, claim->coordinator)->retry_suspects) {
+        return false;
+    }
+    if (violates(c, RULE_S75, !suspect)) {
+        checker_violation(c, claim->at, "S75: %s has succeeded but lacks %s, which is no suspect",
+                          node_name(c, node), c->scenario->updates[update].id);
+    }
+    c->harms[update].withheld_in = c->run.id;
+    return true;
+}
+
+void check_withheld_result(struct sim_checker *c, const struct cau_record *record)
+{
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        if (cau_guid_equal(c->harms[u].withheld_in, c->run.id) &&
+            violates(c, RULE_S75, record->status == CAU_STATUS_SUCCEEDED)) {
+            checker_violation(c, c->now, "S75: the run has succeeded although it has withheld %s",
+                              c->scenario->updates[u].id);
+        }
+    }
+    for (uint32_t n = 0; record->why == CAU_WHY_SUSPECT_UPDATE && n < c->scenario->node_count;
+         n++) {
+        if (violates(c, RULE_S75, c->turns[n].claim.why == CAU_WHY_SUSPECT_UPDATE)) {
+            checker_violation(c, c->now, "S75: a suspect has kept all updates from %s",
+                              node_name(c, n));
         }
     }
 }

@@ -7,7 +7,9 @@ void check_plugin_overlap(struct sim_checker *c, const struct sim_operation *op)
     struct turn_state *turn = &c->turns[op->node];
     struct plugin_state *plugins = &turn->plugins;
     bool serial = run_options(c)->policy.run_plugins_serially;
-    if (plugins->sent_at != 0 &&
+    /* A node that may try its suspects again repeats its scans [SPEC 10.7]. */
+    bool repeats = op->kind == CAU_ACT_SCAN && op->request->plugin == 0 && plugins->pending == 0;
+    if (plugins->sent_at != 0 && !repeats &&
         violates(c, RULE_S40, serial ? plugins->pending > 0 : op->at > plugins->sent_at)) {
         checker_violation(c, op->at, "S40: the plug-ins of %s run %s", node_name(c, op->node),
                           serial ? "in parallel" : "one at a time");

@@ -15,9 +15,10 @@ static void check_updated(struct sim_checker *c, const struct sim_world *world, 
                 checker_violation(c, claim->at, "S64: %s has succeeded but still has the update %s",
                                   node_name(c, node), update->id);
             }
-        } else if (violates(c, RULE_S27,
-                            sim_world_update_offered(world, node, u) &&
-                                update->appears <= c->run.began_at)) {
+            continue;
+        }
+        bool lacks = sim_world_update_offered(world, node, u) && update->appears <= c->run.began_at;
+        if (violates(c, RULE_S27, lacks && !check_withheld(c, world, node, u))) {
             checker_violation(c, claim->at, "S27: %s has succeeded but lacks the update %s",
                               node_name(c, node), update->id);
         }
@@ -279,6 +280,7 @@ void checker_report_record(struct sim_checker *c, const struct cau_record *recor
         on_node_result(c, record);
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         on_cluster_result(c, record);
+        check_withheld_result(c, record);
         check_run_finished(c, record);
     }
 }

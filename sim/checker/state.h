@@ -42,8 +42,9 @@ struct node_history {
 /* A bad update whose harm a run has reported, or that was rolled back. */
 struct known_harm {
     struct cau_guid run;
-    uint32_t node;      /* 1 + the node, or 0: nothing is known */
-    uint32_t installer; /* 1 + the coordinator that installed it first, or 0 */
+    uint32_t node;               /* 1 + the node, or 0: nothing is known */
+    uint32_t installer;          /* 1 + the coordinator that installed it first, or 0 */
+    struct cau_guid withheld_in; /* the last run that has left it out of a node that succeeded */
     bool undone;
     bool restored;     /* a rollback has undone its cure, after the mark was cleared */
     bool failed_start; /* that is how it showed */
@@ -462,6 +463,10 @@ void checker_note_failure(struct sim_checker *c, const struct cau_record *record
 void checker_note_harm(struct sim_checker *c, const struct sim_world *world);
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event);
+/* For an update that a node lacks although it has succeeded. False: no mark applies to the run. */
+bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32_t node,
+                    uint32_t update);
+void check_withheld_result(struct sim_checker *c, const struct cau_record *record);
 void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 
 /* failback.c */

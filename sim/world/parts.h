@@ -287,6 +287,8 @@ void sim_suspend_check(struct sim_world *w); /* watched operations: done? */
 
 /* updates.c */
 void sim_updates_init(struct sim_world *w);
+/* Would it be offered if the node had what it requires? */
+bool sim_update_wanted(const struct sim_world *w, uint32_t node, uint32_t update);
 bool sim_update_offered(const struct sim_world *w, uint32_t node, uint32_t update);
 void sim_updates_scan(struct sim_world *w, uint32_t op);
 /* Begins; the bytes to fetch. */
@@ -331,8 +333,12 @@ void sim_marks_init(struct sim_world *w);
 void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
 void sim_marks_apply(struct sim_world *w, uint32_t coordinator);
 /* Sets `suspect` and `undone` of an update that the node is offered. */
-void sim_marks_flag(const struct sim_world *w, uint32_t node, uint32_t update,
+/* Applies keep_suspects, with the claim of the lock. */
+void sim_marks_release(struct sim_world *w, uint32_t coordinator);
+void sim_marks_flag(const struct sim_world *w, const struct op *o, uint32_t update,
                     struct cau_update *ret);
+/* Does the mode of a scan or staging forbid the update, or one that it still requires? */
+bool sim_marks_withhold(const struct sim_world *w, const struct op *o, uint32_t update);
 void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret);
 
 /* agent.c */

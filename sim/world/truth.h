@@ -94,9 +94,12 @@ struct role_queue { /* see wish.c */
 
 /* A node's mark, or a coordinator's change of it. Runs are named by sim_run_tag(). */
 struct mark {
+    sim_nsec since;
     uint32_t run, service;
     uint8_t why, checks;
     bool changed, by_monitor;
+    bool acquits;  /* as in cau_mark_change */
+    bool released; /* keep_suspects has taken a suspect out */
 };
 
 struct node {

@@ -45,15 +45,21 @@ void sim_updates_init(struct sim_world *w)
     }
 }
 
+bool sim_update_wanted(const struct sim_world *w, uint32_t node, uint32_t update)
+{
+    const struct scenario_update *s = &w->scenario->updates[update];
+    uint8_t flags = have(w)[row(w, node) + update];
+
+    return (flags & HAVE_WANTED) && w->now >= s->appears && w->now < withdrawn_at(w)[update] &&
+           (!(flags & HAVE_INSTALLED) || s->fate == FATE_LOOPS);
+}
+
 bool sim_update_offered(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     const struct scenario_update *s = &w->scenario->updates[update];
     const uint8_t *mine = have(w) + row(w, node);
 
-    if (!(mine[update] & HAVE_WANTED) || w->now < s->appears || w->now >= withdrawn_at(w)[update]) {
-        return false;
-    }
-    if ((mine[update] & HAVE_INSTALLED) && s->fate != FATE_LOOPS) {
+    if (!sim_update_wanted(w, node, update)) {
         return false;
     }
     for (uint32_t i = 0; i < s->requires_count; i++) {
@@ -75,7 +81,7 @@ static bool mine(const struct sim_world *w, const struct op *o, uint32_t update)
 void sim_updates_scan(struct sim_world *w, uint32_t op)
 {
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        if (mine(w, &ops(w)[op], u)) {
+        if (mine(w, &ops(w)[op], u) || sim_marks_withhold(w, &ops(w)[op], u)) {
             sim_op_outcomes(w, op)[u] = OFFERED;
         }
     }
@@ -89,7 +95,7 @@ uint64_t sim_updates_stage(struct sim_world *w, uint32_t op)
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         uint8_t *flags = &have(w)[row(w, o->node) + u];
 
-        if (!mine(w, o, u)) {
+        if (!mine(w, o, u) || sim_marks_withhold(w, o, u)) {
             if (w->scenario->updates[u].plugin == o->plugin && !(*flags & HAVE_INSTALLED)) {
                 *flags &= (uint8_t)~HAVE_STAGED; /* only the latest staging is installed */
             }

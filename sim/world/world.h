@@ -274,6 +274,8 @@ bool sim_world_survives(const struct sim_world *world, uint32_t node, const bool
                         struct cau_quorum_node *copy);
 /* The lock in the best partition; false when none is quorate. */
 bool sim_world_lock(const struct sim_world *world, struct cau_lock *ret);
+/* Does the mark of the node have the update? */
+bool sim_world_is_suspect(const struct sim_world *world, uint32_t node, uint32_t update);
 bool sim_world_update_installed(const struct sim_world *world, uint32_t node, uint32_t update);
 /* Does the node suffer from whatever is wrong with the update? */
 bool sim_world_update_harms(const struct sim_world *world, uint32_t node, uint32_t update);

@@ -76,6 +76,7 @@ not_now_windows                          not-now-with-nothing-to-install        
 min_spare_votes                          node-rejoins-while-a-drain-is-sent       1
 min_instances                            service-two-at-once                      web=3
 retry_suspects                           given-marks-share-evidence               true
+keep_suspects                            suspects-are-withheld                    app
 keep_old_packages                        rollback-removes-the-failed-kernel       false
 rollback                                 real-09-two-plugins                      true
 auto_rollback                            rollback-in-service                      true

@@ -196,6 +196,7 @@ static void answer(struct puppet *puppet, const struct cau_action *action, uint8
                                          .kind = action->kind,
                                          .code = code,
                                          .plugin = action->plugin,
+                                         .mode = action->mode,
                                          .unheard = puppet->unheard,
                                          .node = action->node});
 }
@@ -221,7 +222,8 @@ static void store_marks(struct puppet *puppet, cau_msec delay)
         facts->mark_checks = change->checks;
         for (uint32_t i = 0; i < PUPPET_UPDATES; i++) {
             struct puppet_update *update = &puppet->updates[change->node][i];
-            update->suspect = change->why != CAU_WHY_NONE && (update->suspect || update->installed);
+            update->suspect = change->why != CAU_WHY_NONE &&
+                              (update->installed ? !change->acquits : update->suspect);
         }
         if (puppet->on_mark != NULL) {
             puppet->on_mark(change);
@@ -440,6 +442,11 @@ static uint32_t list_updates(struct puppet *puppet, const struct puppet_pending 
             entry->restart_required = update->restart;
         } else if (pending->kind == CAU_ACT_SCAN) {
             flag_suspect(puppet, pending->node, entry);
+            entry->replaces_suspect = update->fixes;
+            entry->left_out = update->left_out =
+                puppet->leaves_out && cau_update_is_forbidden(entry, pending->mode);
+        } else if (update->left_out) {
+            count--;
         } else if (pending->kind == CAU_ACT_STAGE) {
             entry->outcome = CAU_UPDATE_SUCCEEDED;
         } else if (pending->kind == CAU_ACT_INSTALL) {

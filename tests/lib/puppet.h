@@ -20,14 +20,16 @@ struct puppet_update {
     uint64_t after;  /* offered once this one is installed */
     uint32_t brings; /* the feature set after the restart, if it wants one; 0: it stays */
     bool installed;
-    bool suspect; /* its node's mark has it */
+    bool suspect;  /* its node's mark has it */
+    bool fixes;    /* it is a later version of a suspect */
+    bool left_out; /* by the latest scan */
 };
 
 struct puppet_pending {
     cau_msec at;
     uint64_t seq;
     uint64_t op; /* 0: a change of facts, by `kind` */
-    uint8_t kind, code, plugin;
+    uint8_t kind, code, plugin, mode;
     bool unheard;
     uint32_t node;
     uint64_t target;
@@ -59,6 +61,7 @@ struct puppet {
     uint8_t refusal;          /* enum cau_reason: why a suspend is refused, */
     uint32_t refused_service; /* and for which service */
     uint8_t boot, soft;       /* what is said of a restart */
+    bool leaves_out;          /* its plug-ins can leave single suspects out */
     bool remembers;           /* scans also tell what was installed before */
     cau_msec restart_ms;      /* power off to reachable; startup 10 s more */
     cau_msec view_age_ms;     /* views were observed this long before they arrive */

@@ -375,7 +375,8 @@ static void on_mark(const struct cau_mark_change *change)
 {
     struct cau_mark_change *last = &script.marks[change->node];
     if (last->run.lo == change->run.lo && last->why == change->why &&
-        last->service == change->service && last->checks == change->checks) {
+        last->service == change->service && last->checks == change->checks &&
+        last->acquits == change->acquits) {
         return;
     }
     *last = *change;
@@ -383,6 +384,7 @@ static void on_mark(const struct cau_mark_change *change)
     append(entry, "%s%u", change->why == CAU_WHY_NONE ? "unmark" : "mark", change->node);
     trigger(entry);
     append_reason(entry, change->why, change->service);
+    append(entry, "%s", change->acquits ? ",acquits" : "");
     if (change->checks != 0) {
         append(entry, ",checks=%u", change->checks);
     }

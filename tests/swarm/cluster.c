@@ -415,6 +415,7 @@ static void put_updates(struct draft *d)
                      "'fate':'kills','restart':true|'impairs':'units'");
         put(d, "||||,'undo':'unavailable'|,'undo':'stays_broken'");
         put(d, "|},{'id':'app3','replaces':['app2'],'restart':true,'appears':'<10-40>h'");
+        put(d, "|},{'id':'tls','appears':'<10-40>h'|},{'id':'addon','requires':['app2']");
     }
     put(d, "}]");
 }
@@ -511,7 +512,7 @@ static void put_coordinators(struct draft *d)
         fprintf(d->file, ",{\"name\":\"night%u\",\"start\":\"%uh\"", i, 12 * i);
         put(d, "|,'cleanup':true");
         put(d, "}|}|}|}|}|,'policy':{'rollback':true}}|,'policy':{'rollback':true}}|"
-               ",'policy':{'retry_suspects':true}}");
+               ",'policy':{'retry_suspects':true}}|,'policy':{'keep_suspects':['app2']}}");
     }
     put(d, "]");
 }

@@ -15,6 +15,7 @@ static const char *const kinds[CAU_OMISSION_KINDS] = {
     [CAU_OMISSION_MODULE] = "module",
     [CAU_OMISSION_DRIFT] = "drift",
     [CAU_OMISSION_UNAPPROVED] = "unapproved",
+    [CAU_OMISSION_SUSPECT] = "suspect",
 };
 const struct cau_words cau_words_omission = {"kind of omission", kinds, CAU_OMISSION_KINDS};
 

@@ -7,6 +7,7 @@
  *         "NodeResults": [{Node, Status, ErrorRecordData, NumberOfSucceededUpdates, ...,
  *             [Revised, Conditions,] [LeftOut, TrialBoot, TrialBootDetail: see left_out.h,]
  *             [RemovedPackages, PlannedRemovals, UndoObstacle, ApprovedDigest,]
+ *             ["Withheld": [{UpdateId, Reason, Since, ...}: what its last scan has withheld],]
  *             "InstallResults": [...], "TransientInstallErrors": [...],
  *             "TimingBreakdownUTC": [{State, Timestamp}]}]}}
  *
@@ -37,8 +38,9 @@
 struct node {
     const char *name; /* its own */
     cJSON *result;
-    cJSON *noted;   /* the last noted_members of any of its results */
-    cJSON *offered; /* by update: the PreviousVersion of its first offer */
+    cJSON *noted;    /* the last noted_members of any of its results */
+    cJSON *offered;  /* by update: the PreviousVersion of its first offer */
+    cJSON *withheld; /* by update */
     cJSON *installs, *errors, *timing;
     cJSON *facts;      /* its last record of standby and membership, or NULL */
     cJSON *closing;    /* its record of the closing look, or NULL */
@@ -54,6 +56,7 @@ struct fold {
     const char *services, *forecast;     /* or NULL */
     const struct cau_findings *findings; /* or NULL */
     struct cau_course course;            /* only with services */
+    bool withholds;                      /* some record does */
     char *why;
 };
 
@@ -76,6 +79,7 @@ static void node_free(void *data)
     cJSON_Delete(node->closing);
     cJSON_Delete(node->noted);
     cJSON_Delete(node->offered);
+    cJSON_Delete(node->withheld);
     cJSON_Delete(node->installs);
     cJSON_Delete(node->errors);
     cJSON_Delete(node->timing);
@@ -159,6 +163,11 @@ static bool fold_status(struct fold *fold, const cJSON *record)
         cJSON *mark = json_append(node->timing, cJSON_CreateObject());
         node->state = json_set(mark, "State", cJSON_CreateString(state))->valuestring;
         COPY(mark, record, "Timestamp");
+        if (streq(state, cau_word_node_state(CAU_NODE_SCANNING)) ||
+            streq(state, cau_word_node_state(CAU_NODE_RESCANNING))) {
+            cJSON_Delete(node->withheld);
+            node->withheld = NULL;
+        }
     }
     const cJSON *error = json_get(record, "Error");
     if (error != NULL) {
@@ -193,15 +202,33 @@ static void supersede(struct node *node, cJSON *old)
 /* A successor that repairs an interrupted installation no longer sees the old version. */
 static bool fold_offer(struct fold *fold, const cJSON *record)
 {
-    if (json_get(record, "PreviousVersion") == NULL) {
+    if (json_get(record, "PreviousVersion") == NULL && !fold->withholds) {
         return true;
     }
     struct node *node = node_of(fold, record, "NodeName");
     const char *update = node == NULL ? NULL : string_of(fold, record, "UpdateId");
-    if (update != NULL && json_get(node->offered, update) == NULL) {
-        COPY(json_set(node->offered, update, cJSON_CreateObject()), record, "PreviousVersion");
+    if (update == NULL) {
+        return false;
     }
-    return update != NULL;
+    cJSON_DeleteItemFromObjectCaseSensitive(node->withheld, update);
+    if (json_get(node->offered, update) == NULL) {
+        COPY(json_set(node->offered, update, cJSON_CreateObject()), record, "?PreviousVersion");
+    }
+    return true;
+}
+
+static bool fold_withheld(struct fold *fold, const cJSON *record)
+{
+    struct node *node = node_of(fold, record, "NodeName");
+    const char *update = node == NULL ? NULL : string_of(fold, record, "UpdateId");
+    if (update == NULL) {
+        return false;
+    }
+    fold->withholds = true;
+    node->withheld = node->withheld != NULL ? node->withheld : cJSON_CreateObject();
+    COPY(json_set(node->withheld, update, cJSON_CreateObject()), record, "UpdateId", "UpdateTitle",
+         "Plugin", "?PackageName", "?PreviousVersion", "?Version", "?Security", "Reason", "Since");
+    return true;
 }
 
 static bool fold_install(struct fold *fold, const cJSON *record)
@@ -286,6 +313,8 @@ static bool fold_record(struct fold *fold, cJSON *record)
         return fold_install(fold, record);
     case CAU_REC_UPDATE_INFO:
         return fold_offer(fold, record);
+    case CAU_REC_UPDATE_WITHHELD:
+        return fold_withheld(fold, record);
     case CAU_REC_UPDATE_STAGING_RESULT:
     case CAU_REC_NODE_FACTS:
     case CAU_REC_TYPES:
@@ -358,6 +387,11 @@ static void finish_node(struct node *node, bool observed, cJSON *result)
         json_set(result, "DetailsMissing", cJSON_CreateFalse());
     }
     copy_members(result, node->noted, noted_members);
+    cJSON *withheld =
+        json_count(node->withheld) > 0 ? json_set(result, "Withheld", cJSON_CreateArray()) : NULL;
+    JSON_FOR_EACH (update, node->withheld) {
+        json_append(withheld, cJSON_Duplicate(update, true));
+    }
     json_set(result, "InstallResults", node->installs);
     json_set(result, "TransientInstallErrors", node->errors);
     json_set(result, "TimingBreakdownUTC", node->timing);

@@ -111,7 +111,7 @@ uint32_t mark_count_suspects(const struct mark *mark)
 
 enum cau_suspects mark_summarize(const struct mark *mark)
 {
-    bool skips_added = has_upgrades(mark), replaced = false, remains = mark->unknown;
+    bool skips_added = has_upgrades(mark), remains = mark->unknown;
     bool undone = false, installed = false;
     for (uint32_t i = 0; i < MARKS_UPDATES_MAX; i++) {
         enum wire_suspect state = mark_state(mark, i);
@@ -120,13 +120,13 @@ enum cau_suspects mark_summarize(const struct mark *mark)
         }
         undone |= state == WIRE_SUSPECT_UNDONE;
         installed |= state == WIRE_SUSPECT_INSTALLED;
-        replaced |= state == WIRE_SUSPECT_REPLACED;
         remains |= state != WIRE_SUSPECT_REPLACED;
     }
     if (undone) {
         return installed ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
     }
-    return replaced && !remains ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
+    /* A mark without suspects has had them all released. */
+    return !remains ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
 }
 
 bool mark_has_fix(const struct marks *marks, const struct mark *mark)
@@ -150,6 +150,13 @@ bool mark_has_fix(const struct marks *marks, const struct mark *mark)
 static bool is_same_package(const struct suspect *suspect, const struct wire_update *update)
 {
     return *suspect->name != '\0' && streq(suspect->name, update->name);
+}
+
+/* Debian orders epochs, numbers and tildes as rpm does. */
+static bool is_newer(const struct suspect *suspect, const struct wire_update *update)
+{
+    return is_same_package(suspect, update) &&
+           rpm_compare(wire_text(update->version), suspect->version) > 0;
 }
 
 /* Another plug-in may offer the same version of a package. */
@@ -217,6 +224,58 @@ void marks_acquit(const struct marks *marks, struct mark *mark, const struct mar
     }
 }
 
+void mark_acquit_installed(struct mark *mark)
+{
+    for (uint32_t i = 0; i < MARKS_UPDATES_MAX; i++) {
+        if (mark_state(mark, i) == WIRE_SUSPECT_INSTALLED) {
+            set_state(mark, i, WIRE_SUSPECT_NONE, false);
+        }
+    }
+}
+
+/* The name may omit the architecture, which follows ":" with apt and "." with rpm. */
+static bool has_name(const struct suspect *suspect, const char *name)
+{
+    const char *arch = strrchr(suspect->name, streq(suspect->plugin, "apt") ? ':' : '.');
+    CAU_OWNED char *plain =
+        xstrndup(suspect->name, arch != NULL ? (size_t)(arch - suspect->name) : 0);
+    return *name != '\0' &&
+           (streq(suspect->id, name) || streq(suspect->name, name) || streq(plain, name));
+}
+
+const char *marks_find_no_suspect(const struct marks *marks, const struct cau_options *options)
+{
+    for (uint32_t k = 0; k < options->keep_suspect_count; k++) {
+        bool found = false;
+        for (uint32_t i = 0; i < marks->update_count; i++) {
+            found |= has_name(&marks->updates[i], options->keep_suspects[k]);
+        }
+        if (!found) {
+            return options->keep_suspects[k];
+        }
+    }
+    return NULL;
+}
+
+void marks_release(struct marks *marks, const struct cau_options *options, const char *own_run)
+{
+    if (options == NULL || options->keep_suspect_count == 0 ||
+        marks_find_no_suspect(marks, options) != NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        bool kept = false;
+        for (uint32_t k = 0; k < options->keep_suspect_count; k++) {
+            kept |= has_name(&marks->updates[i], options->keep_suspects[k]);
+        }
+        for (uint32_t k = 0; !kept && k < marks->count; k++) {
+            if (!streq(marks->list[k].run, own_run)) {
+                set_state(&marks->list[k], i, WIRE_SUSPECT_NONE, false);
+            }
+        }
+    }
+}
+
 void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin,
                       const struct wire_update *update, bool rollback)
 {
@@ -232,11 +291,7 @@ void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin
 void marks_on_install_elsewhere(struct marks *marks, const struct wire_update *update)
 {
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        const struct suspect *suspect = &marks->updates[i];
-        /* Debian orders epochs, numbers and tildes as rpm does. */
-        bool is_newer = is_same_package(suspect, update) &&
-                        rpm_compare(wire_text(update->version), suspect->version) > 0;
-        for (uint32_t k = 0; is_newer && k < marks->count; k++) {
+        for (uint32_t k = 0; k < marks->count && is_newer(&marks->updates[i], update); k++) {
             if (marks->list[k].has_left) {
                 change_state(&marks->list[k], i, WIRE_SUSPECT_REPLACED);
             }
@@ -262,6 +317,29 @@ void marks_on_report(struct marks *marks, struct mark *mark, const char *lines)
     }
 }
 
+/* A fix may need the same new dependency as the suspect did. That is harmless once a marked node
+ * has it again without the suspect, and for a node that would get it in its own trial. */
+static bool is_mere_dependency(const struct mark *mark, const struct mark *own, uint32_t update)
+{
+    if (!was_added(mark, update) || !has_upgrades(mark)) {
+        return false;
+    }
+    return (own != NULL && was_added(own, update)) ||
+           (mark_state(mark, update) == WIRE_SUSPECT_INSTALLED &&
+            mark_summarize(mark) == CAU_SUSPECTS_UNDONE);
+}
+
+static bool replaces_suspect(const struct marks *marks, const struct mark *mark,
+                             const struct wire_update *update)
+{
+    for (uint32_t i = 0; mark != NULL && i < marks->update_count; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && is_newer(&marks->updates[i], update)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
                     const struct wire_update *update, struct cau_update *ret)
 {
@@ -272,12 +350,17 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
     for (uint32_t i = 0; index == marks->update_count && i < index; i++) {
         marks->updates[i].superseded |= is_same_package(&marks->updates[i], update);
     }
+    const struct mark *own = marks_find(marks, node);
+    cau_msec since = CAU_NEVER;
+    bool is_known = false;
     ret->suspect = marks->unreadable;
     for (uint32_t i = 0; i < marks->count; i++) {
         struct mark *mark = &marks->list[i];
         bool listed = index < marks->update_count && mark_state(mark, index) != WIRE_SUSPECT_NONE;
-        if (!streq(mark->node, node)) {
-            ret->suspect |= listed || mark->unknown;
+        is_known |= listed;
+        since = listed || mark->unknown ? cau_msec_min(since, mark->since) : since;
+        if (mark != own) {
+            ret->suspect |= (listed && !is_mere_dependency(mark, own, index)) || mark->unknown;
         } else if (listed && !streq(plugin, "exec")) { /* that offers its command in every run */
             change_state(mark, index, WIRE_SUSPECT_UNDONE);
             ret->undone = mark_state(mark, index) == WIRE_SUSPECT_UNDONE &&
@@ -285,4 +368,6 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
             marks->updates[index].returned |= ret->undone;
         }
     }
+    ret->marked_at = ret->suspect || ret->undone ? since : 0;
+    ret->replaces_suspect = !is_known && replaces_suspect(marks, own, update);
 }

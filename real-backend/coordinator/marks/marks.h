@@ -99,6 +99,14 @@ void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugi
 /* Removes those suspects from a mark that are among `updates` and are still installed. */
 void marks_acquit(const struct marks *marks, struct mark *mark, const struct marks *updates);
 
+void mark_acquit_installed(struct mark *mark);
+
+/* Returns a name in keep_suspects that no suspect has, or NULL. */
+const char *marks_find_no_suspect(const struct marks *marks, const struct cau_options *options);
+/* Applies keep_suspects, unless it has such a name. A mark to which `own_run` has added is left as
+ * it is. `options` may be NULL. */
+void marks_release(struct marks *marks, const struct cau_options *options, const char *own_run);
+
 /* These record news from a marked node: a successful installation, and WIRE_NOTE_SUSPECTS. */
 void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin,
                       const struct wire_update *update, bool rollback);
@@ -108,7 +116,7 @@ void marks_on_report(struct marks *marks, struct mark *mark, const char *lines);
  * node has installed a newer version. */
 void marks_on_install_elsewhere(struct marks *marks, const struct wire_update *update);
 
-/* Sets `suspect` and `undone` of an update that a node is offered. If the node's own mark has it
+/* Sets the facts about suspects in an update that a node is offered. If the node's own mark has it
  * as installed, it is recorded as undone. */
 void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
                     const struct wire_update *update, struct cau_update *ret);

@@ -35,6 +35,12 @@ static void apply_change(struct real_backend *backend, const struct cau_mark_cha
         }
         return;
     }
+    if (change->acquits) {
+        if (mark != NULL) {
+            mark_acquit_installed(mark);
+        }
+        return;
+    }
     bool is_new = mark == NULL;
     if (is_new) {
         mark = marks_add(marks, options->names->nodes[change->node], backend_now(backend));
@@ -114,6 +120,10 @@ bool marks_prepare_write(struct real_backend *backend, const struct op *op, char
     if (marks->unreadable) {
         return true;
     }
+    if (op->action.lock_want.phase == CAU_LOCK_CLAIMED) {
+        char run[37];
+        marks_release(marks, options->escapes, cau_word_guid(op->action.lock_want.run, run));
+    }
     for (uint32_t i = 0; i < op->action.mark_count; i++) {
         apply_change(backend, &op->marks[i]);
     }
@@ -153,7 +163,11 @@ void marks_on_refusal(struct real_backend *backend)
 struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_t node,
                                      struct wire_request *request)
 {
-    const struct marks *marks = real_view_marks(backend->view);
+    struct marks *marks = real_view_marks(backend->view);
+    if (backend->options.plan->mode ==
+        CAU_MODE_WHAT_IF) { /* it has no claim to release them with */
+        marks_release(marks, backend->options.escapes, NULL);
+    }
     const struct mark *mark = request->verb == WIRE_SCAN ? mark_of(backend, node) : NULL;
     struct wire_pair *suspects = NULL;
     request->marked = mark != NULL;

@@ -465,6 +465,11 @@ int run_apply_marks(struct run *run, const struct real_answer *answer)
     if (rollback.marks.unreadable && !policy->retry_suspects) {
         return run_say_why(request, xstrdup(MARKS_UNREADABLE), CAU_EXIT_REFUSED);
     }
+    const char *unknown = marks_find_no_suspect(&rollback.marks, &request->options);
+    if (unknown != NULL) {
+        run_say(request, "--keep-suspects: %s is no suspect; `caucus status` lists them", unknown);
+        return CAU_EXIT_USAGE;
+    }
     if (rollback_target(&run->request->options) != NULL) {
         run_say(request,
                 "the plug-in argument " UNDO " is reserved; use `caucus rollback CLUSTER RUN`");

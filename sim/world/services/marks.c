@@ -54,6 +54,7 @@ void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct ca
                                                                  .service = change->service,
                                                                  .why = change->why,
                                                                  .checks = change->checks,
+                                                                 .acquits = change->acquits,
                                                                  .changed = true};
     }
 }
@@ -130,19 +131,22 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
                 sim_rolls_back(w, coordinator);
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        if (!marked) {
+        if (!marked ||
+            (mark.acquits && (flags[u] & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED)) {
             flags[u] &= (uint8_t)~HAVE_SUSPECT;
-        } else if (adds && (flags[u] & HAVE_INSTALLED) &&
+        } else if (adds && !mark.acquits && (flags[u] & HAVE_INSTALLED) &&
                    sim_installed_in(w, node)[u] == n->last_run) {
             flags[u] |= HAVE_SUSPECT;
         }
     }
     if (mark.why != n->mark.why || mark.service != n->mark.service ||
-        mark.checks != n->mark.checks) {
+        mark.checks != n->mark.checks || mark.acquits) {
         sim_touch(w, node);
     }
     w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
     mark.by_monitor = has_failed_monitor(w, node, mark);
+    mark.since = was_marked ? n->mark.since : w->now;
+    mark.run = mark.acquits ? n->mark.run : mark.run;
     n->mark = mark;
     if (marked != was_marked) {
         list_unscored(w, marked ? coordinator : NONE, node);
@@ -159,24 +163,139 @@ void sim_marks_apply(struct sim_world *w, uint32_t coordinator)
     }
 }
 
-void sim_marks_flag(const struct sim_world *w, uint32_t node, uint32_t update,
-                    struct cau_update *ret)
+/* A captured update has the id NAME:VERSION. */
+static bool has_name(const struct scenario_update *update, const char *name)
 {
-    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
-        if (sim_have_of(w, n)[update] & HAVE_SUSPECT) {
-            ret->undone |= n == node;
-            ret->suspect |= n != node;
+    size_t size = strlen(name);
+
+    return strncmp(update->id, name, size) == 0 &&
+           (update->id[size] == '\0' || update->id[size] == ':');
+}
+
+static bool names_suspect(const struct sim_world *w, const char *name)
+{
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        for (uint32_t n = 0;
+             has_name(&w->scenario->updates[u], name) && n < w->scenario->node_count; n++) {
+            if (sim_world_is_suspect(w, n, u)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Nothing is released if one of the names fits no suspect. */
+static bool is_released(const struct sim_world *w, uint32_t coordinator, uint32_t update)
+{
+    const struct cau_options *options = &w->scenario->coordinators[coordinator].options;
+
+    for (uint32_t i = 0; i < options->keep_suspect_count; i++) {
+        if (has_name(&w->scenario->updates[update], options->keep_suspects[i]) ||
+            !names_suspect(w, options->keep_suspects[i])) {
+            return false;
+        }
+    }
+    return options->keep_suspect_count > 0;
+}
+
+void sim_marks_release(struct sim_world *w, uint32_t coordinator)
+{
+    for (uint32_t n = 0; w->marked_nodes > 0 && n < w->scenario->node_count; n++) {
+        struct mark *mark = &nodes(w)[n].mark;
+
+        for (uint32_t u = 0;
+             mark->run != coords(w)[coordinator].run && u < w->scenario->update_count; u++) {
+            if (sim_world_is_suspect(w, n, u) && is_released(w, coordinator, u)) {
+                sim_have_of(w, n)[u] &= (uint8_t)~HAVE_SUSPECT;
+                mark->released = true;
+                sim_touch(w, n);
+            }
         }
     }
 }
 
-static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t node)
+/* A dry run stores no release. */
+static bool is_suspect_for(const struct sim_world *w, uint32_t coordinator, uint32_t node,
+                           uint32_t update)
+{
+    return sim_world_is_suspect(w, node, update) &&
+           !(w->scenario->coordinators[coordinator].options.what_if &&
+             is_released(w, coordinator, update));
+}
+
+bool sim_world_is_suspect(const struct sim_world *w, uint32_t node, uint32_t update)
+{
+    return sim_have_of(w, node)[update] & HAVE_SUSPECT;
+}
+
+/* Returns when the oldest mark that has the update was set, or SIM_NEVER. */
+static sim_nsec flag_suspect(const struct sim_world *w, const struct op *o, uint32_t update,
+                             struct cau_update *ret)
+{
+    sim_nsec since = SIM_NEVER;
+
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        if (is_suspect_for(w, o->coordinator, n, update)) {
+            ret->undone |= n == o->node;
+            ret->suspect |= n != o->node;
+            since = nodes(w)[n].mark.since < since ? nodes(w)[n].mark.since : since;
+        }
+    }
+    return since;
+}
+
+/* Returns the time of the mark for which the update is withheld, or SIM_NEVER. Requirements have no
+ * cycles. */
+static sim_nsec withheld_since(const struct sim_world *w, const struct op *o, uint32_t update)
+{
+    const struct scenario_update *s = &w->scenario->updates[update];
+    struct cau_update flags = {0};
+    sim_nsec since = flag_suspect(w, o, update, &flags);
+
+    if (!sim_update_wanted(w, o->node, update)) {
+        return SIM_NEVER;
+    }
+    since = cau_update_is_forbidden(&flags, o->mode) ? since : SIM_NEVER;
+    for (uint32_t i = 0; since == SIM_NEVER && i < s->requires_count; i++) {
+        if (!(sim_have_of(w, o->node)[s->requires[i]] & (HAVE_INSTALLED | HAVE_REPLACED))) {
+            since = withheld_since(w, o, s->requires[i]);
+        }
+    }
+    return since;
+}
+
+bool sim_marks_withhold(const struct sim_world *w, const struct op *o, uint32_t update)
+{
+    return w->marked_nodes > 0 && !coords(w)[o->coordinator].is_rival &&
+           w->scenario->updates[update].plugin == o->plugin &&
+           withheld_since(w, o, update) != SIM_NEVER;
+}
+
+void sim_marks_flag(const struct sim_world *w, const struct op *o, uint32_t update,
+                    struct cau_update *ret)
+{
+    const struct scenario_update *s = &w->scenario->updates[update];
+
+    flag_suspect(w, o, update, ret);
+    ret->left_out = sim_marks_withhold(w, o, update);
+    if (ret->left_out) {
+        ret->marked_at = sim_world_clock(w, o->coordinator, withheld_since(w, o, update));
+    }
+    for (uint32_t i = 0; !ret->suspect && !ret->undone && i < s->replace_count; i++) {
+        ret->replaces_suspect |= is_suspect_for(w, o->coordinator, o->node, s->replaces[i]);
+    }
+}
+
+static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t coordinator,
+                                           uint32_t node)
 {
     const uint8_t *flags = sim_have_of(w, node);
-    bool installed = false, replaced = false, undone = false;
+    bool installed = false, replaced = nodes(w)[node].mark.released, undone = false;
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        if (!(flags[u] & HAVE_SUSPECT)) {
+        if (!is_suspect_for(w, coordinator, node, u)) {
+            replaced |= sim_world_is_suspect(w, node, u);
             continue;
         }
         undone |= !(flags[u] & (HAVE_INSTALLED | HAVE_REPLACED));
@@ -258,7 +377,7 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
     ret->mark = n->mark.why;
     ret->mark_service = n->mark.service;
     ret->mark_checks = n->mark.checks;
-    ret->suspects = (uint8_t)state_of_suspects(w, ret->node);
+    ret->suspects = (uint8_t)state_of_suspects(w, coordinator, ret->node);
     if (n->as_given) {
         uint8_t state = w->scenario->nodes[ret->node].mark_state;
         bool broken = state == MARK_BROKEN;

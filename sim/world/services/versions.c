@@ -8,13 +8,27 @@ bool sim_world_update_harms(const struct sim_world *w, uint32_t node, uint32_t u
     return (flags & (HAVE_INSTALLED | HAVE_DAMAGE)) && !(flags & HAVE_REPLACED);
 }
 
+/* A run that has gone well leaves a mark as it is, and is not what the mark asks to undo. */
+static bool last_run_is_suspect(const struct sim_world *w, uint32_t node)
+{
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+            if (sim_world_is_suspect(w, n, u) &&
+                sim_installed_in(w, n)[u] == nodes(w)[node].last_run) {
+                return true;
+            }
+        }
+    }
+    return nodes(w)[node].mark.run == nodes(w)[node].last_run;
+}
+
 bool sim_world_undo_offered(const struct sim_world *w, uint32_t coordinator, uint32_t node,
                             uint32_t update)
 {
     const struct node *n = &nodes(w)[node];
     const struct scenario_coordinator *who = &w->scenario->coordinators[coordinator];
-    bool chosen =
-        n->mark.why != CAU_WHY_NONE || (who->options.only_node_count > 0 && !who->automatic);
+    bool chosen = (n->mark.why != CAU_WHY_NONE && last_run_is_suspect(w, node)) ||
+                  (who->options.only_node_count > 0 && !who->automatic);
 
     return chosen && (sim_have_of(w, node)[update] & HAVE_INSTALLED) &&
            sim_installed_in(w, node)[update] == n->last_run;

@@ -174,8 +174,6 @@ static void test_later_version(void)
 
         if (row->dead) {
             expect(row, &r, "------", r.fixed == 0);
-        } else if (is_primitive(row)) { /* nobody moves it to the marked node */
-            expect(row, &r, "------", r.fixed == 1);
         } else {
             expect(row, &r, "---SSS", r.fixed == 5 && r.harmed == 0 && r.marked == 0);
         }
@@ -250,6 +248,43 @@ static void test_retry(void)
     expect(rows, &r, "------", r.harmed == 1);
 }
 
+static void test_rest_is_installed(void)
+{
+    for (const struct row *row = rows; row < rows + ARRAY_SIZE(rows); row++) {
+        struct result r = simulate_row(row, ",{'id':'other','appears':'2d'}", ROLLBACK);
+
+        if (row->dead) {
+            expect(row, &r, "------", r.fixed == 0);
+        } else {
+            expect(row, &r, "-S----", r.fixed == 5 && r.marked > 0);
+        }
+    }
+}
+
+/* The text adds a second rollback, after the run that installs `other`. */
+static void test_good_run_is_not_undone(void)
+{
+    struct result r = simulate_row(rows, ",{'id':'other','appears':'2d'}",
+                                   ROLLBACK "},{'name':'again','start':'60h'" ROLLBACK);
+
+    CU_ASSERT(r.violations == 0 && r.fixed == 5 && r.harmed == 0);
+}
+
+static void test_release(void)
+{
+    const char *innocent = ",{'id':'innocent'}";
+    struct scenario *scenario =
+        load(rows, innocent, ROLLBACK, ",'policy':{'keep_suspects':['bad']}");
+    struct result r = simulate(scenario, 0);
+
+    expect(rows, &r, "-S----", r.fixed == 5 && r.harmed == 0);
+    scenario_free(scenario);
+    scenario = load(rows, innocent, ROLLBACK, ",'policy':{'keep_suspects':['misspelt']}");
+    r = simulate(scenario, 0);
+    expect(rows, &r, "-S----", r.fixed == 0 && r.harmed == 0);
+    scenario_free(scenario);
+}
+
 static const struct unit_test tests[] = {
     {"a bad update stays where the first run left it", test_no_spread},
     {"whenever the coordinator dies", test_coordinator_dies},
@@ -260,6 +295,9 @@ static const struct unit_test tests[] = {
     {"nor does one that leaves a suspect installed", test_rollback_of_another_run},
     {"a repair needs no option", test_repair},
     {"only retry_suspects overrides a mark", test_retry},
+    {"other updates are installed after a rollback", test_rest_is_installed},
+    {"a second rollback does not undo them", test_good_run_is_not_undone},
+    {"keep_suspects releases the other suspects, unless a name is wrong", test_release},
 };
 
 int main(void)

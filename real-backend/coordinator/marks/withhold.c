@@ -1,0 +1,228 @@
+/* Leaves forbidden suspects out of a scan [SPEC 10.2]. See backend.h.
+ *
+ * If a package manager offers one, it is asked again with those packages in its argument Exclude.
+ * What only the first answer has is a suspect or needs one. Other plug-ins cannot tell what needs a
+ * suspect, so the core withholds all their updates. */
+#include "real-backend/coordinator/backend.h"
+#include "real-backend/coordinator/marks/marks.h"
+
+static const struct wire_update *describe(const struct real_backend *backend,
+                                          const struct cau_update *update)
+{
+    return real_texts_get(backend->options.texts, update->id);
+}
+
+static bool is_forbidden(const struct op *op, const struct cau_update *update)
+{
+    return update->outcome == CAU_UPDATE_OFFERED &&
+           cau_update_is_forbidden(update, op->action.mode);
+}
+
+static const struct cau_update *find_forbidden(const struct op *op, const struct cau_update *list,
+                                               uint32_t count)
+{
+    const struct cau_update *oldest = NULL;
+    for (uint32_t i = 0; i < count; i++) {
+        if (is_forbidden(op, &list[i]) &&
+            (oldest == NULL || list[i].marked_at < oldest->marked_at)) {
+            oldest = &list[i];
+        }
+    }
+    return oldest;
+}
+
+bool withhold_takes_all(const struct op *op)
+{
+    return find_forbidden(op, op->updates, op->update_count) != NULL;
+}
+
+static bool is_rpm(const char *plugin)
+{
+    return streq(plugin, "dnf") || streq(plugin, "zypper");
+}
+
+static const char *plugin_of(const struct real_backend *backend, const struct op *op)
+{
+    return backend->options.plugin_programs[op->action.plugin];
+}
+
+static bool needs_second_scan(const struct real_backend *backend, const struct op *op)
+{
+    bool has_others = false;
+    for (uint32_t i = 0; i < op->update_count; i++) {
+        has_others |=
+            op->updates[i].outcome == CAU_UPDATE_OFFERED && !is_forbidden(op, &op->updates[i]);
+    }
+    const char *plugin = plugin_of(backend, op);
+    return op->first_offer == NULL && has_others && withhold_takes_all(op) &&
+           (streq(plugin, "apt") || is_rpm(plugin));
+}
+
+/* Does the latest answer offer some version of the package? */
+static bool offers_package(const struct real_backend *backend, const struct op *op,
+                           const char *name)
+{
+    for (uint32_t i = 0; i < op->update_count; i++) {
+        if (op->updates[i].outcome == CAU_UPDATE_OFFERED &&
+            streq(describe(backend, &op->updates[i])->name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_left_out(const struct real_backend *backend, const struct op *op,
+                        const struct cau_update *first)
+{
+    return first->outcome == CAU_UPDATE_OFFERED &&
+           !offers_package(backend, op, describe(backend, first)->name);
+}
+
+/* ---- the second scan ---- */
+
+bool withhold_begin(const struct real_backend *backend, struct op *op)
+{
+    if (!needs_second_scan(backend, op)) {
+        return false;
+    }
+    op->first_offer = op->updates;
+    op->first_count = op->update_count;
+    op->first_n = op->n;
+    op->updates = NULL;
+    op->update_count = 0;
+    return true;
+}
+
+void withhold_clear(struct withheld_scan *scan)
+{
+    free(scan->arguments);
+    free(scan->pins);
+    free(scan->names);
+}
+
+/* Whole packages are excluded: an older version than the suspect is no fix for it. */
+static char *join_forbidden(const struct real_backend *backend, const struct op *op)
+{
+    CAU_TEXT(names);
+    for (uint32_t i = 0; i < op->first_count; i++) {
+        const char *name = describe(backend, &op->first_offer[i])->name;
+        const char *arch = is_rpm(plugin_of(backend, op)) ? strrchr(name, '.') : NULL;
+        if (is_forbidden(op, &op->first_offer[i])) {
+            cau_text_item(&names, ",", "%.*s",
+                          arch != NULL ? (int)(arch - name) : (int)strlen(name), name);
+        }
+    }
+    return cau_text_take(&names);
+}
+
+void withhold_prepare_scan(const struct real_backend *backend, const struct op *op,
+                           struct wire_request *request, struct withheld_scan *ret)
+{
+    uint32_t argument_count = 0, pin_count = 0;
+    if (op->first_offer == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < request->argument_count; i++) {
+        *ARRAY_APPEND(ret->arguments, argument_count) = request->arguments[i];
+    }
+    ret->names = join_forbidden(backend, op);
+    *ARRAY_APPEND(ret->arguments, argument_count) = (struct wire_pair){"Exclude", ret->names};
+    /* A node that has a suspect may have pinned what needs it. So the pins apply only when the scan
+     * is repeated for them, and only to what it has offered. */
+    for (uint32_t i = 0; i < request->pin_count; i++) {
+        if (offers_package(backend, op, request->pins[i].name)) {
+            *ARRAY_APPEND(ret->pins, pin_count) = request->pins[i];
+        }
+    }
+    request->arguments = ret->arguments;
+    request->argument_count = argument_count;
+    request->pins = ret->pins;
+    request->pin_count = pin_count;
+}
+
+void withhold_finish(const struct real_backend *backend, struct op *op)
+{
+    const struct cau_update *suspect = find_forbidden(op, op->first_offer, op->first_count);
+    if (suspect == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < op->first_count; i++) {
+        op->first_offer[i].left_out = is_left_out(backend, op, &op->first_offer[i]);
+    }
+    for (uint32_t i = 0; i < op->first_count; i++) {
+        struct cau_update update = op->first_offer[i];
+        update.marked_at = is_forbidden(op, &update) ? update.marked_at : suspect->marked_at;
+        if (update.left_out) {
+            *ARRAY_APPEND(op->updates, op->update_count) = update;
+        }
+    }
+}
+
+/* ---- what the run reports ---- */
+
+static void report(struct real_backend *backend, const struct op *op, uint64_t n, const char *words,
+                   const struct cau_text *ids)
+{
+    const struct real_options *options = &backend->options;
+    if (ids->size == 0) {
+        return;
+    }
+    char *text = xasprintf("%s: %s", words, ids->data);
+    if (options->on_reply != NULL) {
+        options->on_reply(
+            options->ctx, &op->action,
+            &(struct wire_said){.kind = WIRE_NOTE, .n = n, .name = "suspect", .text = text});
+    }
+    backend_say(backend, op->action.node, text);
+}
+
+static void report_withheld(struct real_backend *backend, const struct op *op, uint64_t n)
+{
+    bool second = op->first_offer != NULL, all = withhold_takes_all(op);
+    const struct cau_update *list = second ? op->first_offer : op->updates;
+    uint32_t count = second ? op->first_count : op->update_count;
+    const struct cau_update *oldest = find_forbidden(op, list, count);
+    CAU_TEXT(suspects);
+    CAU_TEXT(others);
+    if (oldest == NULL) {
+        return;
+    }
+    for (const struct cau_update *update = list; update < list + count; update++) {
+        if (is_forbidden(op, update)) {
+            cau_text_item(&suspects, ", ", "%s", describe(backend, update)->id);
+        } else if (all ? update->outcome == CAU_UPDATE_OFFERED : is_left_out(backend, op, update)) {
+            cau_text_item(&others, ", ", "%s", describe(backend, update)->id);
+        }
+    }
+    char time[32];
+    CAU_OWNED char *words =
+        xasprintf("withheld as suspects since %.10s", cau_word_time(oldest->marked_at, time));
+    report(backend, op, n, words, &suspects);
+    report(backend, op, n,
+           all ? "withheld, because they may need a suspect"
+               : "withheld, because they need a suspect",
+           &others);
+}
+
+bool withhold_hides_note(const struct op *op, const struct wire_said *said)
+{
+    return op->first_offer != NULL && said->kind == WIRE_NOTE &&
+           (streq(said->name, "excluded") || streq(said->name, "kept") ||
+            streq(said->name, "query"));
+}
+
+void withhold_pass_on(struct real_backend *backend, const struct op *op,
+                      const struct wire_said *said)
+{
+    struct wire_said reply = *said;
+    reply.n = op->first_offer != NULL ? op->first_n : said->n;
+    if (op->action.kind == CAU_ACT_SCAN && said->kind == WIRE_END && said->code == CAU_RC_OK) {
+        if (needs_second_scan(backend, op)) {
+            return;
+        }
+        report_withheld(backend, op, reply.n);
+    }
+    if (backend->options.on_reply != NULL) {
+        backend->options.on_reply(backend->options.ctx, &op->action, &reply);
+    }
+}
