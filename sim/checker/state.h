@@ -386,13 +386,6 @@ void check_lock_freed(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event);
 void check_lock_note(struct sim_checker *c, const struct sim_outcome *outcome);
 
-/* auto_rollback.c */
-void checker_note_update_result(struct sim_checker *c, uint32_t coordinator,
-                                const struct cau_record *record);
-void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
-                           const struct sim_event *event);
-void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *outcome);
-
 /* windows.c */
 void check_start_time(struct sim_checker *c, const struct sim_event *event, cau_msec sent);
 void check_last_begin(struct sim_checker *c, const struct cau_record *record);
@@ -455,6 +448,11 @@ void check_site_wait(struct sim_checker *c, const struct cau_record *record);
 void check_turn_begins(struct sim_checker *c, const struct cau_record *record);
 
 /* bad_updates.c */
+void checker_note_update_result(struct sim_checker *c, uint32_t coordinator,
+                                const struct cau_record *record);
+void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
+                           const struct sim_event *event);
+void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *outcome);
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event);
 void checker_note_cleanup(struct sim_checker *c, const struct sim_world *world,

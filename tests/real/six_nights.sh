@@ -80,7 +80,7 @@ start_shop
 add_monitor
 for node in "${nodes[@]}"; do on "$node" sh -c 'cd /opt/caucus/bin && cp caucus caucus-run caucus-node /usr/local/bin/'; done
 "$caucus" role add testbed --schedule "$(($(date +%Y) + 2))-01-01 03:00 UTC" --auto-rollback \
-    --node-order node1,node2,node3 --soak 20s --recover-limit 40s >/dev/null
+    --node-order node1,node2,node3 --soak 10s --recover-limit 30s >/dev/null
 
 release shop 2
 night 0 2 1 0
