@@ -25,7 +25,7 @@ struct month {
     uint8_t status, why, cause;
     uint8_t blame; /* the reason of a new mark */
     bool running, ended;
-    bool had_fault, blame_is_right, missed, needs_person;
+    bool had_fault, blame_is_right, blames_running, missed, needs_person;
 };
 
 struct year {
@@ -169,6 +169,7 @@ static void end_run(struct year *year, const struct sim_world *world)
 
         if (is_blame(mark) && !is_blame(year->marks[i])) {
             month->blame = mark;
+            month->blames_running |= node_of(world, i).running;
             month->blame_is_right |= has_bad_update(year, world, i);
         }
     }
@@ -292,6 +293,8 @@ static void judge_month(struct year *year, const struct sim_world *world, bool b
     counts->behind += quiet && behind;
     counts->blames += month->blame != CAU_WHY_NONE;
     counts->false_blames += false_blame;
+    counts->blames_running += month->blames_running;
+    counts->false_blames_running += month->blames_running && false_blame;
     counts->withheld += month->why == CAU_WHY_SUSPECT_UPDATE && lacks_good_update(world);
     counts->repeats += month->failures >= 2;
     count_spread(year);

@@ -67,6 +67,8 @@ static void add_counts(struct year_counts *sum, const struct year_counts *counts
     sum->behind += counts->behind;
     sum->blames += counts->blames;
     sum->false_blames += counts->false_blames;
+    sum->blames_running += counts->blames_running;
+    sum->false_blames_running += counts->false_blames_running;
     sum->withheld += counts->withheld;
     sum->repeats += counts->repeats;
     for (enum year_defect i = 0; i < YEAR_DEFECTS; i++) {
@@ -114,6 +116,8 @@ static void print_series(const struct series *series)
            counts->quiet_runs, counts->behind);
     printf("  runs that blamed an update: %u, of which %u had no bad one\n", counts->blames,
            counts->false_blames);
+    printf("    with a marked node that was up: %u, of which %u had no bad one\n",
+           counts->blames_running, counts->false_blames_running);
     printf("  runs that withheld a good update: %u\n", counts->withheld);
     printf("  runs in which an update's failures repeated: %u\n", counts->repeats);
     for (enum year_defect i = 0; i < YEAR_DEFECTS; i++) {
