@@ -28,7 +28,16 @@ followed AFTER_ROLLBACK "$tmp/out" 0
 versions_are app 4
 versions_are tls 1
 
+echo "a rollback that follows by itself is not advised"
+offer 4.1 2
+breaks 4.1 n1
+night 1 --profile "$tmp/profile.json" --cau-plugin-arguments Exclude=tls --auto-rollback
+versions_are app 4
+not_printed '^Next .*caucus rollback'
+printed '^Next  *.caucus run .*Exclude=tls --auto-rollback. once there is a newer version'
+
 echo "a secret is a variable, without which the command does not start"
+cluster_with_undo 1
 offer 5 2
 touch "$paper/n1/offline"
 night 1 --cau-plugin-arguments 'Token=s3cret;Exclude=tls'
@@ -36,7 +45,7 @@ rm "$paper/n1/offline"
 printed '^Next  *set each variable CAUCUS_SECRET'
 want "no file may have the secret" [ -z "$(grep -rl s3cret "$tmp/out" "$tmp/runs" "$paper/cib" "$paper/n1/var")" ]
 (follow RUN_AGAIN "$tmp/out" 0) >/dev/null 2>&1 && fail "the command must need the variable"
-versions_are app 4
+versions_are app 1
 export CAUCUS_SECRET1='Token=s3cret;Exclude=tls'
 followed RUN_AGAIN "$tmp/out" 0
 versions_are app 5

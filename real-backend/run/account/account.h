@@ -31,9 +31,9 @@ char *run_result_text(const struct run *run);
 /* Adds the services that are configured to have a spare copy. */
 void run_list_replicated(struct strv *ret, const struct snapshot *snapshot);
 
-/* Adds the fail counts on marked nodes, which keep their marks from being cleared. */
+/* Adds the fail counts on marked nodes that keep their marks from being cleared. */
 void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *snapshot,
-                         const struct marks *marks);
+                         const struct marks *marks, const struct cau_options *options);
 
 /* Returns the newest RUN_RESULT_FILE that the nodes have sent, unless a run is under way; or NULL.
  * The caller deletes it. */

@@ -1,5 +1,6 @@
 /* The account of the live cluster, for `caucus status`. */
 #include "core/conditions.h"
+#include "core/services/evidence.h"
 #include "core/util/plain.h"
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/downtime/service_tracker.h"
@@ -15,15 +16,34 @@ void run_list_replicated(struct strv *ret, const struct snapshot *snapshot)
     }
 }
 
+/* Has the service run on the node for so long since its failure that it counts as working? */
+static bool has_recovered(const struct snapshot *snapshot, const struct cau_options *options,
+                          const char *name, const char *node)
+{
+    const struct service *service = services_find(&snapshot->services, name);
+    const struct service_instance *own =
+        service != NULL ? service_instance_on(service, node) : NULL;
+    if (own == NULL) {
+        return false;
+    }
+    RUN_GUARD guard;
+    run_guard_init(&guard, snapshot, NULL, options);
+    const struct cau_failures failures = guard_failures(service, node);
+    return cau_evidence_failure(&guard.guard.rows[service - snapshot->services.list],
+                                guard_describe_instance(&guard.guard, service, own), &failures,
+                                run_now()) == CAU_FAILURE_NONE;
+}
+
 void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *snapshot,
-                         const struct marks *marks)
+                         const struct marks *marks, const struct cau_options *options)
 {
     STRV pairs = {0};
     strv_split(&pairs, snapshot != NULL ? wire_text(snapshot->fail_counts) : "", " ");
     for (uint32_t i = 0; i < pairs.count; i++) {
         char *node = pairs.list[i];
         const char *service = strsep(&node, "@");
-        if (node != NULL && marks_find(marks, node) != NULL) {
+        if (node != NULL && marks_find(marks, node) != NULL &&
+            !has_recovered(snapshot, options, service, node)) {
             cau_standing_add_fail_count(standing, service, node);
         }
     }
@@ -155,7 +175,7 @@ void run_account_of_cluster(struct cau_account *ret, const struct run_request *r
     /* A run marks each node in its turn. */
     add_nodes(&standing, snapshot, told, running ? NULL : marks, past);
     add_services(&standing, answer, told, &request->options);
-    run_add_fail_counts(&standing, snapshot, marks);
+    run_add_fail_counts(&standing, snapshot, marks, &request->options);
     cau_account_describe(ret, &standing);
 
     CAU_OWNED char *cluster = run_cluster_argument(request);

@@ -194,7 +194,9 @@ cJSON *run_advice_options(const struct run_request *request)
 
 char *run_take_over_options(const struct run_request *request)
 {
-    return format_options(request, FOR_TAKE_OVER);
+    const struct cau_policy *policy = &request->options.policy;
+    bool follows_update = policy->rollback && policy->auto_rollback; /* and has its command line */
+    return format_options(request, follows_update ? FOR_ROLLBACK : FOR_TAKE_OVER);
 }
 
 /* ---- commands ---- */
