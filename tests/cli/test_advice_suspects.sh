@@ -38,6 +38,19 @@ for _ in run status; do
     ends 0 status root@n1
 done
 
+echo "only a recent failure of a service that runs needs a cleanup"
+crm_resource --resource web --move --node n1 >/dev/null
+converge
+crm_resource --resource web --meta --set-parameter migration-threshold --parameter-value 9 >/dev/null
+converge --op-inject web_monitor_10000@n1=7
+for age in 60:1 90000:0; do
+    crm_attribute --node n1 --lifetime reboot --name 'last-failure-web#monitor_10000' --update $(($(date +%s) - ${age%:*}))
+    ends 0 status root@n1 --format json
+    is '.Next | map(select(test("--cleanup"))) | length' "${age#*:}"
+done
+crm_resource --resource web --clear >/dev/null
+ends 0 status root@n1
+
 echo "nor is a rollback advised that has just failed"
 cp "$tmp/out" "$tmp/status"
 touch "$paper/n1/full"
