@@ -34,22 +34,9 @@ night 1 --profile "$tmp/profile.json" --node-order n1,n2 --retry-suspects
 versions_are app '2 1'
 for _ in run status; do
     printed '^Next  *.caucus rollback .*Query=NAME'
-    not_printed '^Next .*retry-suspects'
+    not_printed '^Next .*-suspects'
     ends 0 status root@n1
 done
-
-echo "only a recent failure of a service that runs needs a cleanup"
-crm_resource --resource web --move --node n1 >/dev/null
-converge
-crm_resource --resource web --meta --set-parameter migration-threshold --parameter-value 9 >/dev/null
-converge --op-inject web_monitor_10000@n1=7
-for age in 60:1 90000:0; do
-    crm_attribute --node n1 --lifetime reboot --name 'last-failure-web#monitor_10000' --update $(($(date +%s) - ${age%:*}))
-    ends 0 status root@n1 --format json
-    is '.Next | map(select(test("--cleanup"))) | length' "${age#*:}"
-done
-crm_resource --resource web --clear >/dev/null
-ends 0 status root@n1
 
 echo "nor is a rollback advised that has just failed"
 cp "$tmp/out" "$tmp/status"
@@ -60,10 +47,5 @@ printed "^Next  *remove the cause of the rollback's failure"
 not_printed '^Next .*caucus rollback'
 rm "$paper/n1/full"
 followed ROLL_BACK "$tmp/status" 0
-
-echo "the same versions are not worth a third try"
-night 1 --profile "$tmp/profile.json" --node-order n1,n2
-not_printed '^Next .*still offered'
-versions_are app '1 1'
 
 finish "$checks checks"

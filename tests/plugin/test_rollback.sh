@@ -89,12 +89,13 @@ publish 6
 package main lib 2
 index main Test stable
 expect 1 GateStopped run --gate "$gate"
-expect 0 'if the fix replaces only some, add --retry-suspects' rollback
+expect 0 'a run with --keep-suspects NAME releases the others' rollback
 package main app 7
 index main Test stable
 follow AFTER_ROLLBACK_OF_SEVERAL "$said" 1
-holds "the fix replaces only some" grep 'replace .*app=6; still offered: lib=2$' "$said.followed"
-follow RETRY_SUSPECTS "$said.followed" 0
+holds "the fix replaces only some" grep -e '--keep-suspects app' "$said.followed"
+follow KEEP_SUSPECTS "$said.followed" 0
+holds "the innocent suspect is released" has lib 2 installed
 
 publish 8
 gate='command=grep -qvx 8 /usr/share/app/version'

@@ -347,9 +347,6 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
         return;
     }
     uint32_t index = find_update(marks, plugin, update);
-    for (uint32_t i = 0; index == marks->update_count && i < index; i++) {
-        marks->updates[i].superseded |= is_same_package(&marks->updates[i], update);
-    }
     const struct mark *own = marks_find(marks, node);
     cau_msec since = CAU_NEVER;
     bool is_known = false;
@@ -365,7 +362,6 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
             change_state(mark, index, WIRE_SUSPECT_UNDONE);
             ret->undone = mark_state(mark, index) == WIRE_SUSPECT_UNDONE &&
                           !(was_added(mark, index) && has_upgrades(mark));
-            marks->updates[index].returned |= ret->undone;
         }
     }
     ret->marked_at = ret->suspect || ret->undone ? since : 0;

@@ -22,9 +22,6 @@
 
 struct suspect {
     char *plugin, *id, *name, *version;
-    /* From this process's scans; not stored. */
-    bool returned;   /* it was offered to a node on which it is undone */
-    bool superseded; /* a version that is not a suspect was offered */
 };
 
 struct mark {

@@ -55,6 +55,18 @@ static void add_installs(cJSON *copies, const struct cau_report *report,
     }
 }
 
+static void set_involved(cJSON *past, const struct cau_node_result *node)
+{
+    cJSON *entry = (cJSON *)past_node(past, node->name);
+    if (entry == NULL) {
+        return;
+    }
+    cJSON *ids = json_set(entry, "Involved", cJSON_CreateObject());
+    JSON_FOR_EACH (install, json_get_array(node->json, "InstallResults")) {
+        json_set(ids, get(install, "UpdateId"), cJSON_CreateTrue());
+    }
+}
+
 void copies_add_report(cJSON *past, const struct cau_report *report, const struct marks *marks)
 {
     cJSON *copies = cJSON_GetObjectItemCaseSensitive(past, "Copies");
@@ -62,6 +74,8 @@ void copies_add_report(cJSON *past, const struct cau_report *report, const struc
         const struct mark *mark = marks_find(marks, report->nodes[i].name);
         if (mark == NULL || mark_is_only_unchecked(mark)) { /* that mark may soon be gone */
             add_installs(copies, report, &report->nodes[i], marks);
+        } else if (streq(mark->run, report->run_id)) {
+            set_involved(past, &report->nodes[i]);
         }
     }
 }

@@ -3,12 +3,13 @@
  *     {"Options": see commands.h, "TakeOverOptions": " ...", "RunId": of those options,
  *      "Command": "caucus run ...",
  *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
- *                       LockedOut, RollbackFailed, Before}},
+ *                       LockedOut, RollbackFailed, Before, Involved}},
  *      "Copies": [{Node, RunId, UpdateId, Package, Installed}]}
  *
  * Only a run has "Command", which repeats it. "Before" has a LastComplete for each run that
  * installed something, to which a rollback returns. "Copies" are the suspects that nodes without a
- * failure have; "Installed" counts all that their run installed there.
+ * failure have; "Installed" counts all that their run installed there. "Involved" has the updates
+ * that a marked node got in the run of its mark.
  *
  * A run keeps this in its directory, for `--resume` and for the process that writes the metrics. */
 #ifndef RUN_PAST_H
@@ -62,7 +63,7 @@ void patched_put(struct json_writer *json, const cJSON *node);
 
 /* ---- copies.c ---- */
 
-/* Updates "Copies" with the next report, which must have its InstallResults. */
+/* Updates "Copies" and "Involved" with the next report, which must have its InstallResults. */
 void copies_add_report(cJSON *past, const struct cau_report *report, const struct marks *marks);
 
 /* Does the node have one of the copies? */

@@ -39,34 +39,18 @@ static bool has_several_packages(const struct marks *marks, const struct mark *m
     return names.count > 1;
 }
 
-/* ---- suspects that are offered again ---- */
-
-/* Is it offered to the node, which does not have it? After a retry the node has it again. */
-static bool has_returned(const struct marks *marks, const struct mark *mark, uint32_t update)
+/* Lists the packages that newer versions have replaced since they took part in the node's last
+ * failure. If it has failed again without them, releasing the others has been tried in vain. */
+static void list_replaced(const struct adviser *adviser, const struct mark *mark, struct strv *ret)
 {
-    return marks->updates[update].returned && mark_state(mark, update) == WIRE_SUSPECT_UNDONE;
-}
-
-/* Is there a newer version, which has not been tried in vain itself? */
-static bool is_superseded(const struct marks *marks, const struct mark *mark, uint32_t update)
-{
-    const struct suspect *suspect = &marks->updates[update];
-    for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (marks->updates[i].returned && streq(marks->updates[i].name, suspect->name)) {
-            return false;
+    const cJSON *involved = json_get(past_node(adviser->past, mark->node), "Involved");
+    for (uint32_t i = 0; is_undone(mark) && i < adviser->marks->update_count; i++) {
+        const struct suspect *suspect = &adviser->marks->updates[i];
+        if (mark_state(mark, i) == WIRE_SUSPECT_REPLACED &&
+            json_get(involved, suspect->id) != NULL) {
+            strv_add_once(ret, suspect->name);
         }
     }
-    return suspect->superseded || mark_state(mark, update) == WIRE_SUSPECT_REPLACED;
-}
-
-/* Returns why the suspects are worth another try, malloc'd; or NULL. */
-static char *find_reason_to_retry(const struct marks *marks, const struct mark *mark)
-{
-    CAU_OWNED char *returned = mark_list_suspects(marks, mark, has_returned);
-    CAU_OWNED char *superseded = mark_list_suspects(marks, mark, is_superseded);
-    return *returned != '\0' && *superseded != '\0'
-               ? xasprintf("newer versions replace %s; still offered: %s", superseded, returned)
-               : NULL;
 }
 
 /* ---- the rollback ---- */
@@ -82,8 +66,7 @@ static bool has_rollback_failed(const struct adviser *adviser, const struct mark
 static const char *find_undoing_plugin(const struct adviser *adviser, const struct mark *mark)
 {
     const struct marks *marks = adviser->marks;
-    CAU_OWNED char *retry = find_reason_to_retry(marks, mark);
-    if (is_undone(mark) || mark->has_left || retry != NULL || has_rollback_failed(adviser, mark) ||
+    if (is_undone(mark) || mark->has_left || has_rollback_failed(adviser, mark) ||
         (mark_is_only_unchecked(mark) && !adviser->after_rollback)) {
         return NULL;
     }
@@ -143,14 +126,10 @@ static void advise_on_copies(const struct adviser *adviser, const struct copy_gr
 
 static enum cau_advice choose_update(const struct adviser *adviser, const struct mark *mark)
 {
-    CAU_OWNED char *retry = find_reason_to_retry(adviser->marks, mark);
     bool failed_since = (mark->checks & CAU_CHECK_AFTER_UNDO) != 0;
     bool retries_itself = json_get_bool(adviser->options, "AutoRollback");
     if (mark->has_left) {
         return CAU_ADVICE_NODE_HAS_LEFT;
-    }
-    if (retry != NULL && !retries_itself) {
-        return CAU_ADVICE_RETRY_SUSPECTS;
     }
     if (has_rollback_failed(adviser, mark)) {
         return CAU_ADVICE_ROLLBACK_FAILED;
@@ -161,7 +140,9 @@ static enum cau_advice choose_update(const struct adviser *adviser, const struct
     if (!is_undone(mark) || failed_since) {
         return mark->moves.count > 0 ? CAU_ADVICE_PROVE_REPAIR : CAU_ADVICE_AFTER_REPAIR;
     }
-    return has_several_packages(adviser->marks, mark) && !retries_itself
+    STRV replaced = {0};
+    list_replaced(adviser, mark, &replaced);
+    return has_several_packages(adviser->marks, mark) && !retries_itself && replaced.count == 0
                ? CAU_ADVICE_AFTER_ROLLBACK_OF_SEVERAL
                : CAU_ADVICE_AFTER_ROLLBACK;
 }
@@ -171,16 +152,29 @@ static void advise_update(const struct adviser *adviser, const struct mark *mark
 {
     enum cau_advice advice = choose_update(adviser, mark);
     struct cau_advice_values values = adviser->values;
-    CAU_OWNED char *retry = find_reason_to_retry(adviser->marks, mark);
     CAU_OWNED char *moves = strv_join(&mark->moves, "; crm_resource --move ");
     CAU_OWNED char *clears = strv_join(&mark->moves, "; crm_resource --clear ");
     values.nodes = mark->node;
     values.moves = moves;
     values.clears = clears;
-    values.detail = advice == CAU_ADVICE_RETRY_SUSPECTS ? retry
-                    : is_undone(mark) ? "; a service has failed since the rollback"
-                                      : NULL;
+    values.detail = is_undone(mark) ? "; a service has failed since the rollback" : NULL;
     add_line(adviser, prefix, advice, &values);
+}
+
+/* The vendor may have fixed the faulty package, while the innocent ones keep their versions. */
+static void advise_release(const struct adviser *adviser, const struct mark *mark)
+{
+    STRV replaced = {0};
+    list_replaced(adviser, mark, &replaced);
+    if (replaced.count == 0 || choose_update(adviser, mark) != CAU_ADVICE_AFTER_ROLLBACK) {
+        return;
+    }
+    CAU_OWNED char *names = strv_join(&replaced, ",");
+    CAU_TEXT(argument);
+    cau_text_word(&argument, names);
+    struct cau_advice_values values = adviser->values;
+    values.detail = argument.data;
+    add_line(adviser, "", CAU_ADVICE_KEEP_SUSPECTS, &values);
 }
 
 /* One run serves all marks, so it is advised once, with the condition that comes first in
@@ -197,6 +191,7 @@ static void advise_updates(const struct adviser *adviser, const struct mark *fir
         chosen = advice < choose_update(adviser, chosen) ? mark : chosen;
     }
     advise_update(adviser, chosen, prefix);
+    advise_release(adviser, chosen);
 }
 
 /* ---- all of it ---- */

@@ -61,12 +61,8 @@ bool plugin_can_undo(const char *plugin);
 /* Is nothing known to be broken on the node? */
 bool mark_is_only_unchecked(const struct mark *mark);
 
-/* These return malloc'd text. A list names the first few; `filter` may be NULL. The description
- * follows the node's name. */
-typedef bool suspect_filter(const struct marks *marks, const struct mark *mark, uint32_t update);
+/* These return malloc'd text. The list names the first few; the description follows the node. */
 char *marks_join_ids(const struct strv *ids);
-char *mark_list_suspects(const struct marks *marks, const struct mark *mark,
-                         suspect_filter *filter);
 char *mark_describe(const struct marks *marks, const struct mark *mark);
 
 /* Prints a line for each mark. */

@@ -32,12 +32,11 @@ char *marks_join_ids(const struct strv *ids)
     return cau_text_take(&text);
 }
 
-char *mark_list_suspects(const struct marks *marks, const struct mark *mark, suspect_filter *filter)
+static char *list_suspects(const struct marks *marks, const struct mark *mark)
 {
     STRV ids = {0};
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (mark_state(mark, i) != WIRE_SUSPECT_NONE &&
-            (filter == NULL || filter(marks, mark, i))) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE) {
             strv_add(&ids, marks->updates[i].id);
         }
     }
@@ -60,7 +59,7 @@ char *mark_describe(const struct marks *marks, const struct mark *mark)
     STRV names = {0};
     list_services(mark, &names);
     CAU_OWNED char *services = strv_join(&names, ", ");
-    CAU_OWNED char *suspects = mark_list_suspects(marks, mark, NULL);
+    CAU_OWNED char *suspects = list_suspects(marks, mark);
     return cau_plain_line(xasprintf("was marked %s ago (%s%s%s, run %.8s); %sheld back: %s",
                                     run_ago(run_now() - mark->since, age),
                                     cau_word_reason(mark->why), names.count > 0 ? ": " : "",

@@ -1,0 +1,38 @@
+#!/bin/sh
+# The advice while suspects are undone and withheld.
+. tests/cli/paper_undo.sh
+
+echo "the newer tls is innocent: releasing app is advised once, and not after it has failed"
+cluster_with_undo 2
+offer 2 2
+breaks 2 n1
+night 1 --profile "$tmp/profile.json" --node-order n1,n2
+followed ROLL_BACK "$tmp/out" 0
+offer 2 3
+followed AFTER_ROLLBACK_OF_SEVERAL "$tmp/out.followed" 1
+ends 0 status root@n1
+printed '^Updated  *n2: BEHIND.*withheld.*app=2'
+followed KEEP_SUSPECTS "$tmp/out" 1
+versions_are app '2 1'
+followed ROLL_BACK "$tmp/out.followed" 0
+ends 0 status root@n1
+not_printed '^Next .*--keep-suspects tls'
+
+echo "a later run with other updates is not what a rollback undoes"
+offer 2 4
+night 1 --profile "$tmp/profile.json" --node-order n1,n2
+ends 4 rollback root@n1 --force
+versions_are app '1 1'
+versions_are tls '4 4'
+
+echo "only a recent failure of a service that runs needs a cleanup"
+crm_resource --resource web --move --node n1 >/dev/null
+crm_resource --resource web --meta --set-parameter migration-threshold --parameter-value 9 >/dev/null
+converge --op-inject web_monitor_10000@n1=7
+for age in 60:1 90000:0; do
+    sed -i "/_last_failure_0/s/last-rc-change=\"[0-9]*\"/last-rc-change=\"$(($(date +%s) - ${age%:*}))\"/" "$paper/cib"
+    ends 0 status root@n1 --format json
+    is '.Next | map(select(test("--cleanup"))) | length' "${age#*:}"
+done
+
+finish "$checks checks"
