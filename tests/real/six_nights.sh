@@ -69,7 +69,7 @@ night() { # EXIT-CODE SHOP TLS MARKS: the versions that all nodes have afterward
 
 # Reads reports, and prints for each run its status, its reason, and how many updates each node has installed or undone.
 decisions() {
-    jq -rs 'map(.ClusterResult) | sort_by(.RunStartTime)[] | [.Status, .ErrorRecordData.FullyQualifiedErrorId // "-",
+    jq -rs 'map(.ClusterResult) | sort_by(.StartTimestamp)[] | [.Status, .ErrorRecordData.FullyQualifiedErrorId // "-",
         (.NodeResults | sort_by(.Node)[] | .InstallResults // [] | length)] | join(" ")'
 }
 
