@@ -86,6 +86,7 @@ WITH_PLAN(any_target, plan.policy.os_rolling_upgrade = plan.policy.raise_level =
 WITH_PLAN(raises_level, plan.policy.os_rolling_upgrade = plan.policy.raise_level = true)
 WITH_PLAN(waits_for_storage, plan.policy.storage_repair_timeout_ms *= 100)
 WITH_PLAN(never_retries_suspects, plan.policy.retry_suspects = false)
+WITH_PLAN(never_rolls_back, plan.policy.auto_rollback = false)
 WITH_PLAN(
     no_parallel_storage_wait, if (plan.policy.max_parallel_nodes > 1) {
         plan.policy.storage_repair_timeout_ms = plan.policy.suspend_timeout_ms = 0;
@@ -438,6 +439,7 @@ const struct mutant mutants[] = {
     {"does not wait for a failover", "S73", init, step_no_outages, false},
     {"waits through many windows", "L8", init_waits_for_storage, step, false},
     {"ignores retry_suspects", "L9", init_never_retries_suspects, step, false},
+    {"ignores auto_rollback", "S76", init_never_rolls_back, step, false},
     {"waits for storage only in a serial run", "L10", init_no_parallel_storage_wait, step, false},
 };
 const size_t mutant_count = sizeof mutants / sizeof mutants[0];
