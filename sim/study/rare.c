@@ -149,7 +149,7 @@ static int take_lessons(const struct sim_rare_options *options, struct sim_rare 
             break; /* it is not rare: no copies */
         }
         uint32_t next = learn(&crop.sum, roots, ret->factors, known);
-        if (next == level && crop.sum.hits >= SEEN) {
+        if (next == level && (double)crop.sum.hits + roots * options->counted.value >= SEEN) {
             break; /* it comes from here, by no further level */
         }
         roots = next == level ? 2 * roots : roots;
@@ -199,11 +199,30 @@ static struct stats_interval bounds(const struct sim_rare_options *options,
     return (struct stats_interval){p.value, fmax(p.low, 0), fmin(p.high, 1)};
 }
 
+/* Adds the counted part to those bounds. */
+static struct stats_interval total(const struct sim_rare_options *options,
+                                   const struct sim_rare *rare)
+{
+    const struct stats_interval p = bounds(options, rare), more = options->counted;
+    return (struct stats_interval){fmin(p.value + more.value, 1), fmin(p.low + more.low, 1),
+                                   fmin(p.high + more.high, 1)};
+}
+
+/* Beside a large counted part, the roots need not be precise by themselves. */
+static bool has_enough(const struct sim_rare_options *options, const struct sim_rare *rare)
+{
+    if (rare->roots == 0 || options->counted.value <= 0) {
+        return is_sure(options, rare);
+    }
+    const struct stats_interval p = bounds(options, rare);
+    return (p.high - p.low) / 2 <= options->half_width * total(options, rare).value;
+}
+
 static bool is_decided(const struct sim_rare_options *options, const struct sim_rare *rare)
 {
     return options->until_decided && rare->roots > 0 &&
-           (bounds(options, rare).high < options->what.below ||
-            bounds(options, rare).low >= options->what.below);
+           (total(options, rare).high < options->what.below ||
+            total(options, rare).low >= options->what.below);
 }
 
 static int gather(const struct sim_rare_options *options, double *weights, struct sim_rare *ret,
@@ -211,7 +230,8 @@ static int gather(const struct sim_rare_options *options, double *weights, struc
 {
     struct crop crop = sown(options, ret);
     crop.weights = weights;
-    while (ret->roots < options->roots_max && !is_sure(options, ret) && !is_decided(options, ret)) {
+    while (ret->roots < options->roots_max && !has_enough(options, ret) &&
+           !is_decided(options, ret)) {
         uint32_t all = wanted(options, ret);
         crop.first = ret->roots;
         crop.count = all - ret->roots;
@@ -225,8 +245,8 @@ static int gather(const struct sim_rare_options *options, double *weights, struc
         ret->roots_hit = crop.roots_hit;
         ret->p = stats_mean(weights, all, CONFIDENCE);
     }
-    ret->sure = is_sure(options, ret);
-    ret->p = bounds(options, ret);
+    ret->sure = has_enough(options, ret);
+    ret->p = total(options, ret);
     return 0;
 }
 

@@ -22,8 +22,11 @@ struct sim_rare_options {
     uint32_t jobs;
     uint32_t roots_max; /* at least 2 */
     double half_width;  /* of the interval of 95 %, in terms of the probability; 0: all roots */
-    uint32_t skipped; /* a bit for each kind of bad update whose roots count as without the event */
     bool until_decided; /* also stop as soon as the interval is on one side of the limit */
+    /* A bit for each kind of bad update whose roots are skipped, and the probability of the event
+     * together with such an update. The result includes it. */
+    uint32_t skipped;
+    struct stats_interval counted;
 };
 
 struct sim_rare {

@@ -22,7 +22,7 @@ is '.Forecast.Requirements[0].Verdict' '"FAIL"'
 ends 1 policy validate --on late.json --require 'P(quorum_lost)<1%' --format json
 is '.Events.quorum_lost.Probability' 0.1
 ends 1 policy rare --on late.json --require 'P(quorum_lost)<1%' --format json
-is '.Verdict' '"FAIL"'
+is '[.Verdict, .Probability, .Roots]' '["FAIL",0.1,1000]'
 
 echo "the example of a FAIL is a run that shows it"
 ends 1 forecast late.json --runs 200 --require 'P(quorum_lost)<1%' --format json

@@ -80,14 +80,8 @@ int sim_assess_split(struct sim_estimate *estimate, uint32_t index, struct sim_r
             counted.weights[i] = 0;
         }
     }
-    struct stats_interval seen =
-        stats_stratified_share(count->by_stratum, &counted, SIM_CONFIDENCE);
-    /* Splitting must stay below what the counted part leaves of the limit, if it leaves any. */
-    options.what.below -= seen.high < options.what.below ? seen.high : 0;
+    options.counted = stats_stratified_share(count->by_stratum, &counted, SIM_CONFIDENCE);
     int rc = sim_rare_run(&options, ret, reterr_why);
-    ret->p =
-        (struct stats_interval){fmin(1, ret->p.value + seen.value), fmin(1, ret->p.low + seen.low),
-                                fmin(1, ret->p.high + seen.high)};
     *count = sim_rare_count(ret);
     return rc;
 }
