@@ -117,6 +117,21 @@ static void step_no_outages(void *state, const struct cau_event *event, struct c
     cau_step(state, &changed, ret);
 }
 
+/* The core takes each plug-in for one that cannot leave a suspect out. */
+static void step_withholds_all(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    struct cau_event changed = *event;
+    struct cau_update updates[16];
+    if (event->kind == CAU_EV_RESULT && event->result.update_count <= 16) {
+        for (uint32_t i = 0; i < event->result.update_count; i++) {
+            updates[i] = event->result.updates[i];
+            updates[i].left_out = false;
+        }
+        changed.result.updates = updates;
+    }
+    cau_step(state, &changed, ret);
+}
+
 static void step_no_lock(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
     struct cau_event changed = *event;
@@ -437,6 +452,7 @@ const struct mutant mutants[] = {
     {"blames fencing", "Fenced did not happen", init, step_blames_fencing, false},
     {"takes a shutdown for a crash", "S71", init, step_no_shut_down, false},
     {"does not wait for a failover", "S73", init, step_no_outages, false},
+    {"withholds more than the suspects", "S75", init, step_withholds_all, false},
     {"waits through many windows", "L8", init_waits_for_storage, step, false},
     {"ignores retry_suspects", "L9", init_never_retries_suspects, step, false},
     {"ignores auto_rollback", "S76", init_never_rolls_back, step, false},

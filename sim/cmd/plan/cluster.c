@@ -168,20 +168,26 @@ static int check(struct plan *plan)
     return 0;
 }
 
-static void add_failures(struct plan *plan, const char *records)
+/* Returns whether the run has failed for withheld updates, which are no part of the plan. */
+static bool add_failures(struct plan *plan, const char *records)
 {
+    bool withholds = false;
     const char *line;
     for (size_t size; next_line(&records, &line, &size);) {
         JSON_OWNED *record = cJSON_ParseWithLength(line, size);
         const cJSON *error = json_get_object(record, "ErrorRecordData");
         const char *detail = json_get_string(error, "Detail", "");
-        if (error != NULL && ends_with(json_get_string(record, "Type", ""), "Result") &&
-            ends_with(json_get_string(record, "Status", ""), "Failed")) {
+        if (streq(json_get_string(error, "FullyQualifiedErrorId", ""),
+                  cau_word_reason(CAU_WHY_SUSPECT_UPDATE))) {
+            withholds = true;
+        } else if (error != NULL && ends_with(json_get_string(record, "Type", ""), "Result") &&
+                   ends_with(json_get_string(record, "Status", ""), "Failed")) {
             strv_addf(&plan->obstacles, "%s would fail: %s%s%s",
                       json_get_string(record, "Node", "the run"),
                       json_get_string(error, "Message", ""), *detail != '\0' ? ": " : "", detail);
         }
     }
+    return withholds;
 }
 
 static bool repeats_finding(const struct plan *plan, const char *message)
@@ -241,8 +247,8 @@ static int dry_run(struct plan *plan)
             strv_add(&plan->obstacles, message);
         }
     }
-    add_failures(plan, reply.output);
-    if (reply.code != 0 && plan->obstacles.count == 0) {
+    bool withholds = add_failures(plan, reply.output);
+    if (reply.code != 0 && !withholds && plan->obstacles.count == 0) {
         strv_addf(&plan->obstacles, "`caucus run --what-if` ends with exit code %d", reply.code);
     }
     plan_collect_updates(plan, reply.output);

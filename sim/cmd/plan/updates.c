@@ -45,7 +45,8 @@ void plan_collect_updates(struct plan *plan, const char *records)
     const char *line;
     for (size_t size; next_line(&records, &line, &size);) {
         JSON_OWNED *record = cJSON_ParseWithLength(line, size);
-        plan->leaves_out |= json_count(json_get(record, "LeftOut")) > 0;
+        plan->leaves_out |= json_count(json_get(record, "LeftOut")) > 0 ||
+                            streq(json_get_string(record, "Type", ""), "UpdateWithheld");
         plan->removes |= json_get(record, "PlannedRemovals") != NULL;
         if (streq(json_get_string(record, "Type", ""), "UpdateInfo")) {
             if (json_get(record, "RebootExpected") == NULL) {
