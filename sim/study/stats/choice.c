@@ -371,8 +371,7 @@ bool choice_looks_better(const struct choice *choice, const struct choice_row *a
            measure_matters(measure_for(c), of_b[c] - of_a[c], of_a[c]);
 }
 
-/* Is `a` as good as `b` in every printed figure, and better in one? To replace a current policy
- * that nothing has ruled out, it must be better by enough to matter. */
+/* Is `a` as good as `b` in every printed figure, and better in one? */
 static bool dominates(const struct choice *choice, const struct choice_row *a,
                       const struct choice_row *b)
 {
@@ -382,8 +381,7 @@ static bool dominates(const struct choice *choice, const struct choice_row *a,
         if (order > 0) {
             return false;
         }
-        better |=
-            b->preferred && choice_remains(b) ? choice_looks_better(choice, a, b, c) : order < 0;
+        better |= order < 0;
     }
     return better;
 }

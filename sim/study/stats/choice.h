@@ -108,7 +108,7 @@ size_t choice_count_changes(const struct choice *choice, const struct choice_row
 const struct choice_row *choice_current(const struct choice *choice);
 
 /* Returns the index of the chosen row. No other row is as good in all printed figures and better
- * in one, except that the current policy is not given up for a trifle that may be chance. */
+ * in one. */
 size_t choice_make(const struct choice *choice);
 
 static inline bool choice_remains(const struct choice_row *row)

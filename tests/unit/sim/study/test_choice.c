@@ -74,11 +74,7 @@ static bool is_dominated(const struct choice *choice, const struct choice_row *r
     for (size_t k = 0; k < COUNT(varied); k++) {
         double own = measure_round(varied[k], row->figures[varied[k]], choice->errors[varied[k]]);
         double other = measure_round(varied[k], by->figures[varied[k]], choice->errors[varied[k]]);
-        const double *a = varied[k] == MEASURE_HARMED ? row->means : row->figures;
-        const double *b = varied[k] == MEASURE_HARMED ? by->means : by->figures;
-        worse |=
-            own > other && (!row->preferred ||
-                            measure_matters(varied[k], a[varied[k]] - b[varied[k]], b[varied[k]]));
+        worse |= own > other;
         better |= own < other;
     }
     return worse && !better;
