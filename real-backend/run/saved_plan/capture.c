@@ -89,8 +89,9 @@ int saved_plan_capture(struct run_request *request)
     json_set(facts, "Configuration", plan_list_configuration(&answer, options, key));
     json_set(facts, "Placement", plan_list_placement(&answer.snapshot));
     json_set(facts, "OverriddenMarks",
-             options->policy.retry_suspects ? plan_list_marks(&answer.snapshot, true)
-                                            : cJSON_CreateArray());
+             options->policy.retry_suspects || options->keep_suspect_count > 0
+                 ? plan_list_marks(&answer.snapshot, true)
+                 : cJSON_CreateArray());
 
     RUN_CAPTURED captured = {0};
     if ((code = run_capture_request(&captured, request, &cluster, &answer)) != 0) {

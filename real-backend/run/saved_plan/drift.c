@@ -90,13 +90,17 @@ static const char *find_drift(const struct run *run, const struct real_answer *a
     if (*ret_details != NULL) {
         return "the cluster differs from the plan (- planned, + now)";
     }
-    if (options->policy.retry_suspects) {
+    if (options->policy.retry_suspects || options->keep_suspect_count > 0) {
         JSON_OWNED *marks =
             plan_list_marks(&answer->snapshot, !saved_plan_is_takeover(run, answer));
         *ret_details = plan_additions(json_get(plan->json, "OverriddenMarks"), marks);
     }
-    return *ret_details != NULL ? "the plan's --retry-suspects does not cover these new marks"
-                                : NULL;
+    if (*ret_details == NULL) {
+        return NULL;
+    }
+    return options->policy.retry_suspects
+               ? "the plan's --retry-suspects does not cover these new marks"
+               : "the plan's --keep-suspects does not cover these new marks";
 }
 
 /* Refuses, or sets `*ret_stop` (malloc'd) if there is a difference and the run must be wound up. */
