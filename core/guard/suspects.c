@@ -7,6 +7,14 @@ bool cau_marks_enforced(const struct cau_core *core)
     return !core->plan.policy.retry_suspects && !core->plan.policy.rollback;
 }
 
+/* Only a node with a note has the fact. A successor may not know that it was drained. */
+bool cau_service_judges_failures(const struct cau_core *core, const struct cau_node *node)
+{
+    return !node->epoch.failure_reported && core->plan.policy.recover_limit_ms > 0 &&
+           cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
+           core->state < CAU_RUN_REPORTING && core->state != CAU_RUN_RESTING;
+}
+
 /* Does another node have a mark with a reason other than `ignored`? */
 static bool other_is_marked(const struct cau_core *core, const struct cau_node *node,
                             enum cau_reason ignored)
@@ -81,6 +89,14 @@ static uint32_t checks_applied(const struct cau_core *core, const struct cau_nod
     return cau_policy_checks(core);
 }
 
+/* A service that could not start is sent there again only with a fix, since that is an outage. */
+bool cau_trial_awaits_service(const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    return (facts->fix_installed || facts->mark_by_monitor) &&
+           facts->evidence == CAU_EVIDENCE_UNTRIED && facts->evidence_service != 0;
+}
+
 enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
@@ -100,9 +116,8 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     }
     bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0 &&
                            facts->evidence_service == facts->mark_service;
-    /* The guard tries a fix when a drain brings the service to the node, as with any update. */
-    bool awaits_service = facts->fix_installed && facts->evidence_service != 0;
-    bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere || awaits_service;
+    bool tried =
+        facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere || cau_trial_awaits_service(node);
     /* What another node has shown does not hold once a rollback has undone a part. */
     tried &= mark.why != CAU_WHY_SERVICE_FAILED || mark.service != 0 ||
              facts->suspects != CAU_SUSPECTS_MIXED;

@@ -15,6 +15,10 @@ void cau_trial_judge(struct cau_core *core, struct cau_node *node, struct cau_ac
 void cau_trial_conclude(struct cau_core *core, struct cau_node *node);
 /* After its result: clears a mark that it has kept, once a drain has brought the service there. */
 void cau_trial_follow_up(struct cau_core *core, struct cau_node *node);
+/* Must the roles of this node, which is back, stay away while a marked node is observed with them?
+ */
+bool cau_trial_delays_failback(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret);
 
 /* ---- storage_wait.c ---- */
 /* Adds the time since the last call to the total of the previous obstacle. */
@@ -95,8 +99,6 @@ enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct
 bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *node);
 /* Extends the pause of a node that waits for a spare copy, if another node is asking to drain. */
 bool cau_service_extend_pause(struct cau_core *core, struct cau_node *node);
-/* Is the run in a state in which a new failure on this node counts? */
-bool cau_service_judges_failures(const struct cau_core *core, const struct cau_node *node);
 /* Whenever a node is looked at: new failed starts, and services that need it back. */
 void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 

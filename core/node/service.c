@@ -119,14 +119,6 @@ void cau_service_drain_stopped(struct cau_core *core, struct cau_node *node,
     }
 }
 
-/* Only a node with a note has the fact. A successor may not know that it was drained. */
-bool cau_service_judges_failures(const struct cau_core *core, const struct cau_node *node)
-{
-    return !node->epoch.failure_reported && core->plan.policy.recover_limit_ms > 0 &&
-           cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
-           core->state < CAU_RUN_REPORTING && core->state != CAU_RUN_RESTING;
-}
-
 /* One view may show both the end of the drain and the failed start that explains it. The run then
  * stops for that cause, whichever node is looked at first. */
 static void stop_for_lost_service(struct cau_core *core, uint32_t service)

@@ -7,8 +7,8 @@ static bool observe(struct cau_core *core, struct cau_node *node, struct cau_act
 {
     const struct cau_node_facts *facts = &node->facts;
     cau_msec end = node->since + cau_observation_ms(core);
-    if (!facts->mark_by_monitor || facts->mark_deleted || facts->suspects == CAU_SUSPECTS_UNDONE ||
-        !cau_marks_enforced(core) || core->now >= end) {
+    if (!facts->mark_by_monitor || facts->evidence != CAU_EVIDENCE_GOOD || facts->mark_deleted ||
+        facts->suspects == CAU_SUSPECTS_UNDONE || !cau_marks_enforced(core) || core->now >= end) {
         return false;
     }
     cau_service_wait(core, node, CAU_WHY_OBSERVING, facts->mark_service, ret);
@@ -121,8 +121,7 @@ static bool success_ends_mark(const struct cau_core *core, const struct cau_node
     }
     bool shown_elsewhere =
         cau_mark_of(node).service == 0 && facts->evidence_service == facts->mark_service;
-    bool untried = facts->fix_installed && facts->evidence == CAU_EVIDENCE_UNTRIED &&
-                   facts->evidence_service != 0 && !shown_elsewhere;
+    bool untried = cau_trial_awaits_service(node) && !shown_elsewhere;
     return facts->suspects == CAU_SUSPECTS_INSTALLED && !untried;
 }
 
@@ -162,13 +161,25 @@ static bool has_passed_with_mark(const struct cau_node *node)
            node->facts.suspects == CAU_SUSPECTS_INSTALLED && cau_mark_of(node).why != CAU_WHY_NONE;
 }
 
+/* Returns when the service that is running on such a node has run for long enough, or CAU_NEVER. */
+static cau_msec visit_end(const struct cau_core *core, const struct cau_node *node)
+{
+    cau_msec period = node->facts.mark_by_monitor ? cau_observation_ms(core) : 0;
+    return has_passed_with_mark(node) ? cau_msec_add(node->step.inactive_since, period) : CAU_NEVER;
+}
+
 void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    bool at_rest = core->idle && core->quorate && core->settled && core->observer_count > 0;
-    if (!has_passed_with_mark(node) || facts->evidence != CAU_EVIDENCE_GOOD ||
-        facts->mark_by_monitor || !at_rest || cau_stopping(core) || !cau_marks_enforced(core) ||
+    if (!has_passed_with_mark(node) || cau_stopping(core) || !cau_marks_enforced(core) ||
         !cau_service_judges_failures(core, node) || core->closing == CAU_CLOSING_LISTING) {
+        return;
+    }
+    bool runs = facts->evidence == CAU_EVIDENCE_GOOD;
+    node->step.inactive_since =
+        runs ? cau_msec_min(node->step.inactive_since, core->now) : CAU_NEVER;
+    bool at_rest = core->idle && core->quorate && core->settled && core->observer_count > 0;
+    if (!at_rest || core->now < visit_end(core, node)) {
         return;
     }
     uint32_t service = facts->mark_service;
@@ -180,4 +191,20 @@ void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
             clear_mark(core, other);
         }
     }
+}
+
+bool cau_trial_delays_failback(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    for (uint32_t i = 0; i < core->trial_count && !cau_stopping(core); i++) {
+        struct cau_node *marked = cau_node_at(core, cau_order(core)[i]);
+        cau_trial_follow_up(core, marked);
+        cau_msec end = visit_end(core, marked);
+        if (node->facts.roles_away > 0 && end != CAU_NEVER && core->now < end) {
+            cau_service_wait(core, node, CAU_WHY_OBSERVING, marked->facts.mark_service, ret);
+            node->step.limit = end;
+            return true;
+        }
+    }
+    return false;
 }

@@ -298,7 +298,7 @@ static void add_partitions(const struct reader *reader)
 }
 
 /* The time of a fencing matters only to the core, which may have it already. */
-static void rewrite_fencing(const struct reader *reader, uint32_t node)
+static void rewrite_fact_times(const struct reader *reader, uint32_t node)
 {
     struct sim_world *copy = reader->copy;
     size_t row = (size_t)reader->coordinator * copy->scenario->node_count + node;
@@ -309,6 +309,8 @@ static void rewrite_fencing(const struct reader *reader, uint32_t node)
         *times[i] = delivered ? -1 : *times[i];
         sim_time_shift(times[i], sim_core_time(reader->world));
     }
+    sim_time_shift(&flying(copy)[row].monitor_failed_at, sim_core_time(reader->world));
+    sim_time_shift(&known(copy)[row].monitor_failed_at, sim_core_time(reader->world));
 }
 
 /* How many baselines were written before that place in the world's sequence. */
@@ -370,7 +372,7 @@ static void rewrite_node(const struct reader *reader, uint32_t index)
         sim_time_shift(&record->noted_last, sim_core_time(w));
         hide_handle(&record->timer_expiry);
     }
-    rewrite_fencing(reader, index);
+    rewrite_fact_times(reader, index);
     rewrite_boots(reader, index);
     struct cau_quorum_node *votes = &quorum(reader->copy)[index];
     votes->ring -= ring_base(w);

@@ -272,8 +272,8 @@ void sim_baseline_touch(struct sim_world *w, uint32_t service)
     } else {
         sim_set_drop(compared(w), service);
     }
-    for (uint32_t n = 0; w->marked_nodes > 0 && n < all; n++) {
-        if (nodes(w)[n].mark.why != CAU_WHY_NONE) {
+    for (uint32_t n = 0; (w->marked_nodes > 0 || w->has_service_events) && n < all; n++) {
+        if (nodes(w)[n].mark.why != CAU_WHY_NONE || sim_fail_count(w, service, n) > 0) {
             sim_touch(w, n);
         }
     }

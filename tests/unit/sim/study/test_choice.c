@@ -168,10 +168,10 @@ static size_t choose_after_one_run(enum measure measure, float more, struct cau_
     return chosen;
 }
 
-static void test_trifle_keeps_current_policy(void)
+static void test_tied_row_that_is_better_wins(void)
 {
     CAU_TEXT(gains);
-    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_UNPATCHED, RUNS * 0.05f, &gains), 0);
+    CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_UNPATCHED, RUNS * 0.05f, &gains), 1);
     CU_ASSERT_EQUAL(choose_after_one_run(MEASURE_QUORUM_LOST, 1, &gains), 1);
     CU_ASSERT_PTR_NOT_NULL(strstr(gains.data, "possibly by chance, quorum is lost less often"));
 }
@@ -295,7 +295,7 @@ int main(void)
         {"order and dominance", test_order_and_dominance},
         {"more runs do not favor trifles", test_more_runs_do_not_favor_trifles},
         {"few outages outweigh speed", test_few_outages_outweigh_speed},
-        {"trifle keeps current policy", test_trifle_keeps_current_policy},
+        {"a tied row that is better wins", test_tied_row_that_is_better_wins},
         {"pairs by stratum", test_pairs_by_stratum},
         {"coverage", test_coverage},
         {"no hit costs no more runs", test_no_hit_costs_no_more_runs},
