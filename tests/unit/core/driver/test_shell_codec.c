@@ -55,8 +55,12 @@ static void test_golden_events(void)
     struct cau_event tick = {.at = INT64_C(1893456000000), .kind = CAU_EV_TICK};
     check_golden(&cau_fields_event, &tick, "{\"at\":1893456000000,\"kind\":\"Tick\"}");
 
-    struct cau_update update = {UINT64_MAX, INT32_MIN, CAU_UPDATE_FAILED, true, true, true, false,
-                                false,      false};
+    struct cau_update update = {.id = UINT64_MAX,
+                                .error = INT32_MIN,
+                                .outcome = CAU_UPDATE_FAILED,
+                                .restart_required = true,
+                                .long_restart_hint = true,
+                                .feature_set = true};
     struct cau_event result = {
         .at = 0,
         .kind = CAU_EV_RESULT,
