@@ -73,6 +73,9 @@ decisions() {
         (.NodeResults | sort_by(.Node)[] | .InstallResults // [] | length)] | join(" ")'
 }
 
+"$caucus" simulate "$real/../../scenarios/six-nights.json" --engine heap --no-charts --out "$work/simulated" >/dev/null
+cat "$work"/simulated/{,coordinators/*/}report.json | decisions >"$work/foreseen"
+
 shop_bed_up apt
 release shop 1
 release tls 1
@@ -105,8 +108,6 @@ release tls 4
 night 0 4 4 0
 stop_client
 
-"$caucus" simulate "$real/../../scenarios/six-nights.json" --engine heap --no-charts --out "$work/simulated" >/dev/null
-cat "$work"/simulated/{,coordinators/*/}report.json | decisions >"$work/foreseen"
 "$caucus" report list testbed --format json | jq -r '.. | .RunId? // empty' | while read -r id; do
     "$caucus" report show testbed "$id" --format json </dev/null
 done | decisions >"$work/decided"
