@@ -152,10 +152,11 @@ enum cau_note {
     CAU_NOTE_SUSPECT = 1u << 16,     /* a node is marked at the end of the run */
     CAU_NOTE_MARK_CLEARED = 1u << 17,
     CAU_NOTE_ROLLBACK = 1u << 18,
-    CAU_NOTE_NOT_OBSERVED = 1u << 19, /* the closing look did not see the cluster [SPEC 11.5] */
-    CAU_NOTE_NO_QUORUM = 1u << 20,    /* it saw one without quorum */
-    CAU_NOTE_UNSETTLED = 1u << 21,    /* it saw nodes that disagreed on membership or quorum */
-    CAU_NOTE_ROLLBACK_DUE = 1u << 22, /* a rollback follows by itself [SPEC 10.7] */
+    CAU_NOTE_NOT_OBSERVED = 1u << 19,     /* the closing look did not see the cluster [SPEC 11.5] */
+    CAU_NOTE_NO_QUORUM = 1u << 20,        /* it saw one without quorum */
+    CAU_NOTE_UNSETTLED = 1u << 21,        /* it saw nodes that disagreed on membership or quorum */
+    CAU_NOTE_ROLLBACK_DUE = 1u << 22,     /* a rollback follows by itself [SPEC 10.7] */
+    CAU_NOTE_LAGGING_PROMOTED = 1u << 23, /* [SPEC 9.12] */
 };
 
 /* What the closing look has found about a node, as a set of bits [SPEC 11.5]. */

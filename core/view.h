@@ -81,7 +81,8 @@ struct cau_node_facts {
     bool mark_by_monitor; /* the mark's service had started, and failed only later */
     bool mark_deleted;    /* all services that the mark is about have been deleted */
     bool fix_installed;   /* a suspect is replaced by a version that is no suspect itself */
-    uint8_t zero[6];      /* in place of padding: facts are compared as bytes */
+    bool replica_behind;  /* it runs a replica that is measured to be behind */
+    uint8_t zero[5];      /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

@@ -35,8 +35,9 @@ static const char *const list_note_sentence[] = {
     "the cluster had no quorum at the end of the run",
     "the nodes disagreed about membership or quorum at the end of the run",
     "an update broke a node, so a rollback follows automatically",
+    "a replica was promoted before it had caught up, so recent writes may be lost",
 };
-_Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_ROLLBACK_DUE,
+_Static_assert(1u << (ARRAY_SIZE(list_note_sentence) - 1) == CAU_NOTE_LAGGING_PROMOTED,
                "a sentence for each note");
 
 const struct cau_state_text *cau_state_text(uint8_t state)

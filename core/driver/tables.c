@@ -130,6 +130,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, mark_by_monitor, BOOL),
     PLAIN(struct cau_node_facts, mark_deleted, BOOL),
     PLAIN(struct cau_node_facts, fix_installed, BOOL),
+    PLAIN(struct cau_node_facts, replica_behind, BOOL),
     PLAIN(struct cau_node_facts, suspects, UINT),
     PLAIN(struct cau_node_facts, evidence, UINT),
     PLAIN(struct cau_node_facts, evidence_service, UINT),

@@ -120,14 +120,14 @@ WORDS(withheld, "reason for withholding", CAU_WITHHELD_SAME_PLUGIN + 1);
 
 /* Notes are bits, their tables go by the number of the bit. */
 static const char *const list_note[] = {
-    "WarnAfter",  "PermanentRefusal", "SingleNode",    "ReportNotSaved", "UnlockFailed",
-    "TakenOver",  "LeftSuspended",    "PolicyDiffers", "Recovered",      "NothingToRecover",
-    "FeatureSet", "WhatIf",           "LevelRaised",   "LevelNotRaised", "LevelUncertain",
-    "QuorumLost", "Suspect",          "MarkCleared",   "Rollback",       "NotObserved",
-    "NoQuorum",   "Unsettled",        "RollbackDue",
+    "WarnAfter",  "PermanentRefusal", "SingleNode",    "ReportNotSaved",  "UnlockFailed",
+    "TakenOver",  "LeftSuspended",    "PolicyDiffers", "Recovered",       "NothingToRecover",
+    "FeatureSet", "WhatIf",           "LevelRaised",   "LevelNotRaised",  "LevelUncertain",
+    "QuorumLost", "Suspect",          "MarkCleared",   "Rollback",        "NotObserved",
+    "NoQuorum",   "Unsettled",        "RollbackDue",   "LaggingPromoted",
 };
-WORDS(note, "note", 23);
-_Static_assert(CAU_NOTE_ROLLBACK_DUE == 1u << 22, "the last note is the last bit");
+WORDS(note, "note", 24);
+_Static_assert(CAU_NOTE_LAGGING_PROMOTED == 1u << 23, "the last note is the last bit");
 
 static const char *const list_condition[] = {
     "Down",        "ShutDown",  "Unreachable",   "Suspended", "Standby",

@@ -31,6 +31,17 @@ static bool has_gone_down(const struct cau_core *core, const struct cau_node *no
     return is_silent(facts) || (facts->boot_id != 0 && boot != 0 && facts->boot_id != boot);
 }
 
+/* The cluster may promote a replica in spite of a hold, as when the primary fails [SPEC 9.12]. */
+static void note_lagging_promotion(struct cau_core *core, const struct cau_node_facts *before,
+                                   const struct cau_node_facts *now)
+{
+    if (before->replica_behind && !now->replica_behind &&
+        now->roles_promoted > before->roles_promoted) {
+        core->notes |= CAU_NOTE_LAGGING_PROMOTED;
+        core->lock.tell = true;
+    }
+}
+
 static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
 {
     assert(facts->node < core->plan.node_count);
@@ -45,6 +56,7 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     if (has_gone_down(core, node, facts)) {
         cau_node_went_down(core, node);
     }
+    note_lagging_promotion(core, &node->facts, facts);
     node->facts = *facts;
     memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;

@@ -207,6 +207,7 @@ struct cau_recovery {
     bool own_missing;  /* the node's instance is neither back nor replaced */
     bool own_worse;    /* it runs a replica that is worse than the instance that it had */
     bool own_unknown;  /* of a plain clone: that is only because its answer is missing */
+    bool own_behind;   /* its own replica is measured to be behind */
     bool still_behind; /* its own replica lags, which is not waited for */
     bool disabled;     /* it is in the note, but an administrator has stopped it since */
 };

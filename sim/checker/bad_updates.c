@@ -178,13 +178,31 @@ static bool has_known_failure(const struct sim_world *world, uint32_t node)
     return actual.has_failures || actual.mark == CAU_WHY_SERVICE_FAILED;
 }
 
+/* The node has a later version of one of its suspects, and no failure on record. It keeps its mark
+ * until a drain has brought the service to it [SPEC 10.4]. */
+static bool has_untried_fix(const struct sim_checker *c, const struct sim_world *world,
+                            uint32_t node)
+{
+    for (uint32_t u = 0; !actual_node(world, node).has_failures && u < c->scenario->update_count;
+         u++) {
+        const struct scenario_update *fix = &c->scenario->updates[u];
+        for (uint32_t i = 0; i < fix->replace_count; i++) {
+            if (sim_world_is_suspect(world, node, fix->replaces[i]) &&
+                sim_world_update_installed(world, node, u)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     const struct claim *claim = &c->turns[node].claim;
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         bool unseen = c->harms[u].restored && !has_known_failure(world, node);
         if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
-            is_known_to(c, claim->coordinator, u) &&
+            is_known_to(c, claim->coordinator, u) && !has_untried_fix(c, world, node) &&
             violates_unless(c, RULE_S63, sim_world_update_harms(world, node, u),
                             unseen ? EXEMPT_EARLIER_CAUSE : exempt_if_earlier(c, u))) {
             checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",

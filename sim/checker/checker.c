@@ -109,8 +109,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     }
     if (event->kind == SIM_MEMBERSHIP) {
         c->last_membership = event->at;
-    } else if (event->kind == SIM_START_FAILED && c->scenario->roles[event->value].with_promoted) {
-        c->last_failed_follower = event->at;
+    } else if (event->kind == SIM_SERVICE_CHANGED && !c->is_rival) {
+        checker_defer_gate_checks(c, event);
     }
     checker_cluster_event(c, world, event);
     update_visibility(c, world, event->at);
@@ -137,6 +137,9 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     struct coordinator_state *state = &c->coordinators[coordinator];
     if (record->type > CAU_REC_NODE_STATUS) {
         return; /* of single updates */
+    }
+    if (record->transient && cau_reason_has(record->why, CAU_REASON_REMARK)) {
+        return; /* neither an error nor a step */
     }
     c->now = checker_time(c, coordinator, record->at);
     c->look_backs += record->type == CAU_REC_ACTIVITY_ID_MAP ||
@@ -304,9 +307,23 @@ void sim_checker_set_rival(struct sim_checker *c)
     c->is_rival = true;
 }
 
+/* With quorum_wait_minutes "never", the user has asked to wait for as long as a refusal lasts. */
+static bool waits_without_limit(const struct sim_checker *c)
+{
+    if (c->is_rival || policy_of(c, c->run.holder)->quorum_wait_ms != CAU_NEVER) {
+        return false;
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (!c->turns[n].finished && checker_is_held_by_guard(c->turns[n].why)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sim_checker_end(struct sim_checker *c, const struct sim_outcome *outcome)
 {
-    if (violates_unless(c, RULE_L1, outcome->did_not_end,
+    if (violates_unless(c, RULE_L1, outcome->did_not_end && !waits_without_limit(c),
                         exempt_if(sim_paused(outcome), EXEMPT_PAUSED))) {
         checker_violation(c, outcome->end, "L1: the run did not end");
     }

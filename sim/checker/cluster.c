@@ -166,6 +166,14 @@ static void on_loss(struct sim_checker *c, const struct sim_world *world,
     c->last_loss = event->at;
 }
 
+static void on_monitor_failed(struct sim_checker *c, const struct sim_world *world,
+                              const struct sim_event *event)
+{
+    (void)world;
+    (void)event;
+    c->any_failed_monitor = true;
+}
+
 static void on_standby_ended(struct sim_checker *c, const struct sim_world *world,
                              const struct sim_event *event)
 {
@@ -279,6 +287,7 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_STANDBY_ENDED] = on_standby_ended,
     [SIM_MAINTENANCE_SET] = on_loss,
     [SIM_INELIGIBLE] = on_loss,
+    [SIM_MONITOR_FAILED] = on_monitor_failed,
     [SIM_FEATURE_SET] = on_feature_set,
 };
 

@@ -165,11 +165,11 @@ static void rewrite_run(const struct reader *reader)
     c->last_heal = c->split_at = 0;
     sim_nsec *exact[] = {&c->now,        &c->visible_at,  &c->returned_at, &c->lost_until,
                          &run->moved_at, &run->paused_at, &run->warned_at};
-    sim_nsec *others[] = {
-        &c->last_switchover, &c->last_failed_follower, &c->last_membership, &c->last_loss,
-        &c->last_fault,      &c->last_cut_change,      &c->sees_since,      &c->held_at,
-        &run->began_at,      &run->doubt_at,           &run->locked_at,     &run->reported_at,
-        &run->last_drain_at, &run->moved_back_at};
+    sim_nsec *others[] = {&c->last_switchover, &c->last_membership, &c->last_loss,
+                          &c->last_fault,      &c->last_cut_change, &c->sees_since,
+                          &c->held_at,         &run->began_at,      &run->doubt_at,
+                          &run->locked_at,     &run->reported_at,   &run->last_drain_at,
+                          &run->moved_back_at};
     for (size_t i = 0; i < ARRAY_SIZE(exact); i++) {
         sim_time_shift(exact[i], reader->now);
     }

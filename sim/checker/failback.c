@@ -79,7 +79,11 @@ void checker_note_role_stop(struct sim_checker *c, const struct sim_world *world
     }
     struct sim_node_truth node = actual_node(world, event->node);
     bool own_drain = c->turns[event->node].worked && !c->turns[event->node].succeeded;
-    bool moved = node.quorate && node.standby == CAU_STANDBY_NO && !own_drain;
+    struct sim_service_truth service;
+    sim_world_service(world, role->service, &service);
+    bool evicted = service.absent || sim_world_is_banned(world, role->service, event->node) ||
+                   sim_world_fail_count(world, role->service, event->node) > 0;
+    bool moved = node.quorate && node.standby == CAU_STANDBY_NO && !own_drain && !evicted;
     if (moved) {
         c->run.moved_back = event->value + 1;
         c->run.moved_back_at = event->at;

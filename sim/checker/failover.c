@@ -11,7 +11,7 @@ static const char *find_failover(const struct sim_checker *c)
     for (uint32_t i = 0; !sim_world_is_idle(c->judge.world) && i < s->service_count; i++) {
         struct sim_service_truth service;
         sim_world_service(c->judge.world, i, &service);
-        if (s->services[i].guarded && !service.up) {
+        if (s->services[i].guarded && !service.up && !service.absent) {
             return s->services[i].name;
         }
     }

@@ -2,7 +2,8 @@
 #include "core/cli/hooks.h"
 #include "sim/checker/state.h"
 
-#define GATE_INTERVAL (60000 * MS)
+#define GATE_INTERVAL    (60000 * MS)
+#define UNREPORTED_DOUBT (15000 * MS)
 
 static bool has_passed(const struct sim_world *world, uint32_t node, enum sim_question question,
                        sim_nsec since)
@@ -143,6 +144,20 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
     }
     if (violates(c, RULE_S25, (event->sent_at - back_at) / MS + 1 < policy->canary_soak_ms)) {
         checker_violation(c, event->at, "S25: work on %s begins before canary_soak is over", name);
+    }
+}
+
+/* The gates are not asked while a node lacks an instance, as during a failback. A doubt that short
+ * is not reported, so an overdue check may follow the change of a service [SPEC 11.1]. */
+void checker_defer_gate_checks(struct sim_checker *c, const struct sim_event *event)
+{
+    const struct cau_policy *policy = &run_options(c)->policy;
+    for (uint32_t n = 0; policy->gates && policy->canary > 0 && n < c->scenario->node_count; n++) {
+        sim_nsec *answered_at = &c->turns[n].attempt.gate_answered_at;
+        sim_nsec late = event->at + c->in_flight - (*answered_at + GATE_INTERVAL);
+        if (*answered_at != 0 && late > 0 && late <= UNREPORTED_DOUBT + c->in_flight) {
+            *answered_at += late;
+        }
     }
 }
 

@@ -7,8 +7,7 @@ bool checker_returned_undisturbed(const struct sim_checker *c, uint32_t node)
     const struct turn_state *turn = &c->turns[node];
     return turn->had_all_clones && turn->resumed_at > c->last_switchover &&
            turn->resumed_at > turn->worked_at &&
-           MAX(c->last_fault, c->last_loss) < turn->worked_at && !c->quorum_was_lost &&
-           c->last_failed_follower < turn->worked_at;
+           MAX(c->last_fault, c->last_loss) < turn->worked_at && !c->quorum_was_lost;
 }
 
 /* A service has lost its primary on a node that is in service. */
@@ -18,14 +17,14 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
     const struct scenario_service *service = &c->scenario->services[event->value];
     const struct cau_policy *policy = &run_options(c)->policy;
     uint32_t lagging = CAU_NO_NODE;
-    bool still_runs = false; /* otherwise this is a failover */
+    bool outranked = false; /* a hold prevents no other cause */
     if (policy->recover_limit_ms == 0 || policy->pause == CAU_PAUSE_NO_DRAIN) {
         return;
     }
     for (uint32_t i = 0; i < service->role_count; i++) {
         struct sim_role_truth role;
         sim_world_role(world, service->roles[i], &role);
-        still_runs |= role.state == SIM_ROLE_RUNNING && role.node == event->node;
+        outranked |= role.demotion == SIM_DEMOTION_OUTRANKED && role.node == event->node;
         if (role.state != SIM_ROLE_RUNNING || role.node == event->node) {
             continue;
         }
@@ -38,7 +37,7 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
             lagging = role.node;
         }
     }
-    if (still_runs && violates(c, RULE_S57, lagging != CAU_NO_NODE)) {
+    if (outranked && violates(c, RULE_S57, lagging != CAU_NO_NODE)) {
         checker_violation(c, event->at, "S57: %s is demoted before the replica on %s has caught up",
                           service->name, node_name(c, lagging));
     }

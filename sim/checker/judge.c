@@ -69,7 +69,7 @@ void sim_checker_judge_results(struct sim_checker *c, const struct sim_world *wo
 }
 
 /* Has the coordinator had the lock, and a view of the cluster, for long enough after `at`? */
-static bool is_known(const struct sim_checker *c, sim_nsec at, sim_nsec now)
+bool judge_is_known(const struct sim_checker *c, sim_nsec at, sim_nsec now)
 {
     return MAX(MAX(at, c->sees_since), c->held_at) < now - checker_slack(c) &&
            c->coordinators[c->run.holder].alive && !c->run.releasing;
@@ -114,7 +114,7 @@ static bool is_degraded(const struct sim_checker *c, uint32_t node, sim_nsec now
     since = MAX(since, c->nodes[node].ineligible_at); /* the end of an impairment is no event */
     return judged->holds[FACT_DEGRADED] && !judged->holds[FACT_DOWN] &&
            !judged->holds[FACT_STANDBY] && !judged->holds[FACT_MAINTENANCE] &&
-           run_options(c)->policy.recover_limit_ms > 0 && is_known(c, since, now) &&
+           run_options(c)->policy.recover_limit_ms > 0 && judge_is_known(c, since, now) &&
            sim_has_way(c->judge.world, c->run.holder, node);
 }
 
@@ -128,7 +128,7 @@ static void check_none_in_doubt(struct sim_checker *c, const struct sim_event *e
         }
         sample_node(c, n, event->at);
         bool is_down = judged->holds[FACT_DOWN] && !judged->exit_was_orderly &&
-                       is_known(c, judged->run.crashed_at, event->sent_at);
+                       judge_is_known(c, judged->run.crashed_at, event->sent_at);
         if (violates(c, RULE_S68, is_down || is_degraded(c, n, event->sent_at))) {
             checker_violation(c, event->at, "S68: %s starts while the updated %s is %s",
                               node_name(c, event->node), node_name(c, n),
@@ -147,13 +147,14 @@ static void on_accepted(struct sim_checker *c, const struct sim_event *event)
     if (!c->turns[event->node].worked && !c->turns[event->node].in_doubt &&
         event->coordinator == c->run.holder) {
         check_none_in_doubt(c, event);
+        check_none_observed(c, event);
     }
 }
 
 static void note_known_crashes(struct sim_checker *c, sim_nsec now)
 {
     for (uint32_t n = 0; c->last_fault != LONG_AGO && n < c->scenario->node_count; n++) {
-        c->judged[n].run.crash_is_known |= is_known(c, c->judged[n].run.crashed_at, now);
+        c->judged[n].run.crash_is_known |= judge_is_known(c, c->judged[n].run.crashed_at, now);
     }
 }
 
@@ -244,6 +245,7 @@ void judge_event(struct sim_checker *c, const struct sim_event *event)
     note_known_crashes(c, event->at);
     failover_sample(c, event->at);
     c->judge.happened[event->kind] = true;
+    incidents_event(c, event);
     switch (event->kind) {
     case SIM_CRASHED:
     case SIM_HUNG:
@@ -466,7 +468,7 @@ static bool is_true(const struct sim_checker *c, uint8_t why, uint32_t node)
         return c->quorum_was_lost || c->last_cut_change != LONG_AGO ||
                !checker_members_agree(c, c->judge.world) || c->last_fault != LONG_AGO;
     case CAU_WHY_SERVICE_FAILED:
-        return has_happened(c, SIM_START_FAILED);
+        return has_happened(c, SIM_START_FAILED) || has_happened(c, SIM_MONITOR_FAILED);
     case CAU_WHY_STOP_REQUESTED:
         return has_request(c, CAU_REQUEST_STOP);
     default:
@@ -588,4 +590,5 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
         on_scan(c, &c->judged[record->node]);
     }
     idle_windows_record(c, record);
+    incidents_record(c, record);
 }

@@ -132,10 +132,20 @@ static void on_drained(struct service_checker *c, const struct sim_world *world,
 
 /* ---- S16 and S18 ---- */
 
-static bool fits_host(const struct service_checker *c, const struct sim_node_truth *actual,
-                      const struct scenario_role *role, uint32_t node, uint8_t standby)
+/* Does neither a ban nor its fail count keep the role off the node? */
+static bool is_allowed(const struct sim_world *world, const struct scenario_role *role,
+                       uint32_t node)
 {
-    return actual->quorate && actual->standby == standby &&
+    return !sim_world_is_banned(world, role->service, node) &&
+           (role->migration_threshold == 0 ||
+            sim_world_fail_count(world, role->service, node) < role->migration_threshold);
+}
+
+static bool fits_host(const struct service_checker *c, const struct sim_world *world,
+                      const struct sim_node_truth *actual, const struct scenario_role *role,
+                      uint32_t node, uint8_t standby)
+{
+    return is_allowed(world, role, node) && actual->quorate && actual->standby == standby &&
            !(actual->impaired & 1u << IMPAIRED_HOSTING) && scenario_role_may_run(role, node) &&
            ((role->movable && !role->clone) || role->node == node) &&
            !(c->nodes[node].failed != NULL && c->nodes[node].failed[role->service]);
@@ -146,7 +156,7 @@ static bool can_host(const struct service_checker *c, const struct sim_world *wo
 {
     struct sim_node_truth actual = actual_node(world, node);
 
-    return fits_host(c, &actual, role, node, standby);
+    return fits_host(c, world, &actual, role, node, standby);
 }
 
 /* Was the scheduler asked about exactly the nodes that are out now, apart from `back`? */
@@ -292,6 +302,9 @@ static uint32_t unrecovered(const struct service_checker *c, uint32_t node)
         bool replicated = c->scenario->services[e->service].promotable;
         uint32_t left = 0;
 
+        if (e->changed) {
+            continue;
+        }
         for (uint32_t k = 0; k < e->host_count; k++) {
             const struct host_state *host = &c->nodes[e->hosts[k]];
 
@@ -424,7 +437,7 @@ static void on_suspended(struct service_checker *c, const struct sim_world *worl
                          const struct sim_event *event)
 {
     struct host_state *state = &c->nodes[event->node];
-    bool degraded = c->down_count > 0 || state->failed != NULL;
+    bool degraded = c->down_count > 0 || state->failed != NULL || c->scenario->fault_count > 0;
 
     check_no_failure(c, event);
     service_drain_clear(&state->drain);
@@ -440,8 +453,11 @@ static void on_suspended(struct service_checker *c, const struct sim_world *worl
     state->failed_at = SIM_NEVER;
     c->last_change = event->at;
     for (uint32_t i = 0; degraded && i < c->scenario->service_count; i++) {
-        state->drain.excused[i] =
-            c->down_since[i] != SIM_NEVER || (state->failed != NULL && state->failed[i]);
+        struct sim_service_truth actual;
+
+        sim_world_service(world, i, &actual);
+        state->drain.excused[i] = actual.absent || c->down_since[i] != SIM_NEVER ||
+                                  (state->failed != NULL && state->failed[i]);
     }
     list_services(c, world, event);
 }
@@ -481,6 +497,7 @@ static void on_service(struct service_checker *c, const struct sim_world *world,
     sim_nsec *since = &c->down_since[event->value];
 
     sim_world_service(world, event->value, &actual);
+    actual.up |= actual.absent;
     c->down_count += (uint32_t)!actual.up - (uint32_t)(*since != SIM_NEVER);
     *since = actual.up ? SIM_NEVER : *since < event->at ? *since : event->at;
     for (uint32_t k = 0; k < c->recovering_count;) {
@@ -546,7 +563,7 @@ static bool was_last_place(const struct service_checker *c, const struct sim_wor
         struct sim_node_truth actual = actual_node(world, n);
 
         if (actual.running && !actual.maintenance &&
-            fits_host(c, &actual, role, n, CAU_STANDBY_NO)) {
+            fits_host(c, world, &actual, role, n, CAU_STANDBY_NO)) {
             *hint = n;
             return false;
         }
@@ -596,6 +613,50 @@ static void on_start_failed(struct service_checker *c, const struct sim_world *w
         c->scenario->services[service].guarded) {
         state->failed_at = event->at;
         state->failed_service = service;
+    }
+}
+
+static void on_monitor_failed(struct service_checker *c, const struct sim_world *world,
+                              const struct sim_event *event)
+{
+    (void)world;
+    c->last_change = event->at;
+    note_trouble(c, c->scenario->roles[event->value].service, event->at);
+}
+
+/* An administrator bans, adds or deletes the services of a fault [SPEC 9.18]. */
+static void on_configured(struct service_checker *c, const struct sim_world *world,
+                          const struct sim_event *event)
+{
+    const struct scenario *s = c->scenario;
+    const struct scenario_fault *fault = &s->faults[event->value];
+
+    (void)world;
+    c->last_change = event->at;
+    for (uint32_t k = 0; k < fault->service_count; k++) {
+        note_trouble(c, fault->services[k], event->at);
+    }
+    for (uint32_t n = 0; event->kind != SIM_RESOURCE_ADDED && n < s->node_count; n++) {
+        for (uint32_t i = 0; i < c->nodes[n].drain.entry_count; i++) {
+            struct entry *entry = &c->nodes[n].drain.entries[i];
+
+            entry->changed |= c->trouble_at[entry->service] == event->at;
+        }
+    }
+}
+
+static void on_expired(struct service_checker *c, const struct sim_world *world,
+                       const struct sim_event *event)
+{
+    struct host_state *state = &c->nodes[event->node];
+
+    (void)world;
+    c->last_change = event->at;
+    if (state->failed != NULL) {
+        state->failed[event->value] = false;
+    }
+    if (state->failed_service == event->value) {
+        state->failed_at = SIM_NEVER;
     }
 }
 
@@ -668,6 +729,11 @@ static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct s
     [SIM_SERVICE_CHANGED] = on_service,
     [SIM_CLEANED_UP] = on_stack_gone,
     [SIM_START_FAILED] = on_start_failed,
+    [SIM_MONITOR_FAILED] = on_monitor_failed,
+    [SIM_FAILURES_EXPIRED] = on_expired,
+    [SIM_BANNED] = on_configured,
+    [SIM_RESOURCE_ADDED] = on_configured,
+    [SIM_RESOURCE_DELETED] = on_configured,
     [SIM_RESTARTING] = on_stack_gone,
     [SIM_STACK_STOPPED] = on_stack_gone,
     [SIM_STACK_STARTED] = on_stack_gone,
@@ -711,6 +777,13 @@ void service_checker_record(struct service_checker *c, uint32_t coordinator,
     if (record->type == CAU_REC_NODE_RESULT && record->status == CAU_STATUS_SUCCEEDED) {
         check_success(c, coordinator, record->node, c->parent->now);
     }
+}
+
+bool service_checker_is_expected(const struct service_checker *c, uint32_t node, uint32_t service)
+{
+    const bool *excused = c->nodes[node].drain.excused;
+
+    return c->scenario->services[service].guarded && (excused == NULL || !excused[service]);
 }
 
 bool service_checker_has_failed_clone(const struct service_checker *c,

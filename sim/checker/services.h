@@ -28,4 +28,7 @@ void service_checker_record(struct service_checker *checker, uint32_t coordinato
 bool service_checker_has_failed_clone(const struct service_checker *checker,
                                       const struct sim_world *world, uint32_t node);
 
+/* Is the service guarded, and did it work at the node's latest drain? */
+bool service_checker_is_expected(const struct service_checker *c, uint32_t node, uint32_t service);
+
 #endif

@@ -102,9 +102,10 @@ static void digest_host(const struct service_checker *c, const struct host_state
     sim_digest_add(digest, drain->excused, drain->excused != NULL ? services : 0);
     for (uint32_t i = 0; i < drain->entry_count; i++) {
         const struct entry *e = &drain->entries[i];
-        const uint32_t counts[] = {
-            e->service, e->before.running, e->before.promoted, e->before.ready, e->before.up,
-            e->running, e->promoted,       e->in_sync,         e->own,          e->own_in_sync};
+        const uint32_t counts[] = {e->service,      e->before.running, e->before.promoted,
+                                   e->before.ready, e->before.up,      e->running,
+                                   e->promoted,     e->in_sync,        e->own,
+                                   e->own_in_sync,  e->changed};
 
         sim_digest_add(digest, counts, sizeof counts);
         sim_digest_add(digest, e->hosts, e->host_count * sizeof *e->hosts);

@@ -13,6 +13,7 @@ struct entry {
     uint32_t running, promoted, in_sync; /* the most since the node's return */
     uint32_t own;     /* the node's instance of a clone until that has recovered, or CAU_NO_NODE */
     bool own_in_sync; /* before the drain */
+    bool changed;     /* an administrator has banned or deleted it, or what it needs, since */
 };
 
 struct drain {

@@ -231,10 +231,13 @@ struct judged_node {
         const char *skipped;  /* the check that it has succeeded without, or NULL */
         sim_nsec waited;      /* for `waits_for` in idle windows, before waits_since */
         sim_nsec waits_since; /* 0: it does not wait now */
-        uint32_t conditions;  /* as reported */
-        uint8_t waits_for;    /* enum cau_reason */
-        uint8_t status;       /* of its latest result */
-        bool changed;         /* updated or restarted */
+        sim_nsec monitor_failed_at; /* of `failed_service`, after the node's update; or 0 */
+        sim_nsec repeated_at;       /* that was its second failure on updated nodes; or 0 */
+        uint32_t failed_service;    /* 1 + the service, or 0 */
+        uint32_t conditions;        /* as reported */
+        uint8_t waits_for;          /* enum cau_reason */
+        uint8_t status;             /* of its latest result */
+        bool changed;               /* updated or restarted */
         bool crash_is_known, was_shut_down, has_failed;
     } run;                        /* in the run that has the lock, or had it last */
     sim_nsec since[JUDGED_FACTS]; /* when `holds` last changed */
@@ -249,6 +252,8 @@ struct judge_state {
     sim_nsec locked_at;            /* SIM_NEVER: the run rests */
     sim_nsec no_failover_at;       /* the latest moment at which none was under way */
     sim_nsec last_result_at;       /* of a node; the closing look begins no earlier */
+    sim_nsec services_changed_at;  /* an instance came or went, or was banned */
+    uint32_t failed_monitors;      /* in all runs */
     uint32_t idle_windows;         /* since a node was last worked on or judged */
     uint32_t takeovers;            /* in that time */
     uint32_t holder;               /* the coordinator at locked_at */
@@ -271,12 +276,11 @@ struct sim_checker {
     struct cau_record failure; /* reported since the last event; `why` is NONE otherwise */
     uint32_t *claims;          /* nodes whose results are still to be judged */
     struct coordinator_state *coordinators;
-    struct node_report *results;   /* by coordinator, then by node */
-    struct cau_quorum_node *copy;  /* scratch space, */
-    bool *out;                     /* and more of it */
-    bool *lacks_primary;           /* by service */
-    sim_nsec last_switchover;      /* any service lost or got its primary */
-    sim_nsec last_failed_follower; /* a role that goes with a primary failed to start */
+    struct node_report *results;  /* by coordinator, then by node */
+    struct cau_quorum_node *copy; /* scratch space, */
+    bool *out;                    /* and more of it */
+    bool *lacks_primary;          /* by service */
+    sim_nsec last_switchover;     /* any service lost or got its primary */
     sim_nsec last_membership;
     sim_nsec last_loss;       /* when something was lost that must be detected first */
     sim_nsec reboot_timeout;  /* the shortest of all coordinators */
@@ -300,7 +304,7 @@ struct sim_checker {
     uint32_t cuts;       /* routes that are cut, */
     uint32_t splits;     /* and those of them that are between nodes */
     uint32_t partitions; /* those that are between sites */
-    bool any_marked, any_undone, saw_two, quorum_was_lost;
+    bool any_marked, any_failed_monitor, any_undone, saw_two, quorum_was_lost;
 
     bool lossy;    /* messages get lost by chance */
     bool refused;  /* a node does not let some coordinator in */
@@ -367,6 +371,11 @@ void check_shut_out(struct sim_checker *c, const struct sim_world *world,
                     const struct sim_event *event);
 void check_stack_started(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 
+/* incidents.c */
+void check_none_observed(struct sim_checker *c, const struct sim_event *event);
+void incidents_event(struct sim_checker *c, const struct sim_event *event);
+void incidents_record(struct sim_checker *c, const struct cau_record *record);
+
 /* limits.c */
 bool checker_is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner);
 void check_suspend(struct sim_checker *c, const struct sim_world *world,
@@ -393,6 +402,7 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests);
 void check_deferrals(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record);
 
 /* gates.c */
+void checker_defer_gate_checks(struct sim_checker *c, const struct sim_event *event);
 void check_gate_request(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_operation *op);
 void check_gate_is_fresh(struct sim_checker *c, const struct sim_world *world,
@@ -511,6 +521,7 @@ void check_warning(struct sim_checker *c);
 void check_run_finished(struct sim_checker *c, const struct cau_record *record);
 
 /* judge.c */
+bool judge_is_known(const struct sim_checker *c, sim_nsec at, sim_nsec now);
 void judge_event(struct sim_checker *c, const struct sim_event *event);
 void judge_record(struct sim_checker *c, const struct cau_record *record);
 void judge_exit_codes(struct sim_checker *c, const struct sim_outcome *outcome);
@@ -529,6 +540,7 @@ void checker_cluster_record(struct sim_checker *c, uint32_t coordinator,
 /* turns.c */
 void checker_turns_event(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event);
+bool checker_is_held_by_guard(uint8_t why);
 void checker_turns_begin(struct sim_checker *c, uint32_t coordinator,
                          const struct cau_record *record);
 void checker_turns_record(struct sim_checker *c, const struct cau_record *record);

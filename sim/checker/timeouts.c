@@ -122,7 +122,9 @@ static cau_msec added_wait(const struct sim_checker *c, const struct turn_state 
 {
     const struct cau_policy p = checker_fitted_policy(c);
     cau_msec doubt = cau_msec_add(p.reboot_timeout_ms, cau_msec_add(p.recover_limit_ms, GRACE_MS));
-    return c->run.doubt_at >= turn->since ? doubt : 0;
+    /* Up to two failures on a node are each repaired and observed [SPEC 9.17]. */
+    cau_msec observed = c->any_failed_monitor ? times(3, p.recover_limit_ms) : 0;
+    return c->run.doubt_at >= turn->since ? cau_msec_add(doubt, observed) : observed;
 }
 
 /* Maintenance mode interrupts a soak for up to recover_limit [SPEC 11.3]. */

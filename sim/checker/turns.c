@@ -91,7 +91,7 @@ static void note_questions(struct sim_checker *c, const struct cau_record *recor
     turn->why = record->transient || record->why == CAU_WHY_WARN_AFTER ? turn->why : record->why;
 }
 
-static bool is_held_by_guard(uint8_t why)
+bool checker_is_held_by_guard(uint8_t why)
 {
     switch (why) {
     case CAU_WHY_PARALLEL_LIMIT:
@@ -122,7 +122,7 @@ static bool is_held_by_guard(uint8_t why)
 /* An order is sent only while the guard does not hold the node up. */
 static void note_try(struct turn_state *turn, const struct cau_record *record)
 {
-    if (!is_held_by_guard(record->why)) {
+    if (!checker_is_held_by_guard(record->why)) {
         turn->tried = cau_msec_min(turn->tried, record->at);
     } else if (turn->tried == record->at) {
         turn->tried = CAU_NEVER;
@@ -201,7 +201,7 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
 static bool reports_doubt(const struct cau_record *record)
 {
     bool waits = record->state == CAU_NODE_WAITING; /* for its next attempt */
-    return record->why == CAU_WHY_NODE_IN_DOUBT ||
+    return record->why == CAU_WHY_NODE_IN_DOUBT || record->why == CAU_WHY_OBSERVING ||
            (waits && cau_reason_has(record->why, CAU_REASON_UNRECOVERED)) ||
            (cau_state_part(record->state) >= CAU_PART_AFTER &&
             (record->why == CAU_WHY_SERVICE_RECOVERING ||

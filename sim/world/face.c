@@ -82,7 +82,9 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .state = r->state,
                                    .promoted = (r->counted & COUNTS_PROMOTED) != 0,
                                    .ready = (r->counted & COUNTS_READY) != 0,
-                                   .in_sync = r->in_sync};
+                                   .in_sync = r->in_sync,
+                                   .promoted_lagging = r->promoted_lagging,
+                                   .demotion = r->demotion};
 }
 
 /* How much a node sees, as one number: quorum, then votes, then members, then the lower node. 0 if

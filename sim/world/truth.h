@@ -228,6 +228,8 @@ struct role {
     bool has_hold;          /* if this is set */
     bool outranks;          /* it has started with a higher score than the primary */
     bool had_no_score;      /* by the mark of its node: see cau_note_lacks_score() */
+    bool promoted_lagging;  /* this and the next as in sim_role_truth */
+    uint8_t demotion;
     bool go_home;
     bool restart; /* is due, since a role starts that it depends on */
 };

@@ -219,6 +219,14 @@ struct sim_node_truth {
     bool startup_done, storage_ok, restart_needed, busy, isolated;
 };
 
+/* Why a primary was demoted. */
+enum sim_demotion {
+    SIM_DEMOTION_NONE,
+    SIM_DEMOTION_LEAVING,   /* it may not stay on its node */
+    SIM_DEMOTION_FOLLOWER,  /* a role that goes with it cannot run there */
+    SIM_DEMOTION_OUTRANKED, /* by the score or the failback of another replica */
+};
+
 struct sim_role_truth {
     uint32_t node, target; /* or CAU_NO_NODE */
     uint32_t next;         /* role on the same node, or CAU_NO_NODE */
@@ -226,6 +234,8 @@ struct sim_role_truth {
     bool promoted;         /* now */
     bool ready;            /* as counted in sim_service_truth */
     bool in_sync;          /* of a replica */
+    bool promoted_lagging; /* at some time, while it was not in sync */
+    uint8_t demotion;      /* enum sim_demotion, while it is being demoted */
 };
 
 /* An instance counts from the end of its start or promotion to the beginning of its stop or

@@ -2,6 +2,7 @@
  * refuses it, so the tables need not know which keys go together. */
 #include "tests/swarm/cluster.h"
 
+#include "core/util/owned.h"
 #include "scenarios/format/plan.h"
 #include "tests/swarm/dice.h"
 
@@ -231,9 +232,11 @@ struct draft {
     unsigned
         density; /* percent of the rows' chances: some clusters are plain, some full of quirks */
     bool services, elects_late, tolerant;
-    bool rolls_back;   /* auto_rollback */
-    bool nights;       /* a bad update, and the runs that follow it */
-    char earlier[256]; /* the directory of a made-up earlier run, or "" */
+    bool rolls_back;          /* auto_rollback */
+    bool unstable;            /* updates destabilize services instead of breaking them */
+    const char *failure_keys; /* of all roles */
+    bool nights;              /* a bad update, and the runs that follow it */
+    char earlier[256];        /* the directory of a made-up earlier run, or "" */
 };
 
 /* Writes one of the alternatives in `values`: see struct row. */
@@ -517,7 +520,8 @@ static void put_coordinators(struct draft *d)
     put(d, "]");
 }
 
-static char *draft(struct draft *d, uint64_t number)
+/* Not inlined: GCC 12 takes the buffer of open_memstream() for a local variable. */
+__attribute__((noinline)) static char *draft(struct draft *d, uint64_t number)
 {
     char *text = NULL;
     size_t size;
@@ -542,6 +546,24 @@ static char *draft(struct draft *d, uint64_t number)
     return text;
 }
 
+/* Adds the keys about failed monitors. They depend on the cluster's number alone. */
+static char *add_failure_keys(const struct draft *d, char *text)
+{
+    const char *roles = strstr(text, "\"roles\":"), *end = strstr(roles, "\"plugins\":");
+    CAU_TEXT(changed);
+    for (const char *p = text; *p != '\0'; p++) {
+        if (p > roles && p < end && strncmp(p, "\"name\":", strlen("\"name\":")) == 0) {
+            cau_text_say(&changed, d->failure_keys);
+        } else if (d->unstable && strncmp(p, "\"breaks", strlen("\"breaks")) == 0) {
+            cau_text_say(&changed, "\"failure_interval\":\"90s\",\"destabilizes");
+            p += strlen("\"breaks");
+        }
+        cau_text_add(&changed, p, 1);
+    }
+    free(text);
+    return cau_text_take(&changed);
+}
+
 static bool can_run(const struct scenario *scenario, char **reterr_why)
 {
     struct scenario_plan plan;
@@ -554,11 +576,16 @@ static bool can_run(const struct scenario *scenario, char **reterr_why)
 
 struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
 {
+    static const char *const failure_keys[] = {
+        "\"migration_threshold\":1,", "\"migration_threshold\":2,", "\"failure_timeout\":\"3m\",",
+        "\"migration_threshold\":1,\"failure_timeout\":\"20m\",", ""};
     static const unsigned sizes[] = {1, 2, 2, 2, 3, 3, 3, 3, 4, 4, 5, 5, 6, 7, SWARM_NODES_MAX};
     struct draft d = {.dice = {.state = number * 0xD1342543DE82EF95u + 1}};
     char *why = NULL;
     d.nodes = sizes[roll(&d.dice) % (sizeof sizes / sizeof sizes[0])];
     d.tolerant = d.nodes >= 7 && chance(&d.dice, 30);
+    d.unstable = number % 5 == 3;
+    d.failure_keys = failure_keys[number % 11 < 4 ? number % 11 : 4];
     d.nights = number % 8 == 7;
     d.rolls_back = number % 24 == 23 || number % 24 == 4;
     d.theme = !d.tolerant && chance(&d.dice, 25)
@@ -566,7 +593,7 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
                   : &no_theme;
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
         free(why);
-        char *text = draft(&d, number);
+        char *text = add_failure_keys(&d, draft(&d, number));
         struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
         remove_earlier_run(&d);
         if (scenario != NULL && can_run(scenario, &why)) {

@@ -65,7 +65,7 @@ static bool is_possible(const struct scenario *cluster, uint32_t kind)
     return (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) == 0 || cluster->site_count > 1;
 }
 
-/* Leaves out the kinds that affect services, so that the seeds of older series keep their faults.
+/* Leaves out the kinds that affect services: see draw_service_fault.
  */
 static uint32_t draw_other_kind(struct dice *dice)
 {
@@ -133,6 +133,51 @@ static uint8_t draw_successor(uint32_t kind, struct dice *dice)
                                       : between(dice, SUCCESSOR_NONE, SUCCESSOR_RECOVERY));
 }
 
+static bool has_follower(const struct scenario *cluster, uint32_t service)
+{
+    bool has_primary = false, any_follows = false;
+    for (uint32_t i = 0; i < cluster->role_count; i++) {
+        has_primary |= cluster->roles[i].service == service && cluster->roles[i].promoted;
+        any_follows |= cluster->roles[i].with_promoted;
+    }
+    return has_primary && any_follows;
+}
+
+/* Turns some faults into one that affects a service, mostly one on the fault's node. The dice are a
+ * copy, so that the other faults of a seed do not depend on this. */
+static void draw_service_fault(struct placed *p, const struct scenario *cluster,
+                               const struct placed *previous, struct dice dice)
+{
+    static const uint32_t kinds[] = {FAULT_FAILED_MONITOR,
+                                     FAULT_FAILED_MONITOR,
+                                     FAULT_FAILED_MONITOR,
+                                     FAULT_FAILED_MONITOR,
+                                     FAULT_BAN,
+                                     FAULT_BAN,
+                                     FAULT_ADD_RESOURCE,
+                                     FAULT_DELETE_RESOURCE};
+    bool follows_failure = previous != NULL && previous->kind == FAULT_FAILED_MONITOR;
+    dice.state = ~dice.state;
+    if (cluster->role_count > 0 && chance(&dice, follows_failure ? 40 : 12)) {
+        p->kind = kinds[roll(&dice) % (sizeof kinds / sizeof kinds[0])];
+    }
+    for (unsigned tries = 0; tries < 3 && cluster->role_count > 0; tries++) {
+        const struct scenario_role *role = &cluster->roles[roll(&dice) % cluster->role_count];
+        p->service = role->service;
+        if (role->node == p->nodes[0]) {
+            break;
+        }
+    }
+    if (follows_failure && chance(&dice, 60)) {
+        p->service = previous->service;
+    }
+    /* Nobody removes a database and leaves its address, which could then never run. */
+    if ((p->kind == FAULT_ADD_RESOURCE || p->kind == FAULT_DELETE_RESOURCE) &&
+        has_follower(cluster, p->service)) {
+        p->kind = FAULT_BAN;
+    }
+}
+
 void placement_add(struct placement *placement, const struct scenario *cluster,
                    const struct moments *moments, struct dice *dice)
 {
@@ -153,6 +198,7 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
     p->sites[0] = between(dice, 0, cluster->site_count - 1);
     p->sites[1] = (p->sites[0] + 1) % cluster->site_count;
     draw_nodes(p, cluster, moments, index, dice);
+    draw_service_fault(p, cluster, placement->count > 1 ? &p[-1] : NULL, *dice);
     if (p->kind == FAULT_COORDINATOR_DEATH && chance(dice, 40)) {
         p->part = (uint8_t)between(dice, 0, CAU_TURN_WHOLE - 1);
     }
@@ -185,6 +231,8 @@ static void add_fault(struct scenario *s, struct placed *p, uint32_t coordinator
         .node_count = (traits & HITS_NODE) != 0 ? p->node_count : 0,
         .sites = p->sites,
         .site_count = (traits & HITS_PAIR) != 0 ? 2 : (traits & HITS_SIDE) != 0,
+        .services = traits & (WITH_SERVICES | WITH_ANY_SERVICES) ? &p->service : NULL,
+        .service_count = (traits & (WITH_SERVICES | WITH_ANY_SERVICES)) != 0,
         .coordinator = (traits & HITS_COORDINATOR) != 0 ? coordinator : 0,
         .part = p->part,
         .part_given = p->part != CAU_TURN_WHOLE,

@@ -36,7 +36,7 @@ enum successor {
 
 struct placed {
     sim_nsec at, lasts, delay, skew;
-    uint32_t kind, nodes[SWARM_NODES_MAX], node_count, sites[2];
+    uint32_t kind, nodes[SWARM_NODES_MAX], node_count, sites[2], service;
     uint8_t part;      /* enum cau_turn_part */
     uint8_t successor; /* enum successor; it starts `delay` later */
     bool repeats;      /* by a rate, not at a moment */

@@ -138,7 +138,8 @@ static const char *short_service(const struct sim_world *w)
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
         struct sim_service_truth actual;
         sim_world_service(w, i, &actual);
-        if (!actual.up || actual.running < w->scenario->services[i].role_count) {
+        if (!actual.absent &&
+            (!actual.up || actual.running < w->scenario->services[i].role_count)) {
             return w->scenario->services[i].name;
         }
     }

@@ -163,6 +163,27 @@ static void step_changing_facts(void *state, const struct cau_event *event, stru
     free(nodes);
 }
 
+static void take_monitor_for_start(struct cau_node_facts *facts)
+{
+    facts->service_failed =
+        facts->service_failed != 0 ? facts->service_failed : facts->monitor_failed;
+}
+
+static void step_blames_monitor(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    step_changing_facts(state, event, ret, take_monitor_for_start);
+}
+
+static void take_for_behind(struct cau_node_facts *facts)
+{
+    facts->replica_behind = facts->replica_rank != 0;
+}
+
+static void step_all_behind(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    step_changing_facts(state, event, ret, take_for_behind);
+}
+
 /* step_no_FACT: the core never learns it. */
 #define BLIND_TO(fact)                                                                             \
     static void blank_##fact(struct cau_node_facts *facts)                                         \
@@ -179,6 +200,7 @@ BLIND_TO(feature_set)
 BLIND_TO(roles_away)
 BLIND_TO(role_fixed)
 BLIND_TO(lacks)
+BLIND_TO(monitor_failed)
 BLIND_TO(sbd_lost)
 BLIND_TO(services)
 BLIND_TO(refusal)
@@ -453,6 +475,9 @@ const struct mutant mutants[] = {
     {"takes a shutdown for a crash", "S71", init, step_no_shut_down, false},
     {"does not wait for a failover", "S73", init, step_no_outages, false},
     {"withholds more than the suspects", "S75", init, step_withholds_all, false},
+    {"takes every replica for lagging", "S74", init, step_all_behind, false},
+    {"blind to failed monitors", "S77", init, step_no_monitor_failed, false},
+    {"stops for one failed monitor", "S78", init, step_blames_monitor, false},
     {"waits through many windows", "L8", init_waits_for_storage, step, false},
     {"ignores retry_suspects", "L9", init_never_retries_suspects, step, false},
     {"ignores auto_rollback", "S76", init_never_rolls_back, step, false},

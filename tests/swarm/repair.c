@@ -53,7 +53,7 @@ static void repair_update(struct scenario_update *update)
 {
     update->fate = FATE_SUCCEEDS;
     update->failure = update->stage_failure = 0;
-    update->failures = update->break_count = 0;
+    update->failures = update->break_count = update->destabilize_count = 0;
     update->impairs = IMPAIRED_NONE;
     update->fails_gate = false;
 }
@@ -178,7 +178,7 @@ static void repair_node(struct sim_world *w, uint32_t node)
 static bool is_calm(const struct sim_world *w)
 {
     for (uint32_t n = 0; n < w->scenario->node_count; n++) {
-        if (!nodes(w)[n].running || nodes(w)[n].has_failures || sim_agent_busy(w, n) ||
+        if (!nodes(w)[n].running || nodes(w)[n].fail_counts > 0 || sim_agent_busy(w, n) ||
             sim_runs_old_kernel(w, n)) {
             return false;
         }

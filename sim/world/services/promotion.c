@@ -28,6 +28,7 @@ void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase ph
     r->was_primary |= phase == REPLICA_PROMOTED;
     r->in_sync |= phase == REPLICA_PROMOTED; /* what it lacked is lost */
     r->yields = r->outranks = false;
+    r->demotion = phase == REPLICA_DEMOTING ? r->demotion : SIM_DEMOTION_NONE;
     services(w)[w->scenario->roles[role].service].replicas_current = false;
     sim_set_add(restless(w), role);
     sim_touch(w, r->node);
@@ -293,7 +294,7 @@ static void begin(struct sim_world *w, uint32_t role, enum replica_phase phase)
 
 static void demote(struct sim_world *w, uint32_t role)
 {
-    const struct role *r = &roles(w)[role];
+    struct role *r = &roles(w)[role];
 
     if (r->phase != REPLICA_PROMOTED || stays_promoted(w, role) || !may_demote(w, role)) {
         return;
@@ -301,6 +302,9 @@ static void demote(struct sim_world *w, uint32_t role)
     if (nodes(w)[r->node].standby == CAU_STANDBY_OURS) {
         sim_role_set_away(w, role, r->node);
     }
+    r->demotion = !r->yields                                ? SIM_DEMOTION_LEAVING
+                  : sim_promotion_strands_follower(w, role) ? SIM_DEMOTION_FOLLOWER
+                                                            : SIM_DEMOTION_OUTRANKED;
     begin(w, role, REPLICA_DEMOTING);
 }
 
@@ -416,6 +420,7 @@ void sim_promotion_action_ended(struct sim_world *w, uint32_t role)
     struct role *r = &roles(w)[role];
     bool promoted = r->phase == REPLICA_PROMOTING;
 
+    r->promoted_lagging |= promoted && !r->in_sync;
     sim_promotion_set(w, role, promoted ? REPLICA_PROMOTED : REPLICA_UNPROMOTED);
     if (promoted) {
         r->go_home = r->replaced = false;

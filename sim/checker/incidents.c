@@ -1,0 +1,208 @@
+/* Rules about failures that Pacemaker repairs, and about an administrator's changes: S74, S77 and
+ * S78 [SPEC 9.12, 9.17, 9.18]. They belong to the judge, which has the world at hand for a record.
+ */
+#include "core/driver/words.h"
+#include "sim/checker/services.h"
+#include "sim/checker/state.h"
+
+#define OBSERVATION_MS 600000
+#define LEAST_WAIT_MS  120000 /* for a repair, even after a stop */
+
+/* ---- S77: failures that count ---- */
+
+static bool is_on_record(const struct sim_checker *c, uint32_t node)
+{
+    const struct judged_run *run = &c->judged[node].run;
+    return run->failed_service != 0 &&
+           sim_world_fail_count(c->judge.world, run->failed_service - 1, node) > 0;
+}
+
+/* Only a drain leaves the note with which a failure is compared. */
+static bool counts_failures_of(const struct sim_checker *c, uint32_t node, uint32_t service)
+{
+    const struct judged_run *run = &c->judged[node].run;
+    return run->changed && !c->nodes[node].suspended && c->held_at != SIM_NEVER &&
+           cau_guid_equal(c->nodes[node].suspended_in, c->run.id) &&
+           run_options(c)->policy.recover_limit_ms > 0 &&
+           service_checker_is_expected(c->services, node, service);
+}
+
+static void on_monitor_failed(struct sim_checker *c, const struct sim_event *event)
+{
+    uint32_t service = c->scenario->roles[event->value].service;
+    struct judged_run *run = &c->judged[event->node].run;
+    c->judge.failed_monitors++;
+    if (!counts_failures_of(c, event->node, service)) {
+        return;
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct judged_run *other = &c->judged[n].run;
+        if (other->failed_service == service + 1 && is_on_record(c, n) && run->repeated_at == 0) {
+            run->repeated_at = event->at;
+        }
+    }
+    if (run->repeated_at == 0 || run->repeated_at == event->at) {
+        run->failed_service = service + 1;
+        run->monitor_failed_at = event->at;
+    }
+}
+
+/* The cluster no longer shows the node's failures as new. */
+static void forget_failures(struct sim_checker *c, uint32_t node)
+{
+    struct judged_run *run = &c->judged[node].run;
+    run->failed_service = 0;
+    run->monitor_failed_at = run->repeated_at = 0;
+}
+
+/* Has the run had time to learn of a failure at `at`, which the cluster still shows? */
+static bool is_visible(const struct sim_checker *c, uint32_t node, sim_nsec at, sim_nsec now)
+{
+    return at != 0 && is_on_record(c, node) && judge_is_known(c, at, now) && c->splits == 0 &&
+           c->last_loss < at && actual_node(c->judge.world, node).running &&
+           !sim_world_in_maintenance(c->judge.world);
+}
+
+void check_none_observed(struct sim_checker *c, const struct sim_event *event)
+{
+    sim_nsec period = MIN(checker_fitted_policy(c).recover_limit_ms, OBSERVATION_MS) * MS;
+    for (uint32_t n = 0; c->judge.failed_monitors > 0 && n < c->scenario->node_count; n++) {
+        const struct judged_run *run = &c->judged[n].run;
+        if (n == event->node || !is_visible(c, n, run->monitor_failed_at, event->sent_at)) {
+            continue;
+        }
+        bool early = event->sent_at + MS < run->monitor_failed_at + period;
+        if (violates(c, RULE_S77, early || run->repeated_at != 0)) {
+            checker_violation(
+                c, event->at, "S77: %s starts although %s has %s on the updated %s",
+                node_name(c, event->node), c->scenario->services[run->failed_service - 1].name,
+                run->repeated_at != 0 ? "failed again" : "just failed", node_name(c, n));
+        }
+    }
+}
+
+static void check_no_repeat(struct sim_checker *c, const struct cau_record *result)
+{
+    for (uint32_t n = 0; c->judge.failed_monitors > 0 && n < c->scenario->node_count; n++) {
+        const struct judged_run *run = &c->judged[n].run;
+        if (is_visible(c, n, run->repeated_at, c->now) &&
+            violates(c, RULE_S77, result->status == CAU_STATUS_SUCCEEDED)) {
+            checker_violation(c, c->now, "S77: the run succeeds although %s has failed again on %s",
+                              c->scenario->services[run->failed_service - 1].name, node_name(c, n));
+        }
+    }
+}
+
+/* ---- S78: what is no update's doing ---- */
+
+/* Is the service as complete as its administrator allows? */
+static bool is_complete(const struct sim_checker *c, uint32_t index)
+{
+    const struct scenario_service *service = &c->scenario->services[index];
+    struct sim_service_truth actual;
+    sim_world_service(c->judge.world, index, &actual);
+    for (uint32_t i = 0; !actual.absent && i < service->role_count; i++) {
+        const struct scenario_role *role = &c->scenario->roles[service->roles[i]];
+        struct sim_role_truth instance;
+        sim_world_role(c->judge.world, service->roles[i], &instance);
+        bool works = instance.state == SIM_ROLE_RUNNING && (!role->promotable || instance.ready) &&
+                     (!role->probed || instance.in_sync) &&
+                     actual_node(c->judge.world, instance.node).impaired == 0;
+        if (!works && !(role->clone && sim_world_is_banned(c->judge.world, index, role->node))) {
+            return false;
+        }
+    }
+    return actual.absent || actual.up;
+}
+
+static bool was_changed(const struct sim_checker *c)
+{
+    return c->judge.happened[SIM_BANNED] || c->judge.happened[SIM_RESOURCE_DELETED] ||
+           c->judge.happened[SIM_RESOURCE_ADDED];
+}
+
+/* Is a finished node blamed for the only failure before Pacemaker has had time to repair it? */
+static bool is_premature(const struct sim_checker *c, const struct cau_record *error)
+{
+    sim_nsec failed_at = c->judged[error->node].run.monitor_failed_at;
+    return error->why == CAU_WHY_SERVICE_FAILED && failed_at != 0 && c->last_loss == LONG_AGO &&
+           c->turns[error->node].finished &&
+           (c->now - failed_at) / MS + 2 <
+               MIN(run_options(c)->policy.recover_limit_ms, LEAST_WAIT_MS);
+}
+
+/* An error blames a node for a service. That stops the run, and marks the node. */
+static void check_blame(struct sim_checker *c, const struct cau_record *error)
+{
+    uint32_t index = 0;
+    while (index < c->scenario->service_count &&
+           c->scenario->services[index].id != error->service) {
+        index++;
+    }
+    bool is_harmless = c->judge.failed_monitors <= 1 && !c->judge.happened[SIM_START_FAILED] &&
+                       (c->judge.failed_monitors == 1 || was_changed(c));
+    bool is_settled = judge_is_known(c, MAX(c->judge.services_changed_at, c->last_loss), c->now);
+    if (index < c->scenario->service_count && is_harmless &&
+        violates(c, RULE_S78, is_premature(c, error) || (is_settled && is_complete(c, index)))) {
+        checker_violation(c, c->now, "S78: %s fails with %s, although nothing is wrong with %s",
+                          node_name(c, error->node), cau_word(&cau_words_reason, error->why),
+                          c->scenario->services[index].name);
+    }
+}
+
+/* The same at the end of a run, which also counts the runs that blame nobody. */
+static void check_blame_for_failure(struct sim_checker *c, const struct cau_record *result)
+{
+    bool is_harmless = c->judge.failed_monitors == 0 && !c->judge.happened[SIM_START_FAILED];
+    if (is_harmless && was_changed(c) &&
+        violates(c, RULE_S78, result->why == CAU_WHY_SERVICE_FAILED)) {
+        checker_violation(c, c->now, "S78: the run ends with ServiceFailed, but none has failed");
+    }
+}
+
+/* ---- S74 ---- */
+
+static void check_lagging_promotion(struct sim_checker *c, const struct cau_record *result)
+{
+    bool happened = false;
+    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
+        struct sim_role_truth role;
+        sim_world_role(c->judge.world, i, &role);
+        happened |= role.promoted_lagging;
+    }
+    /* While it is out of sight, a replica may catch up before its promotion. */
+    bool saw_all = c->last_loss == LONG_AGO && c->last_cut_change == LONG_AGO;
+    if (c->has_replicas && saw_all &&
+        violates(c, RULE_S74, (result->notes & CAU_NOTE_LAGGING_PROMOTED) && !happened)) {
+        checker_violation(c, c->now, "S74: LaggingPromoted is noted, but did not happen");
+    }
+}
+
+void incidents_event(struct sim_checker *c, const struct sim_event *event)
+{
+    if (event->kind == SIM_MONITOR_FAILED) {
+        on_monitor_failed(c, event);
+    } else if (event->kind == SIM_SUSPENDED || event->kind == SIM_CLEANED_UP ||
+               event->kind == SIM_FAILURES_EXPIRED) {
+        forget_failures(c, event->node);
+    } else if (event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_BANNED) {
+        c->judge.services_changed_at = event->at;
+    }
+}
+
+void incidents_record(struct sim_checker *c, const struct cau_record *record)
+{
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) { /* nobody has watched until now */
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            forget_failures(c, n);
+        }
+    } else if (record->type == CAU_REC_CLUSTER_RESULT) {
+        check_no_repeat(c, record);
+        check_blame_for_failure(c, record);
+        check_lagging_promotion(c, record);
+    } else if (record->type == CAU_REC_NODE_STATUS && record->transient &&
+               (record->why == CAU_WHY_SERVICE_FAILED ||
+                record->why == CAU_WHY_SERVICE_NOT_RECOVERED)) {
+        check_blame(c, record);
+    }
+}
