@@ -172,25 +172,37 @@ static bool needs_reports(const struct cau_options *options, const struct snapsh
     return needed;
 }
 
+static char *format_command(const struct run *run, bool has_own_options)
+{
+    const struct run_request *request = run->request;
+    const cJSON *stored = json_get(run->past, "Options");
+    CAU_OWNED char *cluster = run_cluster_argument(request);
+    if (has_own_options) {
+        return run_repeat_command(request);
+    }
+    if (!request->options.policy.rollback) {
+        return run_update_command(cluster, stored);
+    }
+    return run_rollback_command(
+        cluster, stored, (struct run_rollback_scope){.plugin = request->options.plugin_names[0]});
+}
+
 void run_read_past(struct run *run, const struct real_answer *answer, const struct run_told *told)
 {
     const struct run_request *request = run->request;
     const struct cau_policy *policy = &request->options.policy;
-    run->past = needs_reports(&request->options, &answer->snapshot)
+    /* Nobody has typed the options of a rollback that followed by itself or that `caucus run` has
+     * taken over, nor those of a plan that came from the nodes. */
+    bool has_own_options = policy->rollback
+                               ? streq(request->command->name, "rollback") && !policy->auto_rollback
+                               : request->plan.json == NULL || request->plan.dir != NULL;
+    run->past = !has_own_options || needs_reports(&request->options, &answer->snapshot)
                     ? past_gather(request, &run->cluster, answer, told)
                     : new_past(&answer->snapshot);
-    if (!policy->rollback) {
+    if (!policy->rollback && has_own_options) {
         json_set(run->past, "Options", run_advice_options(request));
     }
-    /* Nobody has typed a rollback that followed by itself, or that `caucus run` has taken over. */
-    bool derived = policy->rollback && !streq(request->command->name, "rollback");
-    CAU_OWNED char *cluster = run_cluster_argument(request);
-    CAU_OWNED char *command =
-        derived || (policy->rollback && policy->auto_rollback)
-            ? run_rollback_command(
-                  cluster, json_get(run->past, "Options"),
-                  (struct run_rollback_scope){.plugin = request->options.plugin_names[0]})
-            : run_repeat_command(request);
+    CAU_OWNED char *command = format_command(run, has_own_options);
     CAU_OWNED char *take_over = run_take_over_options(request);
     json_set_string(run->past, "Command", command);
     json_set_string(run->past, "TakeOverOptions", take_over);
