@@ -1,6 +1,5 @@
-/* Rules about failures that Pacemaker repairs, and about an administrator's changes: S74, S77 and
- * S78 [SPEC 9.12, 9.17, 9.18]. They belong to the judge, which has the world at hand for a record.
- */
+/* Rules about failovers, failures that Pacemaker repairs, and an administrator's changes: S73, S74,
+ * S77 and S78 [SPEC 9.12, 9.17, 9.18, 11.5]. They are part of the judge, which keeps the world. */
 #include "core/driver/words.h"
 #include "sim/checker/services.h"
 #include "sim/checker/state.h"
@@ -160,7 +159,63 @@ static void check_blame_for_failure(struct sim_checker *c, const struct cau_reco
     }
 }
 
-/* ---- S74 ---- */
+/* ---- S73: a run does not report its result in the middle of a failover ---- */
+
+#define FAILOVER_LIMIT            (600000 * MS)
+#define FAILOVER_LIMIT_AFTER_STOP (120000 * MS)
+
+/* Returns the name of a service that is down while the cluster is at work, or NULL. */
+static const char *find_failover(const struct sim_checker *c)
+{
+    const struct scenario *s = c->scenario;
+    for (uint32_t i = 0; !sim_world_is_idle(c->judge.world) && i < s->service_count; i++) {
+        struct sim_service_truth service;
+        sim_world_service(c->judge.world, i, &service);
+        if (s->services[i].guarded && !service.up && !service.absent) {
+            return s->services[i].name;
+        }
+    }
+    return NULL;
+}
+
+void failover_sample(struct sim_checker *c, sim_nsec now)
+{
+    if (find_failover(c) == NULL || sim_world_in_maintenance(c->judge.world)) {
+        c->judge.no_failover_at = now;
+    }
+}
+
+static bool may_be_told_to_stop(const struct sim_checker *c)
+{
+    for (uint32_t i = 0; i < c->scenario->request_count; i++) {
+        if (c->scenario->requests[i].kind == CAU_REQUEST_STOP) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
+        if (policy_of(c, i)->stop_after_ms != CAU_NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void check_failover_awaited(struct sim_checker *c, const struct cau_record *result)
+{
+    const uint32_t blind = CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM | CAU_NOTE_UNSETTLED;
+    if (!c->judge.has_result || (result->notes & blind) != 0) {
+        return;
+    }
+    failover_sample(c, c->now);
+    sim_nsec limit = may_be_told_to_stop(c) ? FAILOVER_LIMIT_AFTER_STOP : FAILOVER_LIMIT;
+    bool is_known = c->judge.no_failover_at < c->now - checker_slack(c);
+    if (violates(c, RULE_S73, is_known && c->now + MS < c->judge.last_result_at + limit)) {
+        checker_violation(c, c->now, "S73: the run ends during the failover of %s",
+                          find_failover(c));
+    }
+}
+
+/* ---- S74: the note about a lagging replica ---- */
 
 static void check_lagging_promotion(struct sim_checker *c, const struct cau_record *result)
 {

@@ -356,10 +356,6 @@ bool checker_reaches_a_node(const struct sim_checker *c, const struct sim_world 
 struct sim_checker *checker_copy_block(const struct sim_checker *from);
 size_t checker_block_size(const struct scenario *scenario);
 
-/* failover.c */
-void failover_sample(struct sim_checker *c, sim_nsec now);
-void check_failover_awaited(struct sim_checker *c, const struct cau_record *result);
-
 /* quorum.c */
 void check_margin(struct sim_checker *c, const struct sim_world *world,
                   const struct sim_event *event, const char *action);
@@ -372,6 +368,8 @@ void check_shut_out(struct sim_checker *c, const struct sim_world *world,
 void check_stack_started(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 
 /* incidents.c */
+void failover_sample(struct sim_checker *c, sim_nsec now);
+void check_failover_awaited(struct sim_checker *c, const struct cau_record *result);
 void check_none_observed(struct sim_checker *c, const struct sim_event *event);
 void incidents_event(struct sim_checker *c, const struct sim_event *event);
 void incidents_record(struct sim_checker *c, const struct cau_record *record);
