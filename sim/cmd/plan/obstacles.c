@@ -160,6 +160,9 @@ static void add_failure_of_run(struct plan *plan)
         cau_text_printf(&what, "the simulated run stops after %s fails",
                         scenario->nodes[failed].name);
         add_failure(plan, what.data, failed, error, forecast->error_services[failed]);
+    } else if (forecast->why == CAU_WHY_SUSPECT_UPDATE && forecast->order_count == 0 &&
+               failed == CAU_NO_NODE) {
+        add_failure(plan, "the run would install nothing", CAU_NO_NODE, forecast->why, 0);
     } else if (forecast->why != CAU_WHY_NONE && forecast->why != CAU_WHY_SUSPECT_UPDATE) {
         add_failure(plan, "the simulated run stops", CAU_NO_NODE, forecast->why, 0);
     } else if (failed != CAU_NO_NODE) {
