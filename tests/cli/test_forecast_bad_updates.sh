@@ -47,7 +47,7 @@ while read -r state reason; do
     has out '^Not ready'
 done <<END
 broken still does not work
-undone is still offered
+undone this one takes none
 END
 
 # The fix for a clone instance that the capture omits, and a retry after a cleanup.
@@ -56,11 +56,14 @@ jq '.roles[] += {service: "web", clone: true} | .roles[0].name = "web0" |
     .nodes[2] += {mark: "ServiceFailed", mark_service: "web"}' s.json >fix.json
 ends 0 plan fix.json --runs 10
 has out '^Assumed'
-for change in 'del(.updates[1].replaces)' '.updates[1].breaks = ["web"]'; do
+while IFS='|' read -r change obstacle; do
     jq "$change" fix.json >no-fix.json
     ends 1 plan no-fix.json --runs 10
-    has out 'untested on the marked node'
-done
+    has out "$obstacle"
+done <<'END'
+del(.updates[1].replaces)|untested on the marked node
+.updates[1].breaks = ["web"]|web failed on an updated node
+END
 jq '.coordinators = [{name: "update"}, {name: "undo", start: "2h", policy: {rollback: true}}]' s.json >undo.json
 ends 1 plan undo.json --runs 10
 ends 1 forecast undo.json --runs 100 --require 'P(failed)<10%'

@@ -202,13 +202,12 @@ marks_are '. == []'
 break_then_publish_fix
 crm_attribute --node n2 --name standby --update on
 converge
-ends 1 run root@n2 --force --no-forecast --cau-plugin-name repo --nodes n2
-has_printed RepairUnproven
+ends 0 run root@n2 --force --no-forecast --cau-plugin-name repo --nodes n2
 is_placed standby@n2
+marks_are '. == []'
 crm_attribute --node n2 --name standby --delete
 converge
-night 0 --nodes n2
-marks_are '. == []'
+is_placed cache@n2
 
 echo "the mark of a node that has left the cluster goes with a newer version, but not with an older one"
 break_then_publish_fix

@@ -115,7 +115,7 @@ simulate 1 witness.json --fault site_power:site=west,at=1m
 want "a witness fails with its site" [ "$(events witness_lost)" = '[null]' ]
 
 ends 0 simulate --help
-sed -n '/^Kinds of --fault/,/^$/s/^  \([a-z_]\+[^ ]*\) .*/\1/p' out >kinds
+sed -n '/^Kinds of --fault/,/^$/s/^  \([a-z_]\+[^ ]*\).*/\1/p' out >kinds
 for kind in $("$CAUCUS" scenario schema | jq -r '.. | .kind?.enum? // empty | select(index("crash")) | .[]'); do
     has kinds "^$kind\(:\|$\)"
 done

@@ -106,6 +106,7 @@ static void work_waits_for_room_in_the_buffer(void)
         core->state = CAU_RUN_UPDATING;
         node->state = CAU_NODE_WAITING;
         node->epoch.plugin_op[0] = 0;
+        node->epoch.first_scan &= kind != 1; /* a dry run judges a node after its scan */
         core->gates_owed = node->stored.gates_owed = kind == 2;
         if (kind == 3) { /* a result is owed */
             node->state = CAU_NODE_FAILED;
