@@ -121,7 +121,7 @@ for kind in $("$CAUCUS" scenario schema | jq -r '.. | .kind?.enum? // empty | se
 done
 need 20 "kinds in the help" "$(wc -l <kinds)"
 while read -r fault; do
-    case $fault in slow_link*) fault=$fault,site=west,delay=1s ;; slow_boot*) fault=$fault,delay=1s ;; esac
+    case $fault in slow_link*) fault=$fault,site=west,delay=1s ;; slow_boot*) fault=$fault,delay=1s ;; ban*) fault=$fault,service=web ;; esac
     fault=$(echo "$fault" | sed 's/node=NAME/node=east2/; s/site=NAME/site=east/; s/service=NAME/service=web/')
     code=0
     "$CAUCUS" simulate twelve.json --engine heap --fault "$fault" >out 2>err || code=$?

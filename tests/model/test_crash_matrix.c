@@ -229,7 +229,7 @@ static void test_feature(void)
  * without a successor the run is left as it stood. */
 static void test_points_are_real(void)
 {
-    struct scenario *s = load(&plain, "{\"name\":\"c2\",\"start\":\"never\"}");
+    struct scenario *s = load(&plain, "");
     struct sim_run_options options = {
         .scenario = s, .seed = 1, .engine = ENGINE_HEAP, .quiet = true};
     cau_msec *at;

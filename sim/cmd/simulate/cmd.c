@@ -295,6 +295,24 @@ static bool is_listed(const struct scenario *scenario, const struct sim_outcome 
            outcome->coordinators[coordinator].started;
 }
 
+static void print_coordinator(const struct scenario *scenario, const struct sim_outcome *outcome,
+                              uint32_t index)
+{
+    const struct sim_outcome_coordinator *one = &outcome->coordinators[index];
+    if (!is_listed(scenario, outcome, index)) {
+        return;
+    }
+    const char *because =
+        one->ended && one->status.why != CAU_WHY_NONE ? cau_sentence_reason(one->status.why) : "";
+    printf("Coordinator %s: %s%s%.*s\n", scenario->coordinators[index].name,
+           !one->started ? "never started"
+           : one->died   ? "died"
+           : one->ended  ? cau_word_status(one->status.status)
+                         : "did not end",
+           *because != '\0' ? ", " : "", cau_message_lead(because), because);
+}
+
+/* An automatic rollback is printed after its update. */
 static void print_coordinators(const struct scenario *scenario, const struct sim_outcome *outcome)
 {
     uint32_t listed = 0;
@@ -302,19 +320,14 @@ static void print_coordinators(const struct scenario *scenario, const struct sim
         listed += is_listed(scenario, outcome, i);
     }
     for (uint32_t i = 0; listed > 1 && i < outcome->coordinator_count; i++) {
-        const struct sim_outcome_coordinator *other = &outcome->coordinators[i];
-        if (!is_listed(scenario, outcome, i)) {
-            continue;
+        if (scenario->coordinators[i].undoes == CAU_NO_NODE) {
+            print_coordinator(scenario, outcome, i);
         }
-        const char *because = other->ended && other->status.why != CAU_WHY_NONE
-                                  ? cau_sentence_reason(other->status.why)
-                                  : "";
-        printf("Coordinator %s: %s%s%.*s\n", scenario->coordinators[i].name,
-               !other->started ? "never started"
-               : other->died   ? "died"
-               : other->ended  ? cau_word_status(other->status.status)
-                               : "did not end",
-               *because != '\0' ? ", " : "", cau_message_lead(because), because);
+        for (uint32_t k = 0; k < outcome->coordinator_count; k++) {
+            if (scenario->coordinators[k].undoes == i) {
+                print_coordinator(scenario, outcome, k);
+            }
+        }
     }
 }
 
