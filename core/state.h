@@ -249,12 +249,12 @@ struct cau_node_mark {
 struct cau_node_incidents {
     cau_msec failed_at;       /* as in the facts */
     uint32_t failed_service;  /* the last one that has failed its monitor once, or 0 */
+    uint32_t earlier_service; /* the one before that, or 0 */
     uint32_t changed_service; /* with `change`: the last one that was reported */
     uint8_t change;
-    uint8_t failures; /* of any service */
-    bool observing;   /* the period of observation has yet to pass */
-    bool repeated;    /* failed_service counts as failed */
-    uint8_t reserved[4];
+    bool observing;  /* the period of observation has yet to pass */
+    bool repeated;   /* failed_service counts as failed */
+    bool was_broken; /* its mark's failures were recent, before the run may have erased them */
 };
 
 /* Its place in the lists of base/queue.c. */

@@ -76,7 +76,11 @@ bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *no
 
 bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->local.on_trial && cau_withholds_own_suspect(core, node) &&
+    /* A rollback undoes one run, so further updates would take the place of the bad one. */
+    bool awaits_rollback = core->plan.policy.auto_rollback && cau_marks_enforced(core) &&
+                           node->facts.suspects == CAU_SUSPECTS_INSTALLED &&
+                           cau_mark_of(node).why != CAU_WHY_UNCHECKED;
+    return node->local.on_trial && (cau_withholds_own_suspect(core, node) || awaits_rollback) &&
            !node->local.fix_offered && !node->stored.begun &&
            cau_trial_evidence(core, node) == CAU_EVIDENCE_FAILED;
 }

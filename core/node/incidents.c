@@ -5,8 +5,6 @@
  * Nothing of this is stored. A successor finds what the cluster still has on record. */
 #include "core/node/node.h"
 
-#define FAILURES_MAX 2 /* of different services on one node, so that the observation ends */
-
 static void report(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                    uint32_t service, struct cau_actions *ret)
 {
@@ -24,17 +22,20 @@ static bool is_new_failure(struct cau_node *node)
         seen->failed_at = node->facts.monitor_failed_at; /* it was not known before */
     }
     /* When the latest failure expires, the facts may go back to an earlier one. */
-    return seen->failures == 0 || node->facts.monitor_failed_at > seen->failed_at;
+    return seen->failed_service == 0 || node->facts.monitor_failed_at > seen->failed_at;
 }
 
 /* Two updated nodes on which the same service has failed are both broken. */
 static void compare_with_others(struct cau_core *core, struct cau_node *node)
 {
+    uint32_t service = node->incidents.failed_service;
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *other = cau_node_at(core, i);
-        if (other != node && other->incidents.failed_service == node->incidents.failed_service &&
-            cau_node_was_updated(core, other)) {
-            node->incidents.repeated = other->incidents.repeated = true;
+        struct cau_node_incidents *seen = &other->incidents;
+        if (other != node && cau_node_was_updated(core, other) &&
+            (seen->failed_service == service || seen->earlier_service == service)) {
+            seen->failed_service = service;
+            node->incidents.repeated = seen->repeated = true;
             cau_touch(core, other);
         }
     }
@@ -50,10 +51,14 @@ static bool was_observed_before(const struct cau_core *core, cau_msec failed_at)
 static void count_failure(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     struct cau_node_incidents *seen = &node->incidents;
-    seen->failures++;
+    uint32_t service = node->facts.monitor_failed;
+    bool is_marked_for_it = node->facts.mark_by_monitor && node->facts.mark_service == service &&
+                            node->facts.suspects != CAU_SUSPECTS_UNDONE;
+    /* A third failure of any service counts too, so that the observation ends. */
     seen->repeated =
-        node->facts.monitor_failed == seen->failed_service || seen->failures > FAILURES_MAX;
-    seen->failed_service = node->facts.monitor_failed;
+        service == seen->failed_service || seen->earlier_service != 0 || is_marked_for_it;
+    seen->earlier_service = seen->failed_service;
+    seen->failed_service = service;
     seen->failed_at = node->facts.monitor_failed_at;
     if (cau_node_was_updated(core, node)) {
         compare_with_others(core, node);
@@ -91,6 +96,8 @@ static void report_change(struct cau_core *core, struct cau_node *node, struct c
 
 void cau_incidents_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    node->incidents.was_broken |=
+        node->facts.mark_by_monitor && node->facts.evidence == CAU_EVIDENCE_FAILED;
     if ((node->facts.monitor_failed == 0 && node->facts.change == CAU_WHY_NONE) ||
         !cau_service_judges_failures(core, node)) {
         return;

@@ -105,6 +105,13 @@ static void fail_trial(struct cau_core *core, struct cau_node *node)
                          node->facts.evidence_service);
 }
 
+/* Its service was still failing, and nothing suspect has changed. A restart or cleanup has only
+ * erased the record, so a later run must see that the failures have ended. */
+static bool has_only_lost_record(const struct cau_node *node)
+{
+    return node->incidents.was_broken && !node->facts.fix_installed;
+}
+
 /* Other nodes must not get a suspect that this one no longer has, or has not tried its service
  * with. */
 static bool success_ends_mark(const struct cau_core *core, const struct cau_node *node)
@@ -122,7 +129,7 @@ static bool success_ends_mark(const struct cau_core *core, const struct cau_node
     bool shown_elsewhere =
         cau_mark_of(node).service == 0 && facts->evidence_service == facts->mark_service;
     bool untried = cau_trial_awaits_service(node) && !shown_elsewhere;
-    return facts->suspects == CAU_SUSPECTS_INSTALLED && !untried;
+    return facts->suspects == CAU_SUSPECTS_INSTALLED && !untried && !has_only_lost_record(node);
 }
 
 void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
@@ -147,7 +154,8 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
         }
         clear_mark(core, node);
     } else if (!cau_stopping(core) && node->facts.suspects == CAU_SUSPECTS_MIXED &&
-               node->facts.evidence == CAU_EVIDENCE_GOOD && !would_update) {
+               node->facts.evidence == CAU_EVIDENCE_GOOD && !would_update &&
+               !has_only_lost_record(node)) {
         /* It works with the installed suspects, so only the undone ones remain. */
         struct cau_node_mark mark = cau_mark_of(node);
         mark.acquits = true;
@@ -158,7 +166,8 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
 static bool has_passed_with_mark(const struct cau_node *node)
 {
     return node->local.on_trial && node->status == CAU_STATUS_SUCCEEDED && cau_final(node->state) &&
-           node->facts.suspects == CAU_SUSPECTS_INSTALLED && cau_mark_of(node).why != CAU_WHY_NONE;
+           node->facts.suspects == CAU_SUSPECTS_INSTALLED &&
+           cau_mark_of(node).why != CAU_WHY_NONE && !has_only_lost_record(node);
 }
 
 /* Returns when the service that is running on such a node has run for long enough, or CAU_NEVER. */

@@ -39,11 +39,13 @@ bool cau_service_newly_failed(const struct cau_service *service,
            !history->added && cau_service_is_guarded(service);
 }
 
-/* After a reset the difference of the counts is too low. The core then counts the times. */
+/* A count that has fallen was reset, so all of it is new. A reset that it has already made up for
+ * cannot be seen here; the core then counts the times. */
 bool cau_service_keeps_failing(const struct cau_service *service,
                                const struct cau_service_history *history)
 {
-    const struct cau_failures *now = &history->failures;
+    const struct cau_failures *now = &history->failures, *noted = &history->noted_failures;
+    bool was_reset = now->count < noted->count && noted->last != CAU_NEVER;
     return cau_service_newly_failed(service, history) &&
-           (now->kind == CAU_FAILURE_START || now->count - 1 > history->noted_failures.count);
+           (now->kind == CAU_FAILURE_START || now->count - 1 > (was_reset ? 0 : noted->count));
 }

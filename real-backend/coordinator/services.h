@@ -89,6 +89,7 @@ struct service_obstacle {
 /* A mandatory colocation or order: `dependent` cannot run without `base`. */
 struct service_tie {
     const char *dependent, *base; /* borrowed from the model of the CIB */
+    bool same_node;               /* in any role, it cannot run on a node without `base` */
 };
 
 struct service_alias;

@@ -174,8 +174,9 @@ void guard_mark_with_dependents(const struct services *services, uint32_t index,
     }
     for (uint32_t i = 0; i < services->tie_count; i++) {
         const struct service_tie *tie = &services->ties[i];
-        for (uint32_t k = service_is_named(base, tie->base) ? 0 : services->count;
-             k < services->count; k++) {
+        bool applies =
+            service_is_named(base, tie->base) && (mark != GUARD_BANNED || tie->same_node);
+        for (uint32_t k = 0; applies && k < services->count; k++) {
             if (service_is_named(&services->list[k], tie->dependent)) {
                 guard_mark_with_dependents(services, k, marks, mark);
             }

@@ -106,8 +106,11 @@ static void apply_constraint(struct services *services, const struct cib_constra
     bool is_pair = constraint->relation == CIB_COLOCATION || constraint->relation == CIB_ORDER;
     if (is_pair && constraint->score == CIB_INFINITY &&
         !streq(cib_get(constraint->options, "require-all"), "false")) {
+        const char *attribute = cib_get(constraint->options, "node-attribute");
+        bool same_node = constraint->relation == CIB_COLOCATION && constraint->role == NULL &&
+                         (attribute == NULL || streq(attribute, "#uname"));
         *ARRAY_APPEND(services->ties, services->tie_count) =
-            (struct service_tie){constraint->resource, constraint->other};
+            (struct service_tie){constraint->resource, constraint->other, same_node};
     }
     for (uint32_t i = 0; prefers_attribute(constraint) && i < services->count; i++) {
         struct service *service = &services->list[i];

@@ -350,6 +350,7 @@ static void test_failures(void)
         {"only the time", {WEB(1)}, {CRASHED(5, 9), .noted_failures = CRASHED(5, 4)}, ONCE},
         {"only the count", {WEB(1)}, {CRASHED(6, 4), .noted_failures = CRASHED(5, 4)}, ONCE},
         {"after a reset", {WEB(1)}, {CRASHED(1, 9), .noted_failures = CRASHED(5, 4)}, ONCE},
+        {"twice since", {WEB(1)}, {CRASHED(2, 9), .noted_failures = CRASHED(5, 4)}, FAILED},
         {"a former primary", {DB(1, 1, 1)}, {.failures = NO_START(9)}, FAILED},
         {"worse", {WEB(1)}, {NO_START(9), .noted_failures = CRASHED(1, 4)}, FAILED},
         {"as before", {WEB(1)}, {NO_START(9), .noted_failures = NO_START(4)}, NOT_NEW},

@@ -602,6 +602,18 @@ static void test_changes_by_an_administrator(void)
     load(c);
     CU_ASSERT(facts("").instance_lost == cau_service_id("c") && facts("").change == CAU_WHY_NONE);
 
+    /* The ban of another resource concerns it only if it must run on the same node. */
+    c.now = CLONE("c", RUNS("c", "n2") RUNS("c", "n3") STOPPED("c", "")) RUNS("a", "n2");
+    c.bans = "<ban id='cli-ban-a-on-n1' resource='a' node='n1'/>";
+    c.config = "<constraints><rsc_order id='o' first='a' then='c-clone'/></constraints>";
+    load(c);
+    CU_ASSERT(facts("").instance_lost == cau_service_id("c") && facts("").change == CAU_WHY_NONE);
+    c.config = "<constraints><rsc_colocation id='w' rsc='c-clone' with-rsc='a' score='INFINITY'/>"
+               "</constraints>";
+    load(c);
+    CU_ASSERT(only_reports(CAU_WHY_SERVICE_BANNED, "c"));
+    c.config = NULL;
+
     c.now = CLONE("c", RUNS("c", "n1") RUNS("c", "n3") STOPPED("c", ""));
     c.bans = "<ban id='cli-ban-c-clone-on-n2' resource='c-clone' node='n2'/>";
     load(c);
