@@ -103,6 +103,14 @@ static sim_nsec counts_since(const struct sim_checker *c, const struct turn_stat
     bool for_votes =
         (policy_of(c, c->run.holder)->min_spare_votes > 0 || turn->attempt.lacked_votes) &&
         (turn->state == CAU_NODE_INSTALLING || turn->state == CAU_NODE_RESTARTING);
+    if (turn->state == CAU_NODE_POST_GATE && policy_of(c, c->run.holder)->gates) {
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            if (is_busy(c->turns[n].state) && c->turns[n].state != CAU_NODE_POST_GATE) {
+                return SIM_NEVER; /* its turn may close the gates [SPEC 2.11] */
+            }
+        }
+        return MAX(since, c->run.moved_at);
+    }
     if (turn->state != CAU_NODE_WAITING && turn->state != CAU_NODE_SUSPENDING &&
         turn->state != CAU_NODE_WAITING_FOR_STORAGE && turn->state != CAU_NODE_RESUMING &&
         !for_votes) {
