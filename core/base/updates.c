@@ -337,7 +337,7 @@ uint64_t cau_feature_target(const struct cau_core *core, const struct cau_node *
     uint64_t sum = 0;
     for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
         const struct cau_row *row = cau_row_at(core, i);
-        sum += row->feature && row->offered ? row->id : 0;
+        sum += row->feature && (row->offered || row->withheld) ? row->id : 0;
     }
     return sum;
 }

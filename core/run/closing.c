@@ -130,6 +130,12 @@ static void judge_node(struct cau_core *core, struct cau_node *node, struct cau_
     }
 }
 
+/* A node may have come into doubt while the level was raised. */
+static bool has_new_doubt(const struct cau_core *core)
+{
+    return core->doubt_count > 0 && cau_lock_held(core) && view_defect(core) == CAU_WHY_NONE;
+}
+
 /* A node may have gone down while the level was raised. */
 static void judge_node_again(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -174,7 +180,7 @@ bool cau_closing_advance(struct cau_core *core, struct cau_actions *ret)
         begin_step(core, CAU_CLOSING_JUDGED);
     }
     if (core->closing == CAU_CLOSING_JUDGED && cau_level_settled(core, ret) &&
-        !wait_for_failover(core)) {
+        !wait_for_failover(core) && !has_new_doubt(core)) {
         /* The cluster may have gone out of sight at the level's barrier, or lost its quorum during
          * a failover. */
         if (!cau_lock_held(core) || core->observer_count == 0 ||
