@@ -22,6 +22,32 @@ static void forget_erased_failures(struct sim_checker *c, const struct sim_world
     }
 }
 
+/* Have all services been deleted for which runs have blamed the node? [SPEC 10.4] */
+static bool is_blame_void(const struct sim_checker *c, const struct sim_world *world, uint32_t node)
+{
+    uint64_t failed = c->nodes[node].failed_services;
+    for (uint32_t i = 0; failed != 0 && i < c->scenario->service_count; i++) {
+        struct sim_service_truth service;
+        sim_world_service(world, i, &service);
+        if ((failed >> i % 64 & 1) && !service.absent) {
+            return false;
+        }
+    }
+    return failed != 0;
+}
+
+static void forget_deleted_services(struct sim_checker *c, const struct sim_world *world,
+                                    uint32_t node)
+{
+    if (!is_blame_void(c, world, node) || actual_node(world, node).mark != CAU_WHY_NONE) {
+        return;
+    }
+    c->nodes[node].failed_services = 0;
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        c->harms[u].node = c->harms[u].node == 1 + node ? 0 : c->harms[u].node;
+    }
+}
+
 /* Notes which runs could store their marks, and which nodes are exempt from the rules about order
  * and gates. */
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
@@ -29,6 +55,9 @@ void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
 {
     for (uint32_t u = 0; event->code == CAU_LOCK_FREE && u < c->scenario->update_count; u++) {
         c->harms[u].freed |= cau_guid_equal(c->harms[u].run, c->run.id) && c->harms[u].node != 0;
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        forget_deleted_services(c, world, n);
     }
     if (event->code != CAU_LOCK_CLAIMED) {
         return;
@@ -80,6 +109,12 @@ void checker_note_failure(struct sim_checker *c, const struct cau_record *record
 {
     /* A result also has that reason if a service failed on another node. */
     bool is_own = record->transient || record->why != CAU_WHY_SERVICE_FAILED;
+    bool blames = record->transient && (record->why == CAU_WHY_SERVICE_FAILED ||
+                                        record->why == CAU_WHY_SERVICE_NOT_RECOVERED);
+    for (uint32_t i = 0; blames && i < c->scenario->service_count; i++) {
+        c->nodes[record->node].failed_services |=
+            (uint64_t)(c->scenario->services[i].id == record->service) << i % 64;
+    }
     for (uint32_t u = 0; is_own && u < c->scenario->update_count; u++) {
         if (explains(c, &c->scenario->updates[u], record)) {
             c->failure = *record;
@@ -203,6 +238,7 @@ void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint
         bool unseen = c->harms[u].restored && !has_known_failure(world, node);
         if (c->harms[u].node == 1 + node && !c->harms[u].undone &&
             is_known_to(c, claim->coordinator, u) && !has_untried_fix(c, world, node) &&
+            !is_blame_void(c, world, node) &&
             violates_unless(c, RULE_S63, sim_world_update_harms(world, node, u),
                             unseen ? EXEMPT_EARLIER_CAUSE : exempt_if_earlier(c, u))) {
             checker_violation(c, claim->at, "S63: %s has succeeded although %s has broken it",

@@ -166,12 +166,12 @@ static void on_loss(struct sim_checker *c, const struct sim_world *world,
     c->last_loss = event->at;
 }
 
-static void on_monitor_failed(struct sim_checker *c, const struct sim_world *world,
-                              const struct sim_event *event)
+static void on_incident(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event)
 {
     (void)world;
-    (void)event;
-    c->any_failed_monitor = true;
+    c->nodes[event->node].incident_at = event->at;
+    c->any_failed_monitor |= event->kind == SIM_MONITOR_FAILED;
 }
 
 static void on_standby_ended(struct sim_checker *c, const struct sim_world *world,
@@ -287,7 +287,9 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_STANDBY_ENDED] = on_standby_ended,
     [SIM_MAINTENANCE_SET] = on_loss,
     [SIM_INELIGIBLE] = on_loss,
-    [SIM_MONITOR_FAILED] = on_monitor_failed,
+    [SIM_MONITOR_FAILED] = on_incident,
+    [SIM_BANNED] = on_incident,
+    [SIM_UNBANNED] = on_incident,
     [SIM_FEATURE_SET] = on_feature_set,
 };
 

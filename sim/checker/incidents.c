@@ -107,6 +107,10 @@ static bool is_complete(const struct sim_checker *c, uint32_t index)
         bool works = instance.state == SIM_ROLE_RUNNING && (!role->promotable || instance.ready) &&
                      (!role->probed || instance.in_sync) &&
                      actual_node(c->judge.world, instance.node).impaired == 0;
+        /* Such a replica lacks its score, unless the run is told not to expect one [SPEC 9.7]. */
+        works &= !role->elects_late || instance.promoted ||
+                 scenario_service_is_named(c->scenario, index, run_options(c)->elects_late,
+                                           run_options(c)->elects_late_count);
         if (!works && !(role->clone && sim_world_is_banned(c->judge.world, index, role->node))) {
             return false;
         }

@@ -6,7 +6,7 @@ bool checker_returned_undisturbed(const struct sim_checker *c, uint32_t node)
 {
     const struct turn_state *turn = &c->turns[node];
     return turn->had_all_clones && turn->resumed_at > c->last_switchover &&
-           turn->resumed_at > turn->worked_at &&
+           turn->resumed_at > turn->worked_at && c->nodes[node].incident_at < turn->worked_at &&
            MAX(c->last_fault, c->last_loss) < turn->worked_at && !c->quorum_was_lost;
 }
 

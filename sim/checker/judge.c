@@ -195,7 +195,7 @@ static bool is_accident(const struct sim_checker *c)
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         if (c->turns[n].worked && c->judged[n].run.status == CAU_STATUS_SUCCEEDED) {
             return c->coordinators[c->run.holder].status == CAU_STATUS_PARTIALLY_FAILED ||
-                   c->judge.ran_out_of_time;
+                   c->judge.left_work;
         }
     }
     return false;
@@ -526,8 +526,8 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
     c->judge.observed = (result->notes & CAU_NOTE_NOT_OBSERVED) == 0;
     c->judge.has_result =
         result->why != CAU_WHY_LOCK_LOST && result->why != CAU_WHY_CONTINUED_ELSEWHERE;
-    c->judge.ran_out_of_time =
-        result->why == CAU_WHY_BEGIN_UNTIL || result->why == CAU_WHY_NO_WINDOW;
+    c->judge.left_work = result->why == CAU_WHY_BEGIN_UNTIL || result->why == CAU_WHY_NO_WINDOW ||
+                         result->why == CAU_WHY_SUSPECT_UPDATE;
     c->coordinators[c->run.holder].status = result->status;
     note_known_crashes(c, c->now);
     sample_all(c, c->now);

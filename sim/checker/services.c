@@ -228,6 +228,21 @@ static bool waits_for(const struct service_checker *c, const struct sim_world *w
     return here;
 }
 
+/* A service that did not exist at the node's drain is not waited for [SPEC 9.18]. */
+static bool is_added_later(const struct service_checker *c, uint32_t node, uint32_t service)
+{
+    for (uint32_t i = 0; i < c->scenario->fault_count; i++) {
+        const struct scenario_fault *fault = &c->scenario->faults[i];
+
+        for (uint32_t k = 0; fault->kind == FAULT_ADD_RESOURCE && k < fault->service_count; k++) {
+            if (fault->services[k] == service) {
+                return !service_checker_is_expected(c, node, service);
+            }
+        }
+    }
+    return false;
+}
+
 static void check_disturbance(struct service_checker *c, const struct sim_world *world,
                               const struct sim_event *event)
 {
@@ -246,7 +261,7 @@ static void check_disturbance(struct service_checker *c, const struct sim_world 
     for (uint32_t i = 0; i < c->scenario->service_count; i++) {
         if (c->down_since[i] > drain->began &&
             c->down_since[i] < event->at - checker_slack(c->parent) &&
-            must_stay_up(c, event->coordinator, i) &&
+            must_stay_up(c, event->coordinator, i) && !is_added_later(c, event->node, i) &&
             violates_unless(c->parent, RULE_S18, waits_for(c, world, i, event->node),
                             exempt_if(!known, EXEMPT_UNDETECTED_LOSS))) {
             violation(c, event->at, "S18", event->node, "is updated although it is needed by ", i);
@@ -418,6 +433,7 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
             struct entry *entry = &drain->entries[drain->entry_count++];
 
             entry->service = role->service;
+            entry->changed = sim_world_is_banned(world, role->service, event->node);
             entry->own = role->clone ? i : CAU_NO_NODE;
             sim_world_service(world, role->service, &entry->before);
             /* Only a probe or a score shows that a replica is in sync. The score of a primary does
@@ -791,10 +807,12 @@ bool service_checker_has_failed_clone(const struct service_checker *c,
 {
     for (uint32_t i = 0; c->nodes[node].failed != NULL && i < c->scenario->role_count; i++) {
         const struct scenario_role *role = &c->scenario->roles[i];
+        struct sim_service_truth service;
         struct sim_role_truth actual;
 
         sim_world_role(world, i, &actual);
-        if (role->clone && role->node == node && actual.state == SIM_ROLE_OFF &&
+        sim_world_service(world, role->service, &service);
+        if (role->clone && role->node == node && actual.state == SIM_ROLE_OFF && !service.absent &&
             c->nodes[node].failed[role->service]) {
             return true;
         }

@@ -36,6 +36,8 @@ struct node_history {
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec ineligible_at;       /* by a fault */
     sim_nsec standby_ended_at;    /* an administrator's */
+    sim_nsec incident_at;         /* a monitor failed on it, or a ban began or ended */
+    uint64_t failed_services;     /* that runs have reported of it; bits by index */
     sim_nsec lost_at;             /* last went down by nobody's order */
 };
 
@@ -258,7 +260,8 @@ struct judge_state {
     uint32_t takeovers;            /* in that time */
     uint32_t holder;               /* the coordinator at locked_at */
     bool idle_window;              /* the current one counts for that */
-    bool has_result, ran_out_of_time, observed, freed_by_holder;
+    bool has_result, observed, freed_by_holder;
+    bool left_work; /* the run was not stopped, but ran out of time or withheld updates */
     bool happened[SIM_EVENTS]; /* by kind of event */
 };
 

@@ -174,7 +174,7 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
                 attempt->failback == FAILBACK_NOT_DUE ? FAILBACK_WITHHELD : attempt->failback;
         }
         turn->prepared |= !turn->had_turn && !turn->had_error && turn->state != CAU_NODE_STATES;
-        *attempt = (struct attempt_state){0};
+        *attempt = (struct attempt_state){.storage_wait_at = attempt->storage_wait_at};
     } else if (!attempt->in_turn &&
                (turn->state == CAU_NODE_WAITING || record->state > CAU_NODE_STAGING)) {
         check_turn_begins(c, record);
@@ -190,8 +190,10 @@ static void on_state_change(struct sim_checker *c, const struct cau_record *reco
         turn->worked = true;
         turn->worked_at =
             record->state == CAU_NODE_VERIFYING ? turn->since : c->nodes[record->node].lost_at;
-    } else if (record->state == CAU_NODE_WAITING_FOR_STORAGE) {
+    } else if (record->state == CAU_NODE_WAITING_FOR_STORAGE && attempt->storage_wait_at == 0) {
         attempt->storage_wait_at = c->now;
+    } else if (record->state == CAU_NODE_RESUMING && c->nodes[record->node].suspended) {
+        attempt->storage_wait_at = 0; /* the wait adds up over attempts until a drain [SPEC 1.3] */
     } else if (record->state == CAU_NODE_SUSPENDING && turn->suspending_at == 0) {
         turn->suspending_at = c->now;
     }

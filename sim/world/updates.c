@@ -96,7 +96,8 @@ uint64_t sim_updates_stage(struct sim_world *w, uint32_t op)
         uint8_t *flags = &have(w)[row(w, o->node) + u];
 
         if (!mine(w, o, u) || sim_marks_withhold(w, o, u)) {
-            if (w->scenario->updates[u].plugin == o->plugin && !(*flags & HAVE_INSTALLED)) {
+            if (w->scenario->updates[u].plugin == o->plugin &&
+                (mine(w, o, u) || !(*flags & HAVE_INSTALLED))) {
                 *flags &= (uint8_t)~HAVE_STAGED; /* only the latest staging is installed */
             }
             continue;
@@ -191,7 +192,7 @@ void sim_updates_installed(struct sim_world *w, uint32_t op)
         if (w->scenario->updates[u].restart) {
             nodes(w)[o->node].restart_needed = true;
             nodes(w)[o->node].firmware_needed |= w->scenario->updates[u].firmware;
-        } else {
+        } else if (w->scenario->updates[u].feature_set != 0) {
             sim_feature_set(w, o->node);
         }
         sim_touch(w, o->node);

@@ -89,6 +89,7 @@ void follow_up_play(struct follow_up *f, struct sim_play *play)
 void follow_up_record(struct follow_up *f, const struct cau_record *record)
 {
     f->report.met_feature_set_door |= record->why == CAU_WHY_FEATURE_SET_DOOR && record->transient;
+    f->report.withheld |= record->type == CAU_REC_UPDATE_WITHHELD;
     if (record->type == CAU_REC_NODE_RESULT) {
         f->report.status[record->node] = record->status;
         f->report.why[record->node] = record->why;
@@ -244,7 +245,8 @@ static bool follow_advice(struct follow_up *f, const struct cau_status_run *run,
         changed = options->force_recovery = true;
     }
     if (!options->policy.retry_suspects &&
-        (reports(f, run, CAU_WHY_SUSPECT_UPDATE) || reports(f, run, CAU_WHY_REPAIR_UNPROVEN))) {
+        (f->report.withheld || reports(f, run, CAU_WHY_SUSPECT_UPDATE) ||
+         reports(f, run, CAU_WHY_REPAIR_UNPROVEN))) {
         changed = options->policy.retry_suspects = true;
     }
     if (options->may_stop_count == 0 && (reports(f, run, CAU_WHY_SERVICE_WOULD_STOP) ||

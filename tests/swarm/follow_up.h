@@ -20,7 +20,7 @@ struct follow_up {
     struct follow_up_report {
         uint32_t conditions[SWARM_NODES_MAX];
         uint8_t status[SWARM_NODES_MAX], why[SWARM_NODES_MAX];
-        bool met_feature_set_door;
+        bool met_feature_set_door, withheld;
     } report;              /* of the latest later run */
     bool fits;             /* the scenario is small enough for these tables */
     bool begun;            /* the scenario's own coordinators are gone */
