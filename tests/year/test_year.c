@@ -91,6 +91,11 @@ static bool add_year(void *ctx, uint32_t cell, uint64_t run, const void *row, ch
         return true;
     }
     memcpy(&verdict, row, sizeof verdict);
+    if (verdict.finding >= YEAR_BEHIND) {
+        fprintf(stderr, "%s %" PRIu64 ", run %u: %s (%s)\n", year_series_names[series->kind],
+                series->first + run, verdict.month, year_finding_names[verdict.finding],
+                cau_word_reason(verdict.reason));
+    }
     add_counts(&series->counts, &verdict.counts);
     add_to_group(&series->findings[verdict.finding][verdict.reason], series->first + run);
     add_to_group(&series->false_blames[verdict.false_blame], series->first + run);
