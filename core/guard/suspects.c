@@ -101,6 +101,26 @@ bool cau_trial_awaits_service(const struct cau_node *node)
            facts->evidence == CAU_EVIDENCE_UNTRIED && facts->evidence_service != 0;
 }
 
+/* The cause may be older than this node's suspects. Has a node that is marked for the same service
+ * had all its own replaced, and does this one lack nothing? */
+static bool shares_fix(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (facts->mark_service == 0 || facts->evidence_service != facts->mark_service ||
+        facts->suspects != CAU_SUSPECTS_INSTALLED || node->stored.withholds) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        if (other->status == CAU_STATUS_SUCCEEDED && other->facts.fix_installed &&
+            other->facts.suspects == CAU_SUSPECTS_REPLACED &&
+            cau_mark_of(other).service == facts->mark_service) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
@@ -120,8 +140,8 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     }
     bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0 &&
                            facts->evidence_service == facts->mark_service;
-    bool tried =
-        facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere || cau_trial_awaits_service(node);
+    bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere ||
+                 cau_trial_awaits_service(node) || shares_fix(core, node);
     /* What another node has shown does not hold once a rollback has undone a part. */
     tried &= mark.why != CAU_WHY_SERVICE_FAILED || mark.service != 0 ||
              facts->suspects != CAU_SUSPECTS_MIXED;

@@ -98,7 +98,12 @@ static void clear_mark(struct cau_core *core, struct cau_node *node)
 static void fail_trial(struct cau_core *core, struct cau_node *node)
 {
     bool broken = node->why == CAU_WHY_STILL_BROKEN || !cau_is_there(node);
-    if (cau_node_was_updated(core, node)) { /* the newer versions are suspect too */
+    /* Updates that have replaced nothing and broken nothing are not the reason. */
+    bool unrelated = node->why == CAU_WHY_REPAIR_UNPROVEN && !node->facts.fix_installed &&
+                     node->facts.suspects == CAU_SUSPECTS_INSTALLED && !node->stored.unchecked &&
+                     node->facts.evidence == CAU_EVIDENCE_UNTRIED &&
+                     node->facts.evidence_service != 0;
+    if (cau_node_was_updated(core, node) && !unrelated) { /* the newer versions are suspect too */
         cau_mark_broken(core, node, CAU_WHY_UNCHECKED, 0, 0);
     }
     cau_service_stop_run(core, broken ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN,
@@ -112,6 +117,59 @@ static bool has_only_lost_record(const struct cau_node *node)
     return node->incidents.was_broken && !node->facts.fix_installed;
 }
 
+static bool has_passed_with_mark(const struct cau_core *core, const struct cau_node *node)
+{
+    return !cau_withholds_own_suspect(core, node) && node->local.on_trial &&
+           node->status == CAU_STATUS_SUCCEEDED && cau_final(node->state) &&
+           (node->facts.suspects == CAU_SUSPECTS_INSTALLED ||
+            node->facts.suspects == CAU_SUSPECTS_REPLACED) &&
+           cau_mark_of(node).why != CAU_WHY_NONE && !has_only_lost_record(node);
+}
+
+/* The cluster may always prefer this node for the service. If it has the suspects of another node,
+ * it keeps its mark, so that the service is seen here and counts for that node too. */
+static bool is_witness(const struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t service = cau_mark_of(node).service;
+    if (core->plan.mode != CAU_MODE_RUN || core->plan.policy.recover_limit_ms == 0 ||
+        service == 0 || cau_lacks_foreign_suspect(core, node)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        bool waits =
+            has_passed_with_mark(core, other) && other->facts.suspects == CAU_SUSPECTS_INSTALLED;
+        if (other != node && cau_mark_of(other).service == service &&
+            (waits || !cau_final(other->state))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void release_witnesses(struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->trial_count && !cau_stopping(core); i++) {
+        struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
+        if (has_passed_with_mark(core, node) && node->facts.suspects == CAU_SUSPECTS_REPLACED &&
+            node->facts.evidence == CAU_EVIDENCE_UNTRIED && !is_witness(core, node)) {
+            clear_mark(core, node);
+        }
+    }
+}
+
+/* The service works on `node`. That ends the marks that have waited for nothing else. */
+static void clear_waiting_marks(struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->trial_count && !cau_lacks_foreign_suspect(core, node); i++) {
+        struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        if (has_passed_with_mark(core, other) && other->facts.evidence == CAU_EVIDENCE_UNTRIED &&
+            other->facts.evidence_service == node->facts.mark_service) {
+            clear_mark(core, other);
+        }
+    }
+}
+
 /* Other nodes must not get a suspect that this one no longer has, or has not tried its service
  * with. */
 static bool success_ends_mark(const struct cau_core *core, const struct cau_node *node)
@@ -123,12 +181,16 @@ static bool success_ends_mark(const struct cau_core *core, const struct cau_node
     if (node->why == CAU_WHY_WHAT_IF && node->local.fix_offered) {
         return true;
     }
-    if (facts->mark_deleted || facts->suspects == CAU_SUSPECTS_REPLACED) {
+    if (facts->mark_deleted) {
         return true;
     }
     bool shown_elsewhere =
         cau_mark_of(node).service == 0 && facts->evidence_service == facts->mark_service;
-    bool untried = cau_trial_awaits_service(node) && !shown_elsewhere;
+    bool untried =
+        facts->evidence == CAU_EVIDENCE_UNTRIED && facts->evidence_service != 0 && !shown_elsewhere;
+    if (facts->suspects == CAU_SUSPECTS_REPLACED) {
+        return !untried || !is_witness(core, node);
+    }
     return facts->suspects == CAU_SUSPECTS_INSTALLED && !untried && !has_only_lost_record(node);
 }
 
@@ -151,6 +213,7 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
         if (node->facts.evidence == CAU_EVIDENCE_GOOD &&
             cau_mark_of(node).why == CAU_WHY_SERVICE_FAILED) {
             share_evidence(core, node);
+            clear_waiting_marks(core, node);
         }
         clear_mark(core, node);
     } else if (!cau_stopping(core) && node->facts.suspects == CAU_SUSPECTS_MIXED &&
@@ -161,26 +224,21 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
         mark.acquits = true;
         cau_mark_replace(core, node, mark);
     }
-}
-
-static bool has_passed_with_mark(const struct cau_node *node)
-{
-    return node->local.on_trial && node->status == CAU_STATUS_SUCCEEDED && cau_final(node->state) &&
-           node->facts.suspects == CAU_SUSPECTS_INSTALLED &&
-           cau_mark_of(node).why != CAU_WHY_NONE && !has_only_lost_record(node);
+    release_witnesses(core);
 }
 
 /* Returns when the service that is running on such a node has run for long enough, or CAU_NEVER. */
 static cau_msec visit_end(const struct cau_core *core, const struct cau_node *node)
 {
     cau_msec period = node->facts.mark_by_monitor ? cau_observation_ms(core) : 0;
-    return has_passed_with_mark(node) ? cau_msec_add(node->step.inactive_since, period) : CAU_NEVER;
+    return has_passed_with_mark(core, node) ? cau_msec_add(node->step.inactive_since, period)
+                                            : CAU_NEVER;
 }
 
 void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    if (!has_passed_with_mark(node) || cau_stopping(core) || !cau_marks_enforced(core) ||
+    if (!has_passed_with_mark(core, node) || cau_stopping(core) || !cau_marks_enforced(core) ||
         !cau_service_judges_failures(core, node) || core->closing == CAU_CLOSING_LISTING) {
         return;
     }
@@ -191,15 +249,9 @@ void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
     if (!at_rest || core->now < visit_end(core, node)) {
         return;
     }
-    uint32_t service = facts->mark_service;
     clear_mark(core, node);
-    for (uint32_t i = 0; i < core->trial_count; i++) {
-        struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        if (has_passed_with_mark(other) && other->facts.evidence == CAU_EVIDENCE_UNTRIED &&
-            other->facts.evidence_service == service) {
-            clear_mark(core, other);
-        }
-    }
+    clear_waiting_marks(core, node);
+    release_witnesses(core);
 }
 
 bool cau_trial_delays_failback(struct cau_core *core, struct cau_node *node,
@@ -209,7 +261,7 @@ bool cau_trial_delays_failback(struct cau_core *core, struct cau_node *node,
         struct cau_node *marked = cau_node_at(core, cau_order(core)[i]);
         cau_trial_follow_up(core, marked);
         cau_msec end = visit_end(core, marked);
-        if (node->facts.roles_away > 0 && end != CAU_NEVER && core->now < end) {
+        if (end != CAU_NEVER && core->now < end) {
             cau_service_wait(core, node, CAU_WHY_OBSERVING, marked->facts.mark_service, ret);
             node->step.limit = end;
             return true;

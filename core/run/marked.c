@@ -140,6 +140,48 @@ static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
     return verdict.any_broke || stored->unchecked || (untried && verdict.unproven);
 }
 
+static bool has_installed(const struct cau_core *core, const struct cau_node *node,
+                          const struct cau_row *wanted)
+{
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        if (row->id == wanted->id && row->plugin == wanted->plugin) {
+            return row->outcome == CAU_UPDATE_SUCCEEDED;
+        }
+    }
+    return false;
+}
+
+static bool has_survived_same_updates(const struct cau_core *core, const struct cau_node *other,
+                                      const struct cau_node *node)
+{
+    bool same = other->status == CAU_STATUS_SUCCEEDED && other->restarts > 0 &&
+                node->rows != CAU_NONE && !node->local.installed_unseen;
+    for (uint32_t i = node->rows; same && i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        same = row->withheld || has_installed(core, other, row);
+    }
+    return same;
+}
+
+/* A node that has not returned says little about updates with which another one has restarted,
+ * unless anything else has gone wrong. */
+static bool is_lost_by_accident(const struct cau_core *core, const struct cau_node *node,
+                                struct verdict verdict)
+{
+    bool survived = false;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (other != node &&
+            (cau_mark_of(other).why != CAU_WHY_NONE || cau_restart_lost(other) ||
+             (needs_mark(core, other, verdict) && cau_node_was_updated(core, other)))) {
+            return false;
+        }
+        survived |= has_survived_same_updates(core, other, node);
+    }
+    return survived && !verdict.canary_failed;
+}
+
 void cau_marks_at_end(struct cau_core *core)
 {
     if (core->plan.mode != CAU_MODE_RUN || core->plan.policy.rollback || !cau_lock_held(core)) {
@@ -152,7 +194,11 @@ void cau_marks_at_end(struct cau_core *core)
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         if (needs_mark(core, node, verdict) && cau_node_was_updated(core, node)) {
-            cau_mark_set(core, node, mark_for_result(node, core->stop_why));
+            struct cau_node_mark mark = mark_for_result(node, core->stop_why);
+            if (mark.why == CAU_WHY_REBOOT_TIMEOUT && is_lost_by_accident(core, node, verdict)) {
+                mark.why = CAU_WHY_UNCHECKED;
+            }
+            cau_mark_set(core, node, mark);
         }
     }
 }

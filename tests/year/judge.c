@@ -25,7 +25,7 @@ struct month {
     uint8_t status, why, cause;
     uint8_t blame; /* the reason of a new mark */
     bool running, ended;
-    bool had_fault, blame_is_right, blames_running, missed, needs_person;
+    bool had_fault, blame_is_right, lost_first, missed, needs_person;
 };
 
 struct year {
@@ -91,6 +91,25 @@ static uint32_t count_down(const struct sim_world *world)
     return count;
 }
 
+/* Has a bad update broken a service on every node, so that no drain has a place for it? */
+static bool is_broken_everywhere(const struct sim_world *world)
+{
+    const struct scenario *scenario = sim_world_scenario(world);
+
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        bool everywhere =
+            scenario->updates[i].break_count + scenario->updates[i].destabilize_count > 0;
+
+        for (uint32_t node = 0; everywhere && node < scenario->node_count; node++) {
+            everywhere = sim_world_update_harms(world, node, i);
+        }
+        if (everywhere) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Is the reported reason true of the cluster, and beyond what a run may change? */
 static bool needs_person(const struct sim_world *world, uint8_t reason)
 {
@@ -99,6 +118,8 @@ static bool needs_person(const struct sim_world *world, uint8_t reason)
     case CAU_WHY_NOTHING_TO_PROMOTE:
     case CAU_WHY_TOO_FEW_INSTANCES:
         return has_excluded_service(world) || count_down(world) > 0;
+    case CAU_WHY_DRAIN_LOST_SERVICE:
+        return is_broken_everywhere(world);
     case CAU_WHY_OFFLINE_AT_START:
     case CAU_WHY_QUORUM_WOULD_BE_LOST:
     case CAU_WHY_NOT_QUORATE:
@@ -145,6 +166,22 @@ static bool is_blame(uint8_t mark)
     return mark != CAU_WHY_NONE && mark != CAU_WHY_UNCHECKED;
 }
 
+/* Has the run tried an update on this node, and on none that is still running? */
+static bool was_first(const struct year *year, const struct sim_world *world, uint32_t node)
+{
+    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
+        bool survived = false;
+
+        for (uint32_t other = 0; other < year->scenario->node_count; other++) {
+            survived |= tried_on(year, i)[other] && node_of(world, other).running;
+        }
+        if (tried_on(year, i)[node] && !survived) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void begin_run(struct year *year, const struct sim_world *world)
 {
     year->month.running = true;
@@ -169,7 +206,7 @@ static void end_run(struct year *year, const struct sim_world *world)
 
         if (is_blame(mark) && !is_blame(year->marks[i])) {
             month->blame = mark;
-            month->blames_running |= node_of(world, i).running;
+            month->lost_first |= !node_of(world, i).running && was_first(year, world, i);
             month->blame_is_right |= has_bad_update(year, world, i);
         }
     }
@@ -293,8 +330,7 @@ static void judge_month(struct year *year, const struct sim_world *world, bool b
     counts->behind += quiet && behind;
     counts->blames += month->blame != CAU_WHY_NONE;
     counts->false_blames += false_blame;
-    counts->blames_running += month->blames_running;
-    counts->false_blames_running += month->blames_running && false_blame;
+    counts->lost_first += false_blame && month->lost_first;
     counts->withheld += month->why == CAU_WHY_SUSPECT_UPDATE && lacks_good_update(world);
     counts->repeats += month->failures >= 2;
     count_spread(year);

@@ -40,10 +40,9 @@ struct year_counts {
     uint32_t behind;       /* quiet runs that left a node behind */
     uint32_t blames;       /* runs that marked a node */
     uint32_t false_blames; /* those of them in which no marked node had a bad update */
-    uint32_t blames_running,
-        false_blames_running; /* the same, if a marked node was up at the end */
-    uint32_t withheld;        /* runs that withheld a good update as a suspect */
-    uint32_t repeats;         /* runs during which an update's failures repeated */
+    uint32_t lost_first;   /* false blames of a node that died before another had its updates */
+    uint32_t withheld;     /* runs that withheld a good update as a suspect */
+    uint32_t repeats;      /* runs during which an update's failures repeated */
     struct year_spread spread[YEAR_DEFECTS];
 };
 

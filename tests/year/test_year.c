@@ -67,8 +67,7 @@ static void add_counts(struct year_counts *sum, const struct year_counts *counts
     sum->behind += counts->behind;
     sum->blames += counts->blames;
     sum->false_blames += counts->false_blames;
-    sum->blames_running += counts->blames_running;
-    sum->false_blames_running += counts->false_blames_running;
+    sum->lost_first += counts->lost_first;
     sum->withheld += counts->withheld;
     sum->repeats += counts->repeats;
     for (enum year_defect i = 0; i < YEAR_DEFECTS; i++) {
@@ -121,8 +120,8 @@ static void print_series(const struct series *series)
            counts->quiet_runs, counts->behind);
     printf("  runs that blamed an update: %u, of which %u had no bad one\n", counts->blames,
            counts->false_blames);
-    printf("    with a marked node that was up: %u, of which %u had no bad one\n",
-           counts->blames_running, counts->false_blames_running);
+    printf("    of those, after the first node with the updates had died: %u\n",
+           counts->lost_first);
     printf("  runs that withheld a good update: %u\n", counts->withheld);
     printf("  runs in which an update's failures repeated: %u\n", counts->repeats);
     for (enum year_defect i = 0; i < YEAR_DEFECTS; i++) {
@@ -152,6 +151,8 @@ static bool has_passed(const struct series *series)
     const struct year_counts *counts = &series->counts;
     bool typical = series->kind == YEAR_TYPICAL;
     uint32_t failed = series->crashes.years;
+    /* No fact distinguishes the death of the first node from a kernel that does not boot. */
+    uint32_t blames = counts->blames - counts->lost_first;
 
     for (enum year_finding finding = typical ? YEAR_MISSED : YEAR_BEHIND; finding < YEAR_FINDINGS;
          finding++) {
@@ -159,8 +160,8 @@ static bool has_passed(const struct series *series)
             failed += series->findings[finding][reason].years;
         }
     }
-    if (typical && counts->blames >= BLAMES_LEAST &&
-        100 * (counts->blames - counts->false_blames) < PRECISION_PERCENT * counts->blames) {
+    if (typical && blames >= BLAMES_LEAST &&
+        100 * (counts->blames - counts->false_blames) < PRECISION_PERCENT * blames) {
         printf("  FEWER than %d %% of the runs that blamed an update had a bad one\n",
                PRECISION_PERCENT);
         return false;
