@@ -20,8 +20,9 @@ const char *const year_defect_names[YEAR_DEFECTS] = {
 struct month {
     uint32_t coordinator;
     uint32_t faults_before, down_before;
-    uint32_t failures;    /* that the run's updates have caused */
-    sim_nsec repeated_at; /* the second of them */
+    const struct scenario_fault *added; /* a resource that was added during the run */
+    uint32_t failures;                  /* that the run's updates have caused */
+    sim_nsec repeated_at;               /* the second of them */
     uint8_t status, why, cause;
     uint8_t blame; /* the reason of a new mark */
     bool running, ended;
@@ -147,7 +148,14 @@ static void note_failure(struct year *year, const struct sim_world *world,
                          const struct sim_event *event)
 {
     const struct scenario *scenario = year->scenario;
+    const struct scenario_fault *added = year->month.added;
 
+    /* Nobody knows whether it would have worked without the update [SPEC 9.18]. */
+    for (uint32_t i = 0; added != NULL && i < added->service_count; i++) {
+        if (added->services[i] == scenario->roles[event->value].service) {
+            return;
+        }
+    }
     for (uint32_t i = 0; i < scenario->update_count; i++) {
         const struct scenario_update *update = &scenario->updates[i];
 
@@ -228,6 +236,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
         tried_on(year, event->value)[event->node] = true;
     } else if (event->kind == SIM_MONITOR_FAILED) {
         note_failure(year, world, event);
+    } else if (event->kind == SIM_RESOURCE_ADDED) {
+        month->added = &year->scenario->faults[event->value];
     } else if (event->kind == SIM_UNBANNED) {
         month->had_fault = true;
     }
