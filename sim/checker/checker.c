@@ -92,7 +92,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     if (event->kind == SIM_INELIGIBLE) { /* the world shows it already to the rules below */
         c->nodes[event->node].ineligible_at = event->at;
     }
-    if (event->kind == SIM_SERVICE_CHANGED && c->run.scanning_began && !c->run.any_turn) {
+    bool moves = event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_ROLE_STOPPED;
+    if (moves && c->run.scanning_began && !c->run.any_turn) {
         c->run.services_moved = run_options(c)->policy.canary == CAU_CANARY_AUTO;
     }
     if (c->claim_count > 0) {

@@ -171,7 +171,8 @@ void check_gate_request(struct sim_checker *c, const struct sim_world *world,
     if (op->mode != 0) {
         sim_nsec last = attempt->gate_answered_at;
         bool was_in_doubt = c->nodes[op->node].ineligible_at > turn->worked_at ||
-                            c->nodes[op->node].standby_ended_at >= last;
+                            c->nodes[op->node].standby_ended_at >= last ||
+                            (turn->why == CAU_WHY_OBSERVING && c->nodes[op->node].incident_at != 0);
         if (last != 0 && !was_in_doubt && c->turns[op->node].canary &&
             turn->why != CAU_WHY_MARKED &&
             violates_unless(c, RULE_S25, op->at > last + GATE_INTERVAL + MS,

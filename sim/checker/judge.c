@@ -160,6 +160,8 @@ static void note_known_crashes(struct sim_checker *c, sim_nsec now)
 
 /* ---- S69: marks ---- */
 
+#define SHARED_LOSS (30000 * MS) /* [SPEC 11.2] */
+
 static bool is_only_loss(const struct sim_checker *c, uint32_t node)
 {
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -177,8 +179,10 @@ static bool is_shared_loss(const struct sim_checker *c, uint32_t node)
     for (uint32_t n = 0; judged->holds[FACT_DOWN] && n < c->scenario->node_count; n++) {
         const struct judged_node *other = &c->judged[n];
         /* If no coordinator saw it happen, only the times of their fencing show that. */
+        sim_nsec first = MIN(judged->fenced_at, other->fenced_at);
         bool can_be_known = judged->run.crashed_at > c->run.locked_at ||
-                            MIN(judged->fenced_at, other->fenced_at) > judged->run.crashed_at;
+                            (first > judged->run.crashed_at &&
+                             MAX(judged->fenced_at, other->fenced_at) - first <= SHARED_LOSS);
         if (can_be_known && !other->ever_changed && !c->turns[n].had_turn &&
             other->holds[FACT_DOWN] && !other->exit_was_orderly &&
             other->since[FACT_DOWN] == judged->run.crashed_at &&

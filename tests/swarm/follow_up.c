@@ -233,6 +233,23 @@ static bool needs_upgrade_by_hand(const struct follow_up *f, const struct sim_wo
     return false;
 }
 
+/* A mark for failed monitors stays until a drain brings its service to the node [SPEC 10.4]. */
+static bool has_mark_without_service(const struct follow_up *f, const struct sim_world *w)
+{
+    for (uint32_t n = 0; n < f->scenario.node_count; n++) {
+        bool runs = false;
+        for (uint32_t i = nodes(w)[n].first_role; i != NONE; i = roles(w)[i].next) {
+            runs |=
+                w->scenario->services[w->scenario->roles[i].service].id == nodes(w)[n].mark.service;
+        }
+        if ((f->report.conditions[n] & CAU_CONDITION_MARKED) && nodes(w)[n].mark.by_monitor &&
+            !runs) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Prepares `next` as the report of a run advises. Returns false if that gives no way forward. */
 static bool follow_advice(struct follow_up *f, const struct cau_status_run *run, bool continued,
                           struct scenario_coordinator *next, char **services)
@@ -318,6 +335,10 @@ static const struct sim_outcome_coordinator *make_runs(struct follow_up *f, stru
         }
         if (last->ended && reports(f, &last->status, CAU_WHY_SERVICE_NOT_RECOVERED)) {
             repair_cluster(play);
+        }
+        if (!next.options.policy.retry_suspects &&
+            has_mark_without_service(f, sim_play_world(play))) {
+            continued = next.options.policy.retry_suspects = true;
         }
         next.options.force_recovery = false;
         next.takeover = CAU_TAKEOVER_REFUSE;
