@@ -180,6 +180,7 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
     cau_msec until = CAU_NEVER;
     const struct cau_node *next = NULL; /* the first whose turn does not fit */
     bool others_first = false;          /* a node before it has time, and is waited for */
+    bool lacks_votes = false; /* a node before it does, so only those that are out go on */
     cau_order_skip_finished(core);
     if (must_all_wait(core)) {
         return;
@@ -188,7 +189,8 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
     for (uint32_t i = core->order_next; i < count && !cau_stopping(core); i++) {
         struct cau_node *node = cau_node_at(core, order[i]);
         notice_late_resume(core, node);
-        if (!is_candidate(core, node, rest != CAU_WHY_NONE)) {
+        if (!is_candidate(core, node, rest != CAU_WHY_NONE) ||
+            (lacks_votes && !cau_is_suspended(node))) {
             continue;
         }
         if (ret->capacity - ret->count < CAU_STEP_HEADROOM) {
@@ -223,6 +225,8 @@ void cau_admit(struct cau_core *core, struct cau_actions *ret)
         } else if (offer_turn(core, node, taken_out, ret)) {
             others_first |=
                 node->state == CAU_NODE_WAITING && !(taken_out && cau_canary_blocks(core, node));
+        } else if (node->why == CAU_WHY_QUORUM_WOULD_BE_LOST && core->turn_count == 0) {
+            lacks_votes = others_first = true; /* they may be those of a node awaiting its retry */
         } else {
             return;
         }
