@@ -76,6 +76,9 @@ bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *no
 
 bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node)
 {
+    if (node->facts.mark_by_monitor && node->facts.suspects == CAU_SUSPECTS_UNDONE) {
+        return false; /* the cause is older than the suspects, so any update may be its fix */
+    }
     /* A rollback undoes one run, so further updates would take the place of the bad one. */
     bool awaits_rollback = core->plan.policy.auto_rollback && cau_marks_enforced(core) &&
                            node->facts.suspects == CAU_SUSPECTS_INSTALLED &&
