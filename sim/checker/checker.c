@@ -95,6 +95,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     bool moves = event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_ROLE_STOPPED;
     if (moves && c->run.scanning_began && !c->run.any_turn) {
         c->run.services_moved = run_options(c)->policy.canary == CAU_CANARY_AUTO;
+        c->run.primary_moved |=
+            event->kind == SIM_ROLE_STOPPED && c->scenario->roles[event->value].promoted;
     }
     if (c->claim_count > 0) {
         checker_report_judge(c, world);

@@ -85,7 +85,8 @@ void checker_note_role_stop(struct sim_checker *c, const struct sim_world *world
                    sim_world_fail_count(world, role->service, event->node) > 0;
     /* A ban may be lifted before the stop that it caused is over. */
     sim_nsec incident_at = c->nodes[event->node].incident_at;
-    evicted |= incident_at != 0 && event->at <= incident_at + role->stop + role->demote;
+    sim_nsec leaving = MAX(role->stop + role->demote, role->migrate);
+    evicted |= incident_at != 0 && event->at - leaving <= incident_at;
     bool moved = node.quorate && node.standby == CAU_STANDBY_NO && !own_drain && !evicted;
     if (moved) {
         c->run.moved_back = event->value + 1;

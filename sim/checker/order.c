@@ -152,7 +152,7 @@ static void check_auto_canary(struct sim_checker *c, uint32_t node)
     uint32_t limit = MAX(1, (c->scenario->node_count - 1) / 2), position = ++run->first_turns;
     if (position == 1) {
         run->first_canary = node;
-        run->primary_moved = c->last_switchover > run->began_at;
+        run->primary_moved |= c->last_switchover > run->began_at;
     } else {
         run->canaries_closed |=
             turn->had_primary || turn->site_rank != c->turns[run->first_canary].site_rank;
@@ -204,7 +204,7 @@ static bool check_canary_choice(struct sim_checker *c, uint32_t node)
     if (!run->any_turn) {
         run->first_canary = node;
         run->canary_rank = turn->rank;
-        run->primary_moved = c->last_switchover > run->began_at;
+        run->primary_moved |= c->last_switchover > run->began_at;
     }
     if (run->first_turns >= run_options(c)->policy.canary) {
         return false;
