@@ -292,7 +292,7 @@ static void put_option(struct cau_text *to, const struct cau_option *option)
         put_range(to, "integer", option->min, option->max);
     } else if (option->type == CAU_OPTION_PROBABILITY) {
         cau_text_printf(to, "{'type':'number','minimum':0,'maximum':%g}", CAU_PROBABILITY_MAX);
-    } else if (option->check) {
+    } else if (option->check || option->type == CAU_OPTION_NAMES) {
         cau_text_say(to, EITHER(STRING, LIST("{'type':'string','minLength':1}", "")));
     } else if (option->type == CAU_OPTION_DURATION) { /* a number is minutes */
         cau_text_printf(to, "{'anyOf':[{'type':'number'}," REF("duration") "%s]}",
@@ -306,10 +306,7 @@ static void put_option(struct cau_text *to, const struct cau_option *option)
         }
         put_words(to, &words, 0);
     } else {
-        cau_text_say(to, option->type == CAU_OPTION_NAMES
-                             ? LIST("{'type':'string','minLength':1}", "")
-                         : option->type == CAU_OPTION_TABLES ? arguments
-                                                             : BOOLEAN);
+        cau_text_say(to, option->type == CAU_OPTION_TABLES ? arguments : BOOLEAN);
     }
     to->size--;
     cau_text_say(to, ",'description':");

@@ -22,7 +22,7 @@ has_logged 'warning: the run had other options'
 updated n1
 
 echo "a service crashes on the first node meanwhile"
-converge --op-inject web_monitor_10000@n1=7
+converge --op-inject web_monitor_10000@n1=7 --op-inject web_monitor_10000@n1=7 # one failure alone is only observed
 start --node-order n1,n2
 exits 1
 has_logged 'web started on n1, but then failed its monitor'

@@ -17,7 +17,7 @@ until_it_moves() {
 echo "a service crashes on the node that the first coordinator has updated"
 cluster 3 "$(clone web)"
 until_it_moves
-converge --op-inject web_monitor_10000@n1=7
+converge --op-inject web_monitor_10000@n1=7 --op-inject web_monitor_10000@n1=7 # one failure alone is only observed
 role_exits 1
 has_logged 'web started on n1, but then failed its monitor'
 ! logged 'nothing was changed' || fail 'the successor took the hand-over for a canceled run'

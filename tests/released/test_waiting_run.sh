@@ -31,7 +31,7 @@ want "the same run must have one update on each node: $(cat "$tmp/out")" jq -e '
     .Status == "Succeeded" and [.NodeResults[].NumberOfSucceededUpdates] == [1, 1, 1, 1]' "$tmp/out"
 
 echo "its service note still counts: a service that has failed on n3 meanwhile stops the run"
-load_cluster --op-inject web_monitor_10000@n3=7
+load_cluster --op-inject web_monitor_10000@n3=7 --op-inject web_monitor_10000@n3=7 # one failure alone is only observed
 start --site-aware-updating-order dr,prod
 exits 1
 has_logged 'web started on n3, but then failed its monitor'
