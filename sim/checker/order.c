@@ -51,7 +51,9 @@ void checker_rank_node(struct sim_checker *c, const struct sim_world *world, uin
     }
     for (uint32_t i = actual.first_role; i != CAU_NO_NODE; i = role.next) {
         sim_world_role(world, i, &role);
-        c->run.roles_are_moving |= role.state == SIM_ROLE_STARTING;
+        c->run.roles_are_moving |=
+            role.state == SIM_ROLE_STARTING ||
+            (role.state != SIM_ROLE_RUNNING && c->nodes[node].incident_at != 0);
         replica |=
             c->scenario->roles[i].promotable && !role.promoted && role.state == SIM_ROLE_RUNNING;
     }
