@@ -1,9 +1,11 @@
-/* What happens to a drained node's services without stopping the run at once: a failed monitor, and
+/* What happens to a changed node's services without stopping the run at once: a failed monitor, and
  * a change by an administrator. Both are reported, and a failure that repeats counts [SPEC 9.17,
  * 9.18].
  *
  * Nothing of this is stored. A successor finds what the cluster still has on record. */
 #include "core/node/node.h"
+
+#define CLOCK_TOLERANCE_MS 3600000 /* by which a node's clock may be behind */
 
 static void report(struct cau_core *core, struct cau_node *node, enum cau_reason why,
                    uint32_t service, struct cau_actions *ret)
@@ -12,17 +14,25 @@ static void report(struct cau_core *core, struct cau_node *node, enum cau_reason
     ret->list[ret->count - 1].record.service = service;
 }
 
-static bool is_new_failure(struct cau_node *node)
+/* A node that is changed without a drain has no note, so its facts show old failures too. */
+static bool is_new_failure(const struct cau_core *core, struct cau_node *node)
 {
     struct cau_node_incidents *seen = &node->incidents;
-    if (node->facts.monitor_failed == 0 || seen->repeated) {
+    cau_msec at = node->facts.monitor_failed_at;
+    /* A successor has not seen what was on record before the node's turn. */
+    bool is_old = core->lock.took_over && at != 0 && at < core->start - CLOCK_TOLERANCE_MS;
+    if (node->facts.monitor_failed == 0 || seen->repeated || is_old) {
+        return false;
+    }
+    if (!node->stored.begun) {
+        seen->failed_at = cau_msec_max(seen->failed_at, at);
         return false;
     }
     if (node->facts.monitor_failed == seen->failed_service && seen->failed_at == 0) {
-        seen->failed_at = node->facts.monitor_failed_at; /* it was not known before */
+        seen->failed_at = at; /* it was not known before */
     }
     /* When the latest failure expires, the facts may go back to an earlier one. */
-    return seen->failed_service == 0 || node->facts.monitor_failed_at > seen->failed_at;
+    return at != 0 ? at > seen->failed_at : seen->failed_service == 0;
 }
 
 /* Two updated nodes on which the same service has failed are both broken. */
@@ -102,7 +112,7 @@ void cau_incidents_advance(struct cau_core *core, struct cau_node *node, struct 
         !cau_service_judges_failures(core, node)) {
         return;
     }
-    if (is_new_failure(node)) {
+    if (is_new_failure(core, node)) {
         count_failure(core, node, ret);
     }
     if (node->facts.change != CAU_WHY_NONE && !was_reported(node, &node->facts)) {

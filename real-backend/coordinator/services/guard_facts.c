@@ -84,6 +84,20 @@ static void add_capabilities(const struct guard *guard, uint32_t node, struct ca
     }
 }
 
+/* Without a note, the counts say nothing. The core judges the times [SPEC 9.17]. */
+static void add_unnoted_failures(const struct guard *guard, const struct snapshot_node *node,
+                                 struct cau_node_facts *facts)
+{
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        struct cau_service_history history = {
+            .failures = guard_failures(&guard->snapshot->services.list[i], node->name)};
+        if (history.failures.kind == CAU_FAILURE_MONITOR) {
+            history.failures.count = 1;
+            cau_facts_add_failure(facts, &guard->rows[i], &history);
+        }
+    }
+}
+
 static void add_changes(const struct guard *guard, uint32_t node, struct cau_node_facts *facts)
 {
     for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
@@ -116,6 +130,8 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
     add_changes(guard, index_of(guard, node), facts);
     if (note_of(guard, node)->services != NULL) {
         add_capabilities(guard, index_of(guard, node), facts);
+    } else {
+        add_unnoted_failures(guard, node, facts);
     }
 }
 

@@ -453,6 +453,24 @@ static void add_failures(struct sim_world *w, uint32_t coordinator, struct cau_n
     }
 }
 
+/* Without a note, the counts say nothing. The core judges the times [SPEC 9.17]. */
+static void add_unnoted_failures(struct sim_world *w, uint32_t coordinator,
+                                 struct cau_node_facts *facts)
+{
+    for (uint32_t i = 0; nodes(w)[facts->node].fail_counts > 0 && i < w->scenario->service_count;
+         i++) {
+        struct cau_service_history history = {.failures =
+                                                  sim_failures_on_record(w, i, facts->node)};
+        struct cau_service row;
+
+        if (history.failures.kind == CAU_FAILURE_MONITOR) {
+            history.failures.count = 1;
+            sim_baseline_describe(w, coordinator, i, &row);
+            cau_facts_add_failure(facts, &row, &history);
+        }
+    }
+}
+
 bool sim_baseline_newly_failed(struct sim_world *w, uint32_t coordinator, uint32_t service,
                                uint32_t node)
 {
@@ -547,6 +565,7 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
         add_changes(w, coordinator, ret);
     }
     if (n->noted_at == 0 || !notes_apply(w, coordinator)) {
+        add_unnoted_failures(w, coordinator, ret);
         return;
     }
     ret->hold_releasable = n->holds > 0 && sim_holds_releasable(w, ret->node);
