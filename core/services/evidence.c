@@ -24,7 +24,9 @@ enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t
     struct cau_failures survived = cau_note_failures(service, own, *failures);
     bool runs = (own & CAU_INSTANCE_RUNNING) && survived.kind != CAU_FAILURE_START;
     bool is_old = failures->last != 0 && now - failures->last >= EARLIER_NIGHT_MS;
-    return runs && is_old ? CAU_FAILURE_NONE : (enum cau_failure)failures->kind;
+    bool moved =
+        failures->kind == CAU_FAILURE_MONITOR && service->now.running >= service->configured;
+    return (runs || moved) && is_old ? CAU_FAILURE_NONE : (enum cau_failure)failures->kind;
 }
 
 void cau_evidence_begin(struct cau_node_facts *facts)

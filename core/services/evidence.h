@@ -25,8 +25,8 @@ bool cau_note_lacks_score(const struct cau_service *service, const struct cau_se
  * stores a mark lists in it every other service that has failed there since the node's drain. */
 bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service);
 
-/* Returns the failure on record that still counts against a service on a node: none, if it runs
- * there and has not failed since an earlier night. */
+/* Returns the failure on record that still counts against a service on a node: none, if it has
+ * not failed since an earlier night, and runs there or has moved. */
 enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t own,
                                       const struct cau_failures *failures, cau_msec now);
 

@@ -177,6 +177,9 @@ static void test_old_failures(void)
     CU_ASSERT_EQUAL(cau_evidence_failure(&web, UP, &crash, at + 12 * hour), CAU_FAILURE_NONE);
     CU_ASSERT_EQUAL(cau_evidence_failure(&web, UP, &crash, at + 11 * hour), CAU_FAILURE_MONITOR);
     CU_ASSERT_EQUAL(cau_evidence_failure(&web, 0, &crash, at + 99 * hour), CAU_FAILURE_MONITOR);
+    const struct cau_service moved = {WEB(MARKED), .now.running = 2};
+    CU_ASSERT_EQUAL(cau_evidence_failure(&moved, 0, &crash, at + 12 * hour), CAU_FAILURE_NONE);
+    CU_ASSERT_EQUAL(cau_evidence_failure(&moved, 0, &promotion, 99 * hour), CAU_FAILURE_START);
     CU_ASSERT_EQUAL(cau_evidence_failure(&web, UP, &undated, 99 * hour), CAU_FAILURE_MONITOR);
     CU_ASSERT_EQUAL(cau_evidence_failure(&db, UP, &promotion, 99 * hour), CAU_FAILURE_START);
 }
