@@ -9,9 +9,9 @@ without_pictures
 sed -n 's/.*"[^;"]*\(; [^"]\{16,\}\)")$/\1/p' core/reasons.def | sort -u >"$tmp/remedies"
 need 30 remedies "$(wc -l <"$tmp/remedies")"
 
-# table_fits NAME FILE NODES
+# table_fits NAME FILE NODES: of the first table, since that of an automatic rollback may follow.
 table_fits() {
-    sed -n '/^Node  *\(Status\|Result\) /,/^$/p' "$2" | grep . >"$tmp/table" || :
+    sed -n '/^Node  *\(Status\|Result\) /,/^$/{p;/^$/q;}' "$2" | grep . >"$tmp/table" || :
     want "$1: the table must have a header and $3 lines: $(cat "$tmp/table")" [ "$(wc -l <"$tmp/table")" = $(($3 + 1)) ]
     want "$1: the table must fit 80 columns: $(cat "$tmp/table")" [ "$(wc -L <"$tmp/table")" -le 80 ]
 }
