@@ -229,7 +229,8 @@ static void test_feature(void)
  * without a successor the run is left as it stood. */
 static void test_points_are_real(void)
 {
-    struct scenario *s = load(&plain, "");
+    struct scenario *s =
+        load(&plain, "{\"name\":\"c2\",\"when\":{\"node\":\"node1\",\"state\":\"Canceled\"}}");
     struct sim_run_options options = {
         .scenario = s, .seed = 1, .engine = ENGINE_HEAP, .quiet = true};
     cau_msec *at;
