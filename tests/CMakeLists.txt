@@ -11,10 +11,10 @@
 #   CAUCUS               the program, absolute
 #   CAUCUS_BUILD         the build directory
 #   CAUCUS_WITH_SIMGRID  1 or 0
-#   CAUCUS_LONG          1 where the long form is asked for (tests/run.sh --long LABEL)
+#   CAUCUS_LONG          1 in the long form of a test (long.cmake)
 #   NM                   the build's nm
 #
-# Any other script needs a call of caucus_test_long below, or a line in tidy/scripts.txt if it is run by hand.
+# Any other script needs a line in long.cmake, or in tidy/scripts.txt if it is run by hand.
 #
 # Exit code 77 means "cannot run here". A program that needs SimGrid is left out of a build without it.
 
@@ -127,7 +127,8 @@ endif()
 file(GLOB_RECURSE unregistered CONFIGURE_DEPENDS test_*.c test_*.sh)
 list(FILTER unregistered EXCLUDE REGEX "/tests/tidy/bad/")
 
-foreach(label IN ITEMS unit model conformance golden schema swarm year quorum engine plugin real released cli verify manual bench)
+foreach(label IN ITEMS unit model conformance golden schema swarm year quorum engine plugin real released cli verify manual bench
+                       runner)
     add_custom_target(tests_${label})
     file(GLOB_RECURSE tests CONFIGURE_DEPENDS ${label}/test_*.c)
     file(GLOB_RECURSE others CONFIGURE_DEPENDS ${label}/*.c)
@@ -191,79 +192,30 @@ add_custom_target(tests_sanitized)
 add_dependencies(tests_sanitized tests_unit tests_model tests_conformance tests_engine caucus)
 
 include(fuzz/targets.cmake)
+include(long.cmake)
 
-# What takes minutes and root, lives by the wall clock, and needs packages that nobody wants installed
-# in passing: only on request, by tests/run.sh --long testbed, quorum, real or report. A further label, long,
-# keeps them out of the everyday run.
-#
-# caucus_test_long(NAME LABEL COMMAND [ARGUMENT...]): COMMAND is a program's target, or a script's path below tests/.
-function(caucus_test_long name label command)
-    if(NOT TARGET "${command}")
-        get_filename_component(command "${command}" ABSOLUTE)
-        if(NOT EXISTS "${command}" OR IS_DIRECTORY "${command}")
-            message(FATAL_ERROR "The test ${name} cannot be registered: ${command} is neither a target nor a file")
-        endif()
-    endif()
-    add_test(NAME ${name} COMMAND "${command}" ${ARGN})
-    caucus_test_properties(${name} "${label};long")
-    set_tests_properties(${name} PROPERTIES RUN_SERIAL ON)
-endfunction()
-caucus_test_long(testbed.check testbed testbed/check 5)
-caucus_test_long(testbed.orders testbed testbed/orders)
-caucus_test_long(testbed.leftovers testbed testbed/leftovers 10)
-caucus_test_long(quorum.corosync quorum quorum/run.sh --sequences 1000)
-caucus_test_long(report.accessibility report report/accessibility.sh)
-caucus_test_long(report.plan report report/plan.sh)
-caucus_test_long(report.patch_night report report/patch_night.sh)
-caucus_test_long(report.site report report/site.sh)
-caucus_test_long(report.serve report report/serve.sh)
-foreach(script IN ITEMS twelve conformance kill stale races hour gaps left commands moves forecast access plan
-                        architectures packages undo upgrade role windows receivers check stack postgres services
-                        tools minor_release large_cib verify margin questions databases outages crowded bad_update
-                        rehearsal life_cycle archive from_windows six_nights migrations departures fix_trial)
-    caucus_test_long(real.${script} real real/${script}.sh)
-endforeach()
-caucus_test_long(tune.bad_updates verify tune/bad_updates.sh)
-caucus_test_long(tune.reference verify tune/reference.sh)
-caucus_test_long(verify.advice_all verify verify/advice/judge.py)
-caucus_test_long(verify.audit verify audit)
-caucus_test_long(verify.shortcuts verify swarm.shortcuts 1 200 0)
-caucus_test_long(verify.scenarios verify verify/scenarios.sh)
-foreach(name IN ITEMS undo_dnf undo_zypper)
-    caucus_test_long(plugin.${name} plugin plugin/${name}.sh)
-endforeach()
-caucus_test_long(plugin.kernel_histories plugin plugin/kernels.sh 0..29)
-caucus_test_long(plugin.plan_rpm plugin plugin/plan_rpm.sh)
-caucus_test_long(plugin.withholding_rpm plugin plugin/withholding_rpm.sh)
-caucus_test_long(cli.reach_verdicts cli cli/reach_verdicts.sh)
-caucus_test_long(cli.rabbitmq cli cli/rabbitmq.sh)
-caucus_test_long(cli.etcd cli cli/etcd.sh)
-caucus_test_long(cli.equivalent_cibs_all cli cli/equivalent_cibs.sh)
-caucus_test_long(cli.plan_drift cli cli/plan_drift.sh)
-caucus_test_long(cli.archetypes cli cli/archetypes.sh)
-caucus_test_long(vm.machines vm vm/machines.sh)
-caucus_test_long(vm.previous_boot vm vm/previous_boot.sh)
-caucus_test_long(vm.sbd vm vm/sbd.sh)
-# Tests that take more than about 20 seconds are not for everybody who changes something. .ci/run runs them (test
-# preset minutes), the longest first so that none keeps a lone processor busy at the end.
-set(cost 100)
-foreach(test IN ITEMS real.cluster real.ordinary cli.guard_role plugin.many golden.engines schema.schema plugin.cases_dnf
-                      cli.plan_run cli.role_ends released.resting_role cli.pins golden.seeds cli.large_run cli.role_schedule
-                      plugin.effect_dnf cli.guard_stops plugin.cases_zypper cli.slurm cli.guard_refusals cli.left_out
-                      cli.guard_faults cli.guard_waits cli.shared_cib verify.policies cli.capture_cluster
-                      cli.downtime_real cli.rare plugin.apt cli.new_kernel cli.resume_startup cli.large_cib
-                      plugin.effect_zypper swarm.mutants cli.stop_waiting cli.replication cli.capture_questions
-                      cli.guard_pair cli.guard_rest plugin.effect_apt plugin.cases_apt cli.campaign cli.wrong_inputs
-                      cli.tune cli.bad_update_rates released.waiting_run real.verdicts cli.replication_local cli.capabilities_lost
-                      cli.capabilities_wait cli.guard_probes cli.check_drains cli.check_preflight cli.verdicts
-                      cli.auto_rollback cli.auto_rollback_role cli.auto_rollback_later cli.fix_trial
-                      plugin.withholding_apt cli.advice_options cli.advice_release cli.advice_suspects cli.patched
-                      cli.members cli.marks plugin.undo_apt cli.watch cli.advice released.interrupted_run
-                      plugin.kernels cli.equivalent_cibs cli.from_windows manual.real_output cli.tables
-                      cli.same_figures cli.safer_policy)
-    math(EXPR cost "${cost} - 1")
+# Tests that take more than about 20 seconds, each with its expected seconds. .ci/run runs them (test preset minutes),
+# the longest first so that none keeps a lone processor busy at the end.
+foreach(entry IN ITEMS
+        cli.advice=50 cli.advice_options=30 cli.advice_release=30 cli.advice_suspects=30 cli.auto_rollback=40
+        cli.auto_rollback_later=30 cli.auto_rollback_role=40 cli.bad_update_rates=40 cli.campaign=30
+        cli.capabilities_lost=100 cli.capabilities_wait=10 cli.capture_cluster=20 cli.capture_questions=20
+        cli.check_drains=10 cli.check_preflight=10 cli.downtime_real=20 cli.equivalent_cibs=30 cli.fix_trial=30
+        cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_probes=60 cli.guard_refusals=20
+        cli.guard_rest=10 cli.guard_role=50 cli.guard_stops=30 cli.guard_waits=20 cli.large_cib=10 cli.large_run=70
+        cli.left_out=20 cli.marks=50 cli.members=50 cli.new_kernel=10 cli.patched=20 cli.pins=150 cli.plan_run=100
+        cli.rare=60 cli.replication=20 cli.replication_local=10 cli.resume_startup=20 cli.role_ends=70
+        cli.role_schedule=30 cli.safer_policy=20 cli.same_figures=50 cli.shared_cib=20 cli.slurm=30
+        cli.stop_waiting=10 cli.tables=30 cli.tune=70 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
+        golden.engines=240 golden.seeds=290 manual.real_output=20 plugin.apt=60 plugin.cases_apt=10
+        plugin.cases_dnf=80 plugin.cases_zypper=110 plugin.effect_apt=20 plugin.effect_dnf=190 plugin.effect_zypper=60
+        plugin.kernels=70 plugin.many=160 plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350
+        real.ordinary=100 real.verdicts=10 released.interrupted_run=30 released.resting_role=60
+        released.waiting_run=10 schema.schema=90 swarm.mutants=70 verify.policies=50)
+    string(REPLACE "=" ";" entry ${entry})
+    list(POP_FRONT entry test seconds)
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
-    set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${cost})
+    set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${seconds})
 endforeach()
 # The longest of the other tests start first too; a fresh build directory has no times to go by.
 set_tests_properties(released.answers golden.replay manual.examples cli.forecast_services cli.notices golden.scenarios

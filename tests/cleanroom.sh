@@ -1,6 +1,6 @@
 #!/bin/bash
-# cleanroom.sh [COMMAND...] - proves that the first commands of the README work where nothing is
-# prepared: makes a minimal Debian 12 in a fresh directory, copies this tree (without git history and
+# cleanroom.sh [--suite bookworm|trixie] [COMMAND...] - proves that the first commands of the README work where nothing
+# is prepared: makes a minimal Debian 12 (or 13) in a fresh directory, copies this tree (without git history and
 # builds) into it under a path with spaces, and runs there, one after the other,
 #
 #     scenarios/quickstart.sh        as root
@@ -8,7 +8,7 @@
 #
 # or, when given, COMMAND instead (as root, in the copy). Needs root, mmdebstrap, a Debian mirror, and
 # 3 GB under $CAUCUS_CLEANROOM (default /var/tmp); the room is removed at the end. The mirror and the
-# proxies are those of this machine's apt. An optional tool: no test depends on it.
+# proxies are those of this machine's apt.
 #
 # cleanroom.sh --oldest [ROOT] - proves that Caucus builds with the oldest supported compiler and libraries: runs
 # tests/oldest.sh in a minimal Debian 11. The directory ROOT, if given, is kept and used again by the next call.
@@ -21,6 +21,10 @@ suite=bookworm kept=
 if [ "${1-}" = --oldest ]; then
     suite=bullseye kept=${2:+$(realpath -m "$2")}
     set -- tests/oldest.sh
+elif [ "${1-}" = --suite ]; then
+    suite=${2-}
+    [[ $suite =~ ^(bookworm|trixie)$ ]] || { echo "cleanroom.sh: --suite must be bookworm or trixie, not '$suite'" >&2; exit 64; }
+    shift 2
 fi
 room=${kept:-$(mktemp -d "${CAUCUS_CLEANROOM:-/var/tmp}/cleanroom.XXXXXX")}
 inside="/home/ada/a path with spaces/caucus"

@@ -1,22 +1,17 @@
 #!/bin/sh
-# install.sh KIND - installs what is missing of tests/packages.txt (build: what the program needs; test: the tests
-# besides; lint: the linters too; fuzz: the program and the fuzzers; archive: what archive.sh needs; site: the program
-# and the browsable manual; package: the Debian package),
-# as root or through sudo, and nothing when nothing is missing.
+# install.sh KIND - installs the missing packages of one kind in tests/packages.txt, and of the kinds that it builds on,
+# as root or through sudo.
 set -eu
 list=$(cd "$(dirname "$0")" && pwd)/packages.txt
-case ${1-} in
-build) kinds=build ;;
-test) kinds="build test" ;;
-lint) kinds="build test lint" ;;
-fuzz) kinds="build fuzz" ;;
-archive) kinds="build archive" ;;
-site) kinds="build site" ;;
-package) kinds="build site package" ;;
-*)
-    echo "usage: install.sh build|test|lint|fuzz|archive|site|package" >&2
+known=$(awk '$1 !~ /^#/ && NF && !seen[$3]++ { printf "%s%s", count++ ? "|" : "", $3 }' "$list")
+if ! echo "${1-}" | grep -Eqx "$known"; then
+    echo "usage: install.sh $known" >&2
     exit 64
-    ;;
+fi
+case $1 in
+lint) kinds="build test lint" ;;
+package) kinds="build site package" ;;
+*) kinds="build $1" ;;
 esac
 
 missing=

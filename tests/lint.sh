@@ -1,6 +1,7 @@
 #!/bin/sh
-# lint.sh - clang-tidy (.clang-tidy) on all C that the newest build compiles, shellcheck (.shellcheckrc) on shell
-# scripts, pyflakes on Python, perl -c on Perl, eslint on JavaScript. Ends with 1 when one of them finds something.
+# lint.sh [BUILD] - clang-tidy (.clang-tidy) on all C that BUILD or the newest build compiles, shellcheck (.shellcheckrc)
+# on shell scripts, pyflakes on Python, mypy on typed Python, perl -c on Perl, eslint on JavaScript.
+# Ends with 1 when one of them finds something.
 #
 # .ci/run calls it, tests/run.sh does not: clang-tidy takes minutes. For one file: clang-tidy -p build-ci FILE
 set -eu
@@ -39,11 +40,12 @@ c_files() {
 
 # build-packaged has no tests.
 newest=$(find build*/compile_commands.json ! -path 'build-packaged/*' -printf '%T@ %h\n' | sort -n | tail -n 1)
-logs=${newest#* }
+logs=${1:-${newest#* }}
 [ -n "$logs" ] || { echo "lint.sh: there is no build here; tests/run.sh makes one" >&2; exit 1; }
 phase lint-install sh tests/install.sh lint
 phase lint-shell shell
 phase lint-perl perl_scripts
 phase lint-python find real-backend tests -name '*.py' -exec pyflakes3 '{}' +
+phase lint-types mypy --strict --cache-dir "$logs/lint/mypy" tests/runner
 phase lint-js javascript
 phase lint-c c_files

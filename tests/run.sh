@@ -2,7 +2,7 @@
 # run.sh                - installs what is missing, builds with warnings as errors, runs the tests.
 # run.sh --sanitizers   - those that need no cluster, under AddressSanitizer and UndefinedBehaviorSanitizer.
 # run.sh --packaged     - only builds, with the packages' optimization, under which the compiler finds more warnings.
-# run.sh --long LABEL   - builds, and runs the tests of one label in their long form.
+# run.sh --long LABEL   - builds, and runs the tests of one label, including the long ones. See also release.sh.
 #
 # One line a phase; its output is in build-ci/NAME.log (or build-debug, build-packaged), and shown if it fails.
 # The last lines are the ten slowest tests, after ctest's summary.
@@ -16,7 +16,7 @@ case $#:${1-} in
 0:) preset=ci target=all jobs=$((2 * jobs)) && set -- --preset ci ;; # many of these tests mostly wait
 1:--sanitizers) preset=debug target=tests_sanitized && set -- --preset debug ;;
 1:--packaged) preset=packaged target=all ;;
-2:--long) preset=ci target=all && set -- --preset long -L "^$2\$" ;;
+2:--long) preset=ci target=all jobs=1 && set -- --preset long -L "^$2\$" ;;
 *)
     echo "usage: tests/run.sh [--sanitizers | --packaged | --long LABEL]" >&2
     exit 64

@@ -1,0 +1,6 @@
+#!/bin/sh
+# release.sh [OPTION]... [PART | TEST | PATTERN]... - runs every test and benchmark; see --help and README.md.
+set -eu
+top=$(cd "$(dirname "$0")/.." && pwd)
+command -v python3 >/dev/null || sh "$top/tests/install.sh" test
+exec python3 -B "$top/tests/runner/main.py" "$@"

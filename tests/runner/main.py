@@ -1,0 +1,119 @@
+"""Installs, builds, and runs every test and benchmark. A second call continues where the first one stopped."""
+import argparse
+import fcntl
+import hashlib
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import NoReturn
+
+from history import History
+from registry import PARTS, Test, UsageError, read_tests, select_tests
+from schedule import Schedule
+from table import print_results
+
+TOP = Path(__file__).resolve().parents[2]
+EXIT_CODES = """Exit code: 0 all selected tests have passed, 1 some have failed or not run, 77 some were skipped,
+64 wrong arguments, 75 another call is running, 130 interrupted."""
+
+
+class Parser(argparse.ArgumentParser):
+    def error(self, message: str) -> NoReturn:
+        raise UsageError(f"{message}; see --help")
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = Parser(prog="tests/release.sh", description=__doc__, epilog=EXIT_CODES)
+    parser.add_argument("patterns", nargs="*", metavar="WHAT",
+                        help=f"a part ({', '.join(PARTS)}), a test, or a pattern like 'verify.*'; default: all")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--older", action="store_true", help="also repeat tests that passed at an older commit")
+    mode.add_argument("--again", action="store_true", help="repeat the tests whatever their last result")
+    mode.add_argument("--table", action="store_true", help="only print the results")
+    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)) + 1, metavar="N",
+                        help="tests at a time; default: processors + 1")
+    parser.add_argument("--build", type=Path, metavar="DIR", help="use this build as it is, instead of making build-ci")
+    arguments = parser.parse_intermixed_args()
+    if arguments.jobs < 1:
+        parser.error(f"--jobs must be at least 1, not {arguments.jobs}")
+    return arguments
+
+
+def identify_commit() -> str:
+    """Returns the checkout's commit, followed by a digest of any changes to its tracked files."""
+    try:
+        head, changes = (subprocess.check_output(["git", verb, "HEAD"], cwd=TOP, stderr=subprocess.DEVNULL)
+                         for verb in ("rev-parse", "diff"))
+    except (OSError, subprocess.CalledProcessError):
+        return "unknown"
+    return head.decode()[:8] + (f"+{hashlib.sha256(changes).hexdigest()[:4]}" if changes else "")
+
+
+def run_phase(logs: Path, name: str, *command: str, check: bool = True) -> None:
+    subprocess.run(["sh", "-c", 'logs=$0 && . tests/phase.sh && phase "$@"', logs, name, *command], cwd=TOP, check=check)
+
+
+def is_due(test: Test, history: History, commit: str, arguments: argparse.Namespace) -> bool:
+    result = history.result(test.name)
+    if arguments.again or result in ("not run", "unfinished", "skipped"):
+        return True
+    return history.attempts(test.name)[-1].commit != commit and (result == "failed" or arguments.older)
+
+
+def run_tests(build: Path, commit: str, arguments: argparse.Namespace) -> bool:
+    """Prepares and runs the selected tests that are due. Returns whether it was interrupted."""
+    state = build / "release"
+    state.mkdir(parents=True, exist_ok=True)
+    with (state / "lock").open("wb") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            print(f"release.sh: another call is running tests in {build}", file=sys.stderr)
+            sys.exit(75)
+        if not arguments.build:
+            run_phase(state, "install", "sh", "tests/install.sh", "test")
+            run_phase(state, "configure", "cmake", "--preset", "ci")
+            select_tests(read_tests(build), arguments.patterns)  # refuses a wrong name before the build
+            run_phase(state, "build", "cmake", "--build", "--preset", "ci")
+        history = History(state)
+        selected = select_tests(read_tests(build), arguments.patterns)
+        due = [test for test in selected if is_due(test, history, commit, arguments)]
+        if len(due) < len(selected):
+            print(f"{len(selected) - len(due)} of {len(selected)} tests have a result; --again repeats them.", file=sys.stderr)
+        for kind in sorted({kind for test in due for kind in test.needs}):
+            # If this fails, the tests concerned report what they lack, and the others still run.
+            run_phase(state, f"install-{kind}", "sh", "tests/install.sh", kind, check=False)
+        schedule = Schedule(due, history, commit, arguments.jobs)
+        schedule.run()
+        return schedule.interrupted
+
+
+def main() -> int:
+    arguments = parse_arguments()
+    build = (arguments.build or TOP / "build-ci").resolve()
+    if arguments.build:
+        read_tests(build)  # refuses a wrong directory before anything is written to it
+    commit = identify_commit()
+    interrupted = not arguments.table and run_tests(build, commit, arguments)
+    tests = select_tests(read_tests(build), arguments.patterns)
+    history = History(build / "release")
+    print_results(tests, history, commit)
+    results = {history.result(test.name) for test in tests} - {"passed"}
+    if interrupted:
+        return 130
+    if results == {"skipped"}:
+        return 77
+    return 1 if results else 0
+
+
+if __name__ == "__main__":
+    try:
+        sys.exit(main())
+    except (UsageError, OSError) as problem:
+        print(f"release.sh: {problem}", file=sys.stderr)
+        sys.exit(64 if isinstance(problem, UsageError) else 1)
+    except subprocess.CalledProcessError:
+        sys.exit(1)  # the command has printed why
+    except KeyboardInterrupt:
+        sys.exit(130)

@@ -1,0 +1,102 @@
+#!/bin/sh
+# tests/release.sh in a small project of its own: results, continuation, interruption, scheduling and wrong arguments.
+. tests/golden/rig.sh
+project="$tmp/a project"
+mkdir -p "$project/tests"
+cp -r tests/release.sh tests/runner tests/phase.sh tests/install.sh "$project/tests"
+cp CMakePresets.json "$project"
+cd "$project"
+CAUCUS=tests/release.sh # for `ends`
+state=build-ci/release
+printf 'dash sh %s\n' build test extra >tests/packages.txt
+cat >CMakeLists.txt <<'END'
+cmake_minimum_required(VERSION 3.18)
+project(sample NONE)
+enable_testing()
+function(sample name labels script)
+    add_test(NAME ${name} COMMAND sh -c "${script}" WORKING_DIRECTORY "${CMAKE_SOURCE_DIR}")
+    set_tests_properties(${name} PROPERTIES LABELS "${labels}" TIMEOUT 120 ${ARGN})
+endfunction()
+sample(a.passes a "test $SETTING = a=b" ENVIRONMENT SETTING=a=b)
+sample(a.fails a "echo the evidence; test -e fixed")
+sample(a.skips "minutes;needs:extra" "echo noise; echo 'skipped: no tape drive'; exit 77")
+sample(b.waits part:long "trap 'touch cleaned; exit 0' TERM; touch waiting; until test -e go; do sleep 0.1; done")
+sample(b.later part:vm true COST 7200)
+sample(c.left part:real "touch left; until test -e right; do sleep 0.1; done; sleep 0.3; touch left.done")
+sample(c.right part:real "touch right; until test -e left; do sleep 0.1; done")
+sample(c.alone part:real "test -e left.done" RUN_SERIAL ON)
+sample(d.hangs part:bench "sleep 600" TIMEOUT 1)
+add_test(NAME d.missing COMMAND not-built)
+END
+export GIT_CONFIG_GLOBAL=/dev/null
+commit() { git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change; }
+git init -q && git add . && commit
+first=$(git rev-parse --short=8 HEAD)
+
+release() { ends "$@" --build build-ci; } # CODE ARGUMENT...
+attempts() {                              # TEST RESULTS
+    actual=$(jq -r .result "$state/$1"/*.json | xargs)
+    want "$1 must have the attempts '$2', has '$actual'" [ "$actual" = "$2" ]
+}
+row() { # PATTERN: of a row of the tables, without padding
+    tr -s ' ' <"$tmp/out" | grep -q "^| $1" || fail "no row '$1' in $(cat "$tmp/out")"
+}
+
+ends 1 'a.*'
+row 'total | 1 | 0 | 1 | 1 | 0 |'
+row "a.fails | failed | .* $state/a.fails/1.log"
+row 'a.skips | skipped | .* | no tape drive |'
+want "the log must be kept" grep -q 'the evidence' $state/a.fails/1.log
+want "the test's packages must be installed" [ -e $state/install-extra.log ]
+release 77 minutes
+attempts a.skips 'skipped skipped'
+
+# A failure is repeated at the next commit, and a pass only on request.
+release 1 a.passes a.fails
+attempts a.fails failed
+touch fixed && commit
+release 0 a.passes a.fails
+row 'total | 1 | 1 | 0 | 0 | 0 |'
+row "a.fails | passed | .* failed at $first"
+release 0 --older a.passes a.fails
+attempts a.passes 'passed passed'
+attempts a.fails 'failed passed'
+release 0 --again a.passes
+attempts a.passes 'passed passed passed'
+echo '# an uncommitted change' >>CMakeLists.txt
+release 0 --table a.fails
+row 'a.fails | passed | .*(older)'
+
+# An interrupted test cleans up, and has not passed although it exits with 0.
+tests/release.sh --build build-ci a.passes 'b.*' >"$tmp/interrupted" 2>&1 &
+until [ -e waiting ]; do kill -0 $! && sleep 0.1 || exit; done
+release 75 a.passes
+kill -INT $!
+code=0
+wait $! || code=$?
+want "an interruption must exit with 130, not $code" [ $code = 130 ]
+want "the test must have cleaned up" [ -e cleaned ]
+want "the time left must include the waiting test" grep -q ' 2:00:0' "$tmp/interrupted"
+release 1 --table 'b.*'
+row 'total | 0 | 0 | 0 | 0 | 2 |'
+touch go
+release 0 a.passes 'b.*'
+attempts a.passes 'passed passed passed'
+attempts b.waits 'unfinished passed'
+attempts b.later passed
+
+release 0 --jobs 3 real
+release 1 'd.*'
+row 'd.hangs | failed | .* timeout'
+attempts d.missing failed
+
+for wrong in no.such --jobs=0 --jobs=many --unknown; do
+    release 64 a.passes $wrong
+    want "$wrong must get one message" [ "$(wc -l <"$tmp/err")" = 1 ]
+done
+ends 64 --build nowhere
+want "a wrong directory must not be created" [ ! -e nowhere ]
+echo '{' >$state/a.passes/1.json
+release 64 --table
+want "a damaged record must be named" grep -q a.passes/1.json "$tmp/err"
+finish "$checks checks"
