@@ -192,7 +192,7 @@ static bool cluster_differs(struct watch *watch, cau_msec now)
     if (now < watch->pace.due) {
         return false;
     }
-    pace_ask(&watch->pace);
+    pace_ask(&watch->pace, now);
     CAU_OWNED char *tag = look_tag(), *told = look_tag_of(watch->seen.cib);
     bool differs = !same(tag, told);
     if (!differs && now >= watch->quorum_at) {

@@ -1,5 +1,7 @@
 /* Asking costs a process or two, some milliseconds of a fast processor and a tenth of a second of a
- * slow one, all night long: so the pause follows what the last question cost.
+ * slow one, all night long: so the pause follows what the last question cost. That includes
+ * the time spent waiting: the daemons work harder for an answer than the tools do, and a busy
+ * machine has less to spare.
  *
  * Two files tell for nothing that something has changed, and then nobody waits for the pause: the
  * CIB that Pacemaker writes after each change of the configuration, and the ring id that Corosync
@@ -19,6 +21,7 @@
 #define PAUSE_MS     100
 #define LIVELY_MS    40
 #define PAUSE_MAX_MS 2000
+#define WAIT_FACTOR  5 /* limits the cost of a tool that hangs while a membership changes */
 
 void pace_begin(struct pace *pace)
 {
@@ -58,14 +61,18 @@ void pace_hint(struct pace *pace)
     }
 }
 
-void pace_ask(struct pace *pace)
+void pace_ask(struct pace *pace, cau_msec now)
 {
+    pace->asked_at = now;
     pace->before = pace_used();
 }
 
 void pace_asked(struct pace *pace, cau_msec now, bool lively)
 {
-    pace->due = now + pace_pause(pace_used() - pace->before, lively);
+    const uint64_t used = pace_used() - pace->before;
+    const uint64_t elapsed = (uint64_t)(now - pace->asked_at) * 1000;
+    const uint64_t cost = elapsed < WAIT_FACTOR * used ? elapsed : WAIT_FACTOR * used;
+    pace->due = now + pace_pause(cost, lively);
 }
 
 cau_msec pace_pause(uint64_t used, bool lively)

@@ -9,9 +9,10 @@
 
 /* Begins with pace_begin, or with -1 as `events`. */
 struct pace {
-    int events;      /* inotify */
-    cau_msec due;    /* monotonic: the next question, not before */
-    uint64_t before; /* processor time when the last one began, in microseconds */
+    int events;        /* inotify */
+    cau_msec due;      /* monotonic: the next question, not before */
+    uint64_t before;   /* processor time when the last one began, in microseconds */
+    cau_msec asked_at; /* monotonic time when it began */
 };
 
 void pace_begin(struct pace *pace);
@@ -26,7 +27,7 @@ void pace_hint(struct pace *pace);
 
 /* Around the question. `lively`: things are changing, and a larger share of the processor is well
  * spent. */
-void pace_ask(struct pace *pace);
+void pace_ask(struct pace *pace, cau_msec now);
 void pace_asked(struct pace *pace, cau_msec now, bool lively);
 
 /* The pause after a question that took so much of the processor. */

@@ -27,7 +27,7 @@ static void tools_count(void)
                                 NULL};
     struct rusage tools = {0};
     struct pace pace = {.events = -1};
-    pace_ask(&pace);
+    pace_ask(&pace, 0);
     while (tools.ru_utime.tv_sec == 0 && tools.ru_utime.tv_usec < 20000) {
         struct node_tool tool = {.argv = argv};
         CU_ASSERT_EQUAL_FATAL(node_tool_run(&tool), 0);
@@ -36,6 +36,23 @@ static void tools_count(void)
     }
     pace_asked(&pace, 1000, false);
     CU_ASSERT(pace.due >= 1000 + 9 * 20);
+}
+
+/* Returns the pause after a question that used 50 ms of processor time. */
+static cau_msec pause_after(cau_msec elapsed)
+{
+    struct pace pace = {.events = -1};
+    pace_ask(&pace, 0);
+    pace.before -= 50000;
+    pace_asked(&pace, elapsed, true);
+    return pace.due - elapsed;
+}
+
+static void waiting_counts(void)
+{
+    CU_ASSERT_EQUAL(pause_after(50), 100);
+    CU_ASSERT_EQUAL(pause_after(200), 400);
+    CU_ASSERT(pause_after(3000) < 1000); /* a hanging tool does not blind the watcher */
 }
 
 static void hints(void)
@@ -128,6 +145,7 @@ static const struct unit_test tests[] = {
     {"the stand-ins", make_tools},
     {"tools count", tools_count}, /* before others have run tools */
     {"shares", shares},
+    {"waiting counts", waiting_counts},
     {"hints", hints},
     {"a watcher", watcher},
 };
