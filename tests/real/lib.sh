@@ -40,13 +40,15 @@ trap finish EXIT
 trap 'exit 130' INT TERM
 
 milliseconds() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
-# until_true SECONDS WHAT COMMAND...: WHAT is said when the time is over
+# until_true SECONDS WHAT COMMAND...: WHAT is said when the time is over. The pause is five times as long as COMMAND
+# took, from 50 ms to a second, so that polling leaves the processor to the nodes.
 until_true() {
-    local limit=$((SECONDS + $1)) what=$2
+    local poll_seconds=$1 poll_end=$((SECONDS + $1)) poll_message=$2 poll_start poll_ms # COMMAND sees these names
     shift 2
-    until "$@"; do
-        [ $SECONDS -lt $limit ] || fail "$what: not within $((limit - SECONDS)) s of the limit"
-        sleep 0.05
+    until poll_start=${EPOCHREALTIME/[.,]/} && "$@"; do
+        [ $SECONDS -lt $poll_end ] || fail "$poll_message: not within $poll_seconds s"
+        poll_ms=$(((${EPOCHREALTIME/[.,]/} - poll_start) / 200))
+        sleep "$((poll_ms < 50 ? 50 : poll_ms > 1000 ? 1000 : poll_ms))e-3"
     done
 }
 
