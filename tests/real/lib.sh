@@ -52,6 +52,16 @@ until_true() {
     done
 }
 
+check_json() { # FILE [JQ-OPTION]... CONDITION
+    [ "$(jq "${@:2}" <"$1")" = true ] || fail "$1 must satisfy ${*:2}, but contains: $(head -c 6000 "$1")"
+}
+check_answer() { # CODE CONDITION ARGUMENT...: the exit code and JSON of `caucus ARGUMENT...`, which stays in $work/answer
+    local code=0
+    "$caucus" "${@:3}" --format json >"$work/answer" 2>"$work/notes" || code=$?
+    [ $code = "$1" ] || fail "caucus ${*:3} ended with $code, not $1: $(cat "$work/notes" "$work/answer")"
+    check_json "$work/answer" "$2"
+}
+
 # ---- the testbed ----
 
 bed_up() { # ARGUMENT...: of `caucus testbed up`
@@ -145,6 +155,10 @@ run_again() { # NAME WORD...: the same, with the directory that is there
 run_wait() { # PID: its exit code in `code`
     code=0
     wait "$1" || code=$?
+}
+check_exit() { # NAME CODE: waits for the run that was started last
+    run_wait "$pid"
+    [ "$code" = "$2" ] || { show_run "$1"; fail "$1: the run ended with $code, not $2"; }
 }
 show_run() { # NAME: for whoever looks why
     tail -n 20 "$work/$1/talk" >&2
