@@ -169,6 +169,11 @@ static void mount_all(const struct firmware *f)
     make_devices(f);
     mount_new(f, "devpts", "dev/pts", MS_NOSUID | MS_NOEXEC, "newinstance,ptmxmode=0666,mode=620");
     mount_new(f, "tmpfs", "dev/shm", MS_NOSUID | MS_NODEV, "mode=1777,size=256m");
+    /* Corosync allocates megabytes here for each call of a tool. Large pages halve that cost, and a
+     * kernel without them refuses the option. */
+    char shm[256];
+    path_of(f, "dev/shm", shm);
+    (void)mount(NULL, shm, NULL, MS_REMOUNT | MS_NOSUID | MS_NODEV, "huge=within_size");
     mount_new(f, "tmpfs", "run", MS_NOSUID | MS_NODEV, "mode=755,size=64m");
     mount_new(f, "tmpfs", "tmp", MS_NOSUID | MS_NODEV, "mode=1777,size=64m");
     char to[256];
