@@ -1,9 +1,9 @@
 #!/bin/bash
-# kill.sh [--swap | --both] [POINT]... - a coordinator is killed at ten points of a run on three nodes and the run
-# goes on: five times on the same host (run --resume), five times elsewhere (run --take-over, with another state
-# home); --swap exchanges them, --both does each point both ways. Judged from outside: dpkg's log and a watcher of
-# processes (nothing installed twice, never two installers at once), the supervisor's facts (one restart a node),
-# Pacemaker (nobody in standby, no constraint), and the report, which must be whole.
+# kill.sh [POINT]... - the coordinators of one run on three nodes are killed at ten points, or at those named. The run
+# goes on in turn on the same host (run --resume) and elsewhere (run --take-over, with another state home); a second run
+# exchanges the two. Judged from outside: dpkg's log and a watcher of processes (nothing installed twice, never two
+# installers at once), the supervisor's facts (one restart a node), Pacemaker (nobody in standby, no constraint), and
+# the report, which must be whole.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -23,78 +23,69 @@ points=(
     'unlocking   drop   Unlock'
 )
 ways=(here elsewhere)
-swap=0 both=0
-case ${1-} in --swap) swap=1 && shift ;; --both) both=1 && shift ;; esac
-wanted=" ${*-} "
+wanted=" $* "
 
-die_there() { # NAME HOW WHAT
-    case $2 in
-        record)
-            run_start "$1"
-            until_true 180 "no such record: $3" recorded "$1" "$3"
-            [ "$point" != installing ] || sleep 1.5 # in the middle of it
-            kill -KILL "$pid"
-            ;;
-        *)
-            held_up "$1"
-            held_order "$1" "$2" "$3"
-            run_start "$1"
-            until_true 180 "no such request: $3" [ -e "$work/$1/held/held" ]
-            held_done
-            ;;
-    esac
-    run_wait "$pid"
-    [ "$code" = 137 ] || { show_run "$1"; fail "$point: the coordinator ended by itself, with $code"; }
+start_coordinator() { # WAY NEW-NAME: sets `name`
+    if [ "$1" = here ]; then
+        : >"$work/$name/records"
+        run_again "$name" --resume "$work/$name/run"
+        return
+    fi
+    name=$2
+    names+=("$name")
+    if [ "$1" = first ]; then run_start "$name"; else run_start "$name" --take-over; fi
+}
+has_ended_or() { ! alive "$pid" || "$@"; }
+
+run_until_killed() { # WAY NEW-NAME HOW WHAT
+    if [ "$3" = record ]; then
+        start_coordinator "$1" "$2"
+        until_true 600 "no such record: $4" has_ended_or recorded "$name" "$4"
+        [[ $4 != *Installing* ]] || until_true 120 "dpkg does not begin" \
+            on "$(grep -m 1 "$4" "$work/$name/records" | jq -r .Node)" grep -q ' configure ' /var/log/dpkg.log
+        kill -KILL "$pid" || true
+    else
+        held_up "$2"
+        held_order "$2" "$3" "$4"
+        start_coordinator "$1" "$2"
+        until_true 600 "no such request: $4" has_ended_or [ -e "$work/$2/held/held" ]
+        held_done
+    fi
+    check_exit "$name" 137
 }
 
-one() { # POINT HOW WHAT WAY
-    point=$1 way=$4
-    local name=$1-$4 last=$1-$4 begun=$SECONDS
+one_run() { # NUMBER
+    local entry point how what way=first turn=$1 names=() name
     forget_updates
     mark
-    mkfifo "$work/eyes"
-    "$tools/installers" "$(cat "$work/bed/pid")" <"$work/eyes" >"$work/$name.seen" 2>"$work/$name.installers" &
+    "$tools/installers" "$(cat "$work/bed/pid")" <"$work/eyes" >"$work/seen" 2>"$work/installers" &
     local eyes=$!
     started+=("$eyes")
     exec 8>"$work/eyes"
-    die_there "$name" "$2" "$3"
-    if [ "$way" = here ]; then
-        run_again "$name" --resume "$work/$name/run"
-    else
-        last=$name-next
-        run_start "$last" --take-over
-    fi
-    run_wait "$pid"
-    [ "$code" = 0 ] || { show_run "$last"; fail "$point, $way: the run ended with $code"; }
+    for entry in "${points[@]}"; do
+        read -r point how what <<<"$entry"
+        [[ $wanted = *" $point "* || $wanted = "  " ]] || continue
+        run_until_killed "$way" "$1-$point" "$how" "$what"
+        way=${ways[turn++ % 2]}
+        say "run $1: killed at $point, goes on $way"
+    done
+    [ "$way" != first ] || fail "no such point:$wanted"
+    start_coordinator "$way" "$1-last"
+    check_exit "$name" 0
     exec 8>&-
     wait "$eyes"
-    rm "$work/eyes"
-    check_report "$work/$last/run/report.json"
+    check_report "$work/$name/run/report.json"
     check_installed_once
     check_booted 1
     check_at_rest
-    check_replay "$work/$last/run"
-    grep -q '^seen [1-9][0-9]* at once 1$' "$work/$name.seen" ||
-        fail "$point, $way: installers: $(cat "$work/$name.seen" "$work/$name.installers")"
-    say "$(printf '%-10s %-9s %3d s, installers %s' "$point" "$way" $((SECONDS - begun)) "$(cat "$work/$name.seen")")"
+    for name in "${names[@]}"; do check_replay "$work/$name/run"; done
+    grep -q '^seen [1-9][0-9]* at once 1$' "$work/seen" || fail "run $1: installers: $(cat "$work/seen" "$work/installers")"
 }
 
 bed_up "$real/three.json"
 remember_packages
-count=0 place=$swap
-for entry in "${points[@]}"; do
-    read -r name how what <<<"$entry"
-    way=${ways[place % 2]}
-    place=$((place + 1))
-    [[ $wanted = *" $name "* || $wanted = "  " ]] || continue
-    if [ $both = 1 ]; then
-        one "$name" "$how" "$what" here
-        one "$name" "$how" "$what" elsewhere
-        count=$((count + 2))
-    else
-        one "$name" "$how" "$what" "$way"
-        count=$((count + 1))
-    fi
-done
+mkfifo "$work/eyes"
+one_run 1
+one_run 2
 bed_down
-say "$count of $count runs went on and ended well"
+say "all well"
