@@ -1,6 +1,7 @@
 /* See account.h. */
 #include "core/driver/report/account.h"
 
+#include "core/driver/report/fates.h"
 #include "core/util/plain.h"
 
 #include <stdarg.h>
@@ -452,7 +453,7 @@ static void advise_on_last_old_member(struct cau_account *account, const struct 
     }
 }
 
-/* Advises on the nodes that crashed after their update and are back. Returns whether they are all
+/* Advises on the nodes that went down after their update and are back. Returns whether they are all
  * that went wrong, so that another run would have nothing to do. */
 static bool advise_on_crashes(struct cau_account *account, const struct cau_report *report)
 {
@@ -460,8 +461,10 @@ static bool advise_on_crashes(struct cau_account *account, const struct cau_repo
     bool others = report->standing.node_count > 0;
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
-        if (is_reason(node->error.id, CAU_WHY_NODE_CRASHED) && node->changed &&
-            (node->conditions & CAU_CONDITION_DOWN) == 0) {
+        bool went_down = (is_reason(node->error.id, CAU_WHY_NODE_CRASHED) && node->changed) ||
+                         (is_reason(node->error.id, CAU_WHY_NODE_LOST) &&
+                          cau_has_entered(node, CAU_NODE_SUCCEEDED));
+        if (went_down && (node->conditions & CAU_CONDITION_DOWN) == 0) {
             strv_add(&crashed, node->name);
         } else {
             others |= *node->error.id != '\0' && !is_reason(node->error.id, CAU_WHY_EXCLUDED);

@@ -430,37 +430,53 @@ static void add_blame(struct builder *b)
 
 /* ---- services, warnings and notes ---- */
 
+static int longest_first(const void *a, const void *b)
+{
+    const struct cau_service_result *x = a, *y = b;
+    if (x->down_ms != y->down_ms) {
+        return x->down_ms > y->down_ms ? -1 : 1;
+    }
+    return strcmp(x->name, y->name);
+}
+
+/* Lists the downtime that was unexpected for the reason `message`, or with NULL the planned
+ * downtime. Returns a malloc'd text, or NULL if there was none. */
+static char *list_downtime(const struct cau_downtime *downtime, const char *message)
+{
+    CAU_OWNED struct cau_service_result *parts = xcalloc(downtime->count, sizeof *parts);
+    size_t count = 0;
+    for (size_t i = 0; i < downtime->count; i++) {
+        struct cau_service_result part = downtime->services[i];
+        part.down_ms = message != NULL ? part.down_ms - part.expected_ms : part.expected_ms;
+        if (message != NULL ? streq(part.message, message) : part.down_ms > 0) {
+            parts[count++] = part;
+        }
+    }
+    qsort(parts, count, sizeof *parts, longest_first);
+    STRV items = {0};
+    for (size_t i = 0; i < count; i++) {
+        char down[CAU_DOWN_MAX];
+        strv_addf(&items, "%s %s%s", parts[i].name,
+                  cau_downtime_format(parts[i].down_ms, parts[i].at_least, down),
+                  message != NULL && parts[i].still_down ? " so far" : "");
+    }
+    return count > 0 ? cau_join_names(&items, NAMES_LISTED) : NULL;
+}
+
 static void add_downtime(struct builder *b, const struct cau_report *report)
 {
     const struct cau_downtime *downtime = &report->downtime;
-    STRV messages = {0}, planned = {0};
-    for (size_t i = 0; i < downtime->count; i++) {
-        const struct cau_service_result *service = &downtime->services[i];
-        char down[CAU_DOWN_MAX];
-        if (service->message == NULL && service->down_ms > 0) {
-            strv_addf(&planned, "%s %s", service->name,
-                      cau_downtime_format(service->down_ms, service->at_least, down));
-        } else if (service->message != NULL) {
-            strv_add_once(&messages, service->message);
-        }
+    STRV messages = {0};
+    for (size_t i = 0; i < downtime->unexpected; i++) {
+        strv_add_once(&messages, downtime->services[i].message);
     }
-    for (uint32_t k = 0; k < messages.count; k++) {
-        STRV services = {0};
-        for (size_t i = 0; i < downtime->unexpected; i++) {
-            const struct cau_service_result *service = &downtime->services[i];
-            char down[CAU_DOWN_MAX];
-            if (streq(service->message, messages.list[k])) {
-                strv_addf(&services, "%s %s%s", service->name,
-                          cau_downtime_format(service->down_ms, service->at_least, down),
-                          service->still_down ? " so far" : "");
-            }
-        }
-        CAU_OWNED char *list = cau_join_names(&services, NAMES_LISTED);
-        add_line(b, MAJOR, "unexpected downtime: %s (%s)", list, messages.list[k]);
+    for (uint32_t i = 0; i < messages.count; i++) {
+        CAU_OWNED char *list = list_downtime(downtime, messages.list[i]);
+        add_line(b, MAJOR, "unexpected downtime: %s (%s)", list, messages.list[i]);
     }
-    if (planned.count > 0) {
-        CAU_OWNED char *list = cau_join_names(&planned, NAMES_LISTED);
-        add_line(b, MINOR, "planned downtime: %s", list);
+    CAU_OWNED char *planned = list_downtime(downtime, NULL);
+    if (planned != NULL) {
+        add_line(b, MINOR, "planned downtime: %s", planned);
     } else if (downtime->count > 0 && messages.count == 0 && b->last == b->report &&
                json_count(report->risks) == 0) {
         add_line(b, MINOR, "no service was interrupted");

@@ -14,16 +14,34 @@ static cau_msec duration_of(const cJSON *object, const char *name)
     return cau_parse_duration(json_get_string(object, name, ""), &ms) ? ms : CAU_NO_DURATION;
 }
 
+/* Sums the planned outages of a service with unexpected downtime. Returns 0 if all were planned,
+ * because it is then their length that was unexpected. */
+static cau_msec sum_expected(const cJSON *outages)
+{
+    cau_msec sum = 0;
+    bool all_planned = true;
+    JSON_FOR_EACH (outage, outages) {
+        bool planned = json_get_bool(outage, "Planned");
+        all_planned &= planned;
+        if (planned && json_get_bool(outage, "Ended")) {
+            sum += cau_msec_max(0, duration_of(outage, "Duration"));
+        }
+    }
+    return all_planned ? 0 : sum;
+}
+
 static struct cau_service_result result_of(const cJSON *json)
 {
     const cJSON *outages = json_get(json, "Outages");
     int count = cJSON_GetArraySize(outages);
     bool unexpected = json_get_bool(json, "Unexpected");
+    cau_msec down_ms = cau_msec_max(0, duration_of(json, "DownDuration"));
     return (struct cau_service_result){
         .json = json,
         .name = json_get_string(json, "Name", ""),
         .message = unexpected ? json_get_string(json, "Message", "") : NULL,
-        .down_ms = cau_msec_max(0, duration_of(json, "DownDuration")),
+        .down_ms = down_ms,
+        .expected_ms = unexpected ? cau_msec_min(down_ms, sum_expected(outages)) : down_ms,
         .no_spare_ms = duration_of(json, "NoSpareDuration"),
         .forecast_ms = duration_of(json, "ForecastDownDuration"),
         .forecast_most_ms = duration_of(json, "ForecastDownDurationAtMost"),

@@ -22,6 +22,7 @@ struct cau_service_result {
     const char *name;
     const char *message; /* why its downtime was unexpected, or NULL */
     cau_msec down_ms;
+    cau_msec expected_ms; /* the part of down_ms that `message` is not about */
     cau_msec no_spare_ms, forecast_ms, forecast_most_ms; /* or CAU_NO_DURATION */
     uint32_t outages;
     bool at_least;   /* down_ms is a lower bound */

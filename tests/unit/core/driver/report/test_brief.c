@@ -160,6 +160,28 @@ static void test_advice(void)
     }
 }
 
+#define LOST_IN(state)                                                                             \
+    FAILED NODE("NodeLost", "lost", "'TimingBreakdownUTC':[{'State':'" state "'}],") "]"
+
+static void test_run_again_only_if_work_remains(void)
+{
+    check(format_screen(LOST_IN("Succeeded"), SIMULATED), "1 of 1|why n1 went down", "run again");
+    check(format_screen(LOST_IN("Installing"), SIMULATED), "0 of 1|run again", "");
+}
+
+#define OUTAGES(planned)                                                                           \
+    FAILED "'Services':[{'Name':'db','Unexpected':true,'DownDuration':'00:00:22.000','Outages':["  \
+           "{'Duration':'00:00:06.000','Planned':true,'Ended':true},"                              \
+           "{'Duration':'00:00:16.000','Planned':" planned ",'Ended':true}]},"                     \
+           "{'Name':'web','DownDuration':'00:00:09.000'}]"
+
+static void test_planned_downtime_is_separate(void)
+{
+    check(format_screen(OUTAGES("false"), "{}"),
+          "unexpected downtime: db 16s|planned downtime: web 9s and db 6s", "");
+    check(format_screen(OUTAGES("true"), "{}"), "unexpected downtime: db 22s", "db 6s");
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -167,6 +189,8 @@ int main(void)
         {"only a mark with a cause blames an update", test_marks},
         {"a failed run gets a verdict on its updates", test_blame},
         {"the advice answers the cause", test_advice},
+        {"another run is advised only if work remains", test_run_again_only_if_work_remains},
+        {"planned outages do not count as unexpected", test_planned_downtime_is_separate},
         {"a full screen keeps every warning", test_overflow_keeps_warnings},
         {"a node that has recovered needs no repair", test_outdated_detail},
         {"a run that touched nothing has lost no data", test_untouched_cluster_lost_no_data},
