@@ -19,7 +19,7 @@ Downtime   shop unknown, at most 2m40s; pg unknown, at most 1m40s
 Quorum     holds, with no spare vote while anna is out
 Waits      the run waits up to 5s at each of anna, bert, until all instances of pg are ready again
 Fails      cora: the cluster would lose quorum without this node; `caucus check` shows which votes are missing
-Risk       how often your nodes fail is not known; see `caucus forecast --assume typical`
+Risk       how often your nodes fail is not known; add `--assume typical` for example rates
 Worst case with or without a run, quorum is still lost at the end and pg is still down at the end if site east loses power permanently
            quorum is lost for 1m34s and shop is down for 2m10s if anna hangs permanently while bert restarts
            quorum can be lost if one of these fails during the run: anna, bert, cora, site east, site west
@@ -45,7 +45,7 @@ END
 ends 0 forecast two-places.json
 sed -n 's/[0-9]* permanent faults/N permanent faults/; /^Risk/,/N permanent/p' out >risk
 cat >want <<'END'
-Risk       how often your nodes fail is not known; see `caucus forecast --assume typical`
+Risk       how often your nodes fail is not known; add `--assume typical` for example rates
 Worst case disk is down for 2m8s if node2 loses power permanently while node1 restarts
            quorum holds after each fault
            N permanent faults of nodes and of any sites or witness were tried; `caucus verify` also tries bad updates, short faults and pairs

@@ -97,6 +97,7 @@ ends 1 forecast five.json --vary max_parallel_nodes=1,2 --runs 30 --require 'P(l
 first '^No row meets the requirements[.] '
 ends 0 forecast five.json --vary max_retries_per_node=1-2 --runs 10
 first '^max_retries_per_node makes no difference here: no node fails in any run'
+want "the rows of a tie have figures too" [ "$(grep -c '^[* ] [12] .* 100 %' out)" -eq 2 ]
 ends 0 forecast five.json --vary max_parallel_nodes=1,2 --window '00:00-00:50 UTC' --runs 10 --format json
 is '[.Rows[].FitsWindow]' '[0,1]'
 

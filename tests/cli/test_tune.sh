@@ -44,6 +44,7 @@ want "downtime can be required" grep -q '>P(down:db&gt;5m)&lt;1%<.*>PASS with 95
 want "other events have a limit" grep -q '>Quorum is lost<.*>PASS: no more often<' a/index.html
 want "unless one was given" [ "$(grep -c '^P(failed)[^:]*  ' out)" -eq 1 ]
 want "the best trade-offs" grep -q '^<tr class="choice">.*>soak=30s<' a/index.html
+want "the others have a reason" grep -q '>current<.*>not faster<' a/index.html
 want "what differs has a row, before the flags" [ "$(grep -Eo '^(Duration|Nodes lost|Quorum|Flags)' out | xargs)" = 'Duration Flags' ]
 want "a sentence has the rest" grep -q '^About equal: .*nodes lost (0.00), .*quorum lost (0 %)' out
 want "the profile is the whole policy: $(cat a/profile.json)" \

@@ -500,9 +500,11 @@ void forecast_output_run(struct output *out, const struct forecast_answer *answe
     if (sim_has_failures(answer->scenario) || has_seen_risks(&answer->forecast.estimate)) {
         say_risks(&fields);
     } else if (answer->forecast.order_count > 0) {
-        cau_text_say(
-            &text,
-            "how often your nodes fail is not known; see `caucus forecast --assume typical`");
+        /* `caucus run` has no --assume, and passes its scenario on standard input. */
+        cau_text_printf(&text, "how often your nodes fail is not known; %s",
+                        streq(answer->options.subject.name, "-")
+                            ? "see `caucus forecast CLUSTER --assume typical`"
+                            : "add `--assume typical` for example rates");
     }
     end_field(&fields, "Risk");
     forecast_output_before(out, &answer->forecast.estimate);

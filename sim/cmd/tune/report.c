@@ -69,12 +69,30 @@ static bool is_on_front(const struct tune *tune, uint32_t index)
     return !beaten;
 }
 
+/* Returns why a policy that broke no limit in the search is not the recommended one. */
+static const char *explain_runner_up(const struct tune *tune, uint32_t index)
+{
+    const struct tune_sample *samples = tune->trials[index].samples;
+    double ratio = tune_ratio(samples[TUNE_SEARCH], tune->trials[tune->best].samples[TUNE_SEARCH],
+                              tune->quantile);
+    if (index == 0 && tune_present_fails(tune)) {
+        return "fails a requirement";
+    }
+    if (ratio >= 1) {
+        return "not faster";
+    }
+    return ratio > 1 - TUNE_NOTICEABLE || samples[TUNE_TEST].runs > 0
+               ? "gains too little"
+               : "its first runs gained too little, so it had no final test";
+}
+
 static void add_front(struct output *out, const struct tune *tune)
 {
     output_paragraph(out,
                      "Best trade-offs found, in the %" PRIu32 " runs of the search:", tune->runs);
     output_table(out, "Best trade-offs",
-                 "#Duration|#Any failure|#No spare vote|#Downtime|Policy (* recommended)");
+                 "#Duration|#Any failure|#No spare vote|#Downtime|Policy (* recommended)|Why not "
+                 "recommended");
     for (uint32_t i = 0, shown = 0; i < tune->count; i++) {
         char buf[MEASURE_TEXT_MAX];
         double costs[COSTS];
@@ -91,6 +109,7 @@ static void add_front(struct output *out, const struct tune *tune)
         output_cell(out, "%s", measure_format(MEASURE_NO_SPARE_VOTE, costs[NO_SPARE_VOTE], buf));
         output_cell(out, "%s", measure_format(MEASURE_DOWNTIME, costs[DOWNTIME], buf));
         output_cell(out, "%s", i == 0 ? "current" : settings.data);
+        output_cell(out, "%s", i == tune->best ? "" : explain_runner_up(tune, i));
     }
 }
 

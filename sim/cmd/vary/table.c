@@ -10,7 +10,8 @@
 #include <inttypes.h>
 #include <math.h>
 
-#define FEW_RUNS 1000u
+#define TIE_COLUMNS 3u /* the first measures, which the table shows if none differs */
+#define FEW_RUNS    1000u
 
 /* The engine must not decide between two rows, so they share it if they have the same parallelism
  * or a similar duration. Other rows keep the engine that their plan would use. */
@@ -351,8 +352,12 @@ static void add_measures(struct output *out, const struct vary_table *table)
 {
     size_t columns[CHOICE_CRITERIA], count = choice_columns(&table->rule, columns), different = 0;
     CAU_TEXT(equal);
+    bool any_differs = false;
     for (size_t i = 0; i < count; i++) {
-        if (rows_differ(&table->rule, columns[i])) {
+        any_differs |= rows_differ(&table->rule, columns[i]);
+    }
+    for (size_t i = 0; i < count; i++) {
+        if (any_differs ? rows_differ(&table->rule, columns[i]) : i < TIE_COLUMNS) {
             columns[different++] = columns[i];
         } else {
             append_range(&equal, table, columns[i]);
