@@ -2,6 +2,7 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/calendar.h"
+#include "core/util/strv.c"
 #include "core/util/units.h"
 
 #include <ctype.h>
@@ -177,6 +178,41 @@ static int find_word(const struct cau_words *words, const char *text)
     return -1;
 }
 
+/* Refuses a kind of fault that only --fault knows, with the form that a file needs. Returns whether
+ * `text` is such a kind. */
+static bool refuse_fault_alias(struct scn_reader *reader, const struct scn_at *at, const char *text)
+{
+    static const struct {
+        const char *name;
+        enum scenario_fault_kind entry;
+        const char *fate;
+    } aliases[] = {
+#define ALIAS(kind, word, key, entry, fate) {word, FAULT_##entry, fate},
+#include "scenarios/format/faults.def"
+    };
+    CAU_TEXT(form);
+    for (size_t i = 0; i < ARRAY_SIZE(aliases); i++) {
+        if (!streq(aliases[i].name, text)) {
+            continue;
+        }
+        if (aliases[i].entry != FAULT_NONE) {
+            cau_text_printf(&form, "write \"kind\": \"%s\", \"sites\": [\"NAME\"]%s",
+                            scenario_fault_words.list[aliases[i].entry],
+                            aliases[i].entry == FAULT_CRASH
+                                ? ", and add a witness_lost if the witness is there"
+                                : "");
+        } else if (streq(aliases[i].fate, "")) {
+            cau_text_say(&form, "give the update \"breaks\": [\"SERVICE\"]");
+        } else if (aliases[i].fate != NULL) {
+            cau_text_printf(&form, "give the update \"fate\": \"%s\"", aliases[i].fate);
+        }
+    }
+    if (form.size > 0) {
+        scn_fail(reader, at, "%s is a shorthand of --fault; in a file, %s", text, form.data);
+    }
+    return form.size > 0;
+}
+
 void scn_read_word(struct scn_reader *reader, const struct scn_at *at, const struct scn_slot *to)
 {
     const struct cau_words *words = to->row->words;
@@ -185,6 +221,9 @@ void scn_read_word(struct scn_reader *reader, const struct scn_at *at, const str
 
     if (found >= 0 && found >= to->row->min) {
         store(to, found);
+        return;
+    }
+    if (words == &scenario_fault_words && refuse_fault_alias(reader, at, text)) {
         return;
     }
     CAU_TEXT(all);

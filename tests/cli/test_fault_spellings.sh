@@ -26,4 +26,11 @@ want "the nearest kind must be suggested: $(cat err)" grep -q 'did you mean site
 ends 64 simulate s.json --fault 'crash node=east1'
 want "the missing colon must be named: $(cat err)" grep -q 'a colon must follow' err
 ends 64 simulate s.json --fault crash:node=east1,at=1m,At=2m
+
+# A file has no shorthands, so the message gives the form that it needs.
+for pair in site_power:crash site_link:partition update_kills:kills update_breaks:breaks; do
+    echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "faults": [{"kind": "'"${pair%:*}"'", "at": "1m"}]}' >short.json
+    ends 65 scenario check short.json
+    want "the form for a file must be given: $(cat err)" grep -q "\"${pair#*:}\"" err
+done
 finish "$checks checks"

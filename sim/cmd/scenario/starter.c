@@ -116,7 +116,8 @@ static void append_scenario(struct cau_text *text, const struct layout *layout,
     append_nodes(text, layout);
     append_roles(text, layout, starter->database);
     cau_text_say(text,
-                 "\n  // What each node has to install.\n  \"updates\": [{\"id\": \"kernel\", "
+                 "\n  // What each node has to install.\n  \"plugins\": [{\"name\": \"apt\"}],\n"
+                 "  \"updates\": [{\"id\": \"kernel\", "
                  "\"install\": \"3m\", \"restart\": true}],\n"
                  "\n  // The options of the run; `caucus help options` lists them.\n"
                  "  \"policy\": {\n    // \"max_failed_nodes\": 1,\n  },\n"
