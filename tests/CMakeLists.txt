@@ -128,7 +128,7 @@ file(GLOB_RECURSE unregistered CONFIGURE_DEPENDS test_*.c test_*.sh)
 list(FILTER unregistered EXCLUDE REGEX "/tests/tidy/bad/")
 
 foreach(label IN ITEMS unit model conformance golden schema swarm year quorum engine plugin real released cli verify manual bench
-                       runner)
+                       report runner tune)
     add_custom_target(tests_${label})
     file(GLOB_RECURSE tests CONFIGURE_DEPENDS ${label}/test_*.c)
     file(GLOB_RECURSE others CONFIGURE_DEPENDS ${label}/*.c)
@@ -197,6 +197,8 @@ include(long.cmake)
 # Tests that take more than about 20 seconds, each with its expected seconds. .ci/run runs them (test preset minutes),
 # the longest first so that none keeps a lone processor busy at the end.
 foreach(entry IN ITEMS
+        cli.archetypes_short=10 cli.plan_drift_short=20 cli.reach_verdicts_short=10 real.crowded_short=20
+        report.pages_short=20 tune.bad_updates_short=30 verify.audit_short=10
         cli.advice=50 cli.advice_options=30 cli.advice_release=30 cli.advice_suspects=30 cli.auto_rollback=40
         cli.auto_rollback_later=30 cli.auto_rollback_role=40 cli.bad_update_rates=40 cli.campaign=30
         cli.capabilities_lost=100 cli.capabilities_wait=10 cli.capture_cluster=20 cli.capture_questions=20
@@ -217,6 +219,7 @@ foreach(entry IN ITEMS
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${seconds})
 endforeach()
+set_property(TEST report.pages_short APPEND PROPERTY LABELS needs:browser)
 # The longest of the other tests start first too; a fresh build directory has no times to go by.
 set_tests_properties(released.answers golden.replay manual.examples cli.forecast_services cli.notices golden.scenarios
                      unit.tune cli.outputs cli.role cli.forecast_vary cli.capture cli.serve verify.command bench.smoke

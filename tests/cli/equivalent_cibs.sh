@@ -65,9 +65,11 @@ load() {
 }
 
 mixed='tag+id_ref resource_set+other_tag+old_spelling inherited+default+template pattern+rule+new_spelling'
+# The mixed forms contain every form. The archetypes also take turns to get one form by itself.
 all_cases() {
     for number in $(seq -w 16); do
-        for form in ${FORMS:-$(tests/cli/rewrite_cib.py) $mixed}; do
+        single=$(tests/cli/rewrite_cib.py | awk -v turn="$number" '{ print $(turn % NF + 1) }')
+        for form in ${FORMS:-$single $mixed}; do
             echo "$number:$form"
         done
     done

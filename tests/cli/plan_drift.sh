@@ -39,6 +39,7 @@ echo "a takeover without --plan"
 interrupt && add_constraint
 coordinate root@n2 --take-over --force
 stops "$difference"
+[ -z "${FIRST_CASE_ONLY-}" ] || { finish "$checks checks" && exit; }
 
 echo "--resume"
 interrupt && add_constraint

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Healthy clusters get a PASS: the archetypes for a deadline of four hours, after at most one further command, and
 # clusters of 8, 16 and 32 nodes for quorum from a plain plan. Prints the CPU time of those plans. ARCHETYPES selects
-# some archetypes by their numbers.
+# some archetypes by their numbers, and SIZES replaces the numbers of nodes.
 . tests/golden/rig.sh
 . tests/cli/verdict_commands.sh
 
@@ -18,9 +18,10 @@ for number in ${ARCHETYPES:-$(seq -w 16)}; do
     done
     rm "$tmp/captured.json"
 done
+need 1 "healthy archetype" "$healthy"
 [ -n "${ARCHETYPES-}" ] || need 10 "healthy archetypes" "$healthy"
 
-for nodes in 8 16 32; do
+for nodes in ${SIZES:-8 16 32}; do
     jq -n --argjson nodes "$nodes" '{caucus: 1, cluster: {name: "c"}, nodes: $nodes,
         node_defaults: {boot: {lognormal: {median: "3m", sigma: 0.25}}},
         roles: [range(3 * $nodes) | {name: "app\(.)", service: "app\(.)", node: "node\(. % $nodes + 1)"}],

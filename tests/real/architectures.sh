@@ -12,11 +12,13 @@ for machine in ppc64le s390x aarch64; do
 done
 [ ${#machines[@]} -gt 0 ] || skip "needs qemu-user and a cross compiler of real-backend/manual/BUILDING.md"
 
+mkdir -p "$work/build/bin"
+cp "$caucus" "$caucus-run" "$caucus-node" "$work/build/bin"
 cd "$work"
 {
     cmake -S "$real/../.." -B build -G Ninja -DCMAKE_BUILD_TYPE=Debug -DCAUCUS_TESTS=OFF -DCAUCUS_WERROR=ON \
         -DCAUCUS_HELPERS="$(IFS=';' && echo "${machines[*]}")" &&
-        cmake --build build --target caucus caucus-run caucus-node "${machines[@]/#/helper_}"
+        cmake --build build --target "${machines[@]/#/helper_}"
 } >log 2>&1 || fail "the build: $(tail -n 30 log)"
 
 cat >build/bin/ssh <<'END'

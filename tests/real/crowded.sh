@@ -31,10 +31,12 @@ compare() { # NAME NODES SPARE
     jq 'del(.measured, .roles[].unknown)' captured.json >c.json # only placement counts
     set -- verify ./c.json --nodes "$updated" --faults 1 --fault-kinds crash --jobs 1
     [ -s stopped ] || ends 0 "$@" --require 'down<=1m'
-    while read -r service; do
-        ends 1 "$@" --require "down:$service<=1m"
-        want "$name: $service must fail" grep -q FAIL out
-    done <stopped
+    sed 's/.*/--require=down:&<=1m/' stopped | xargs -r -n 16 >batches # one search judges up to 16 requirements
+    while read -r requirements; do
+        # shellcheck disable=SC2086 # several arguments
+        ends 1 "$@" $requirements --format json
+        is '[.Requirements[].Verdict] | unique' '["FAIL"]'
+    done <batches
     echo "$name: Pacemaker can leave $(wc -l <stopped) services stopped; $failures differences so far"
 }
 

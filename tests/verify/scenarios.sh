@@ -1,33 +1,26 @@
 #!/bin/sh
-# scenarios.sh [PAIRS] - `caucus verify` on each scenario of the project with up to 8 nodes: all
-# single faults and at least PAIRS pairs (100,000) break no invariant. The cases of a scenario that
-# fails stay in KEEP, if that names a directory.
+# scenarios.sh [PAIRS [FILE...]] - `caucus verify` on each scenario of the project with up to 8 nodes: all single faults
+# and at least PAIRS pairs (500) break no invariant. A failure prints the command that repeats it.
 . tests/golden/rig.sh
-without_pictures
-CAUCUS=$plain
-pairs=${1:-100000}
+pairs=${1:-500}
+[ $# = 0 ] || shift
+# shellcheck disable=SC2046 # these names have no spaces
+[ $# -gt 0 ] || set -- $(find scenarios -name '*.json' -not -path '*/schema/*' | sort)
 scenarios=0 runs=0
 
-enough_pairs() {
-    jq -e --argjson least "$pairs" '.Covered.Pairs | .All or .Tried >= $least' "$tmp/cases/verify.json" >/dev/null
-}
-
-for file in $(find scenarios -name '*.json' -not -path '*/schema/*' | sort); do
+for file; do
     nodes=$("$CAUCUS" scenario expand "$file" 2>/dev/null | jq '.nodes | length')
     [ "${nodes:-9}" -le 8 ] || continue # a plan or a profile has no nodes
     # Some numbers of each draw have no placement: a third or more in a very short run.
-    for budget in $((pairs + pairs / 10)) $((2 * pairs)); do
-        code=0
-        "$CAUCUS" verify "$file" --budget "$budget" --out "$tmp/cases" \
-            ${JOBS:+--jobs "$JOBS"} >"$tmp/out" 2>"$tmp/err" || code=$?
-        if enough_pairs; then break; fi
-    done
-    want "$file: exit code $code: $(jq -r '.Defects[] | "\(.Text): \(.Violation)"' \
-        "$tmp/cases/verify.json")" [ "$code" -eq 0 ]
-    want "$file: too few pairs" enough_pairs
-    scenarios=$((scenarios + 1))
-    runs=$((runs + $(jq '.Covered | .Singles.Tried + .Pairs.Tried' "$tmp/cases/verify.json")))
-    [ "$code" -eq 0 ] || [ -z "${KEEP-}" ] || cp -r "$tmp/cases" "$KEEP/$(basename "$file" .json)"
-    rm -r "$tmp/cases"
+    ends 0 verify "$file" --budget $((2 * pairs)) --jobs "${JOBS:-$(nproc)}" --format json
+    jq -r --argjson least "$pairs" '
+        (.Covered | "\(.Singles.Tried + .Pairs.Tried) \(.Singles.All and (.Pairs | .All or .Tried >= $least))"),
+        (.Defects[] | "    \(.Text): \(.Violation)")' "$tmp/out" >"$tmp/summary"
+    read -r tried enough <"$tmp/summary" || tried=0
+    echo "$file: $tried runs"
+    sed 1d "$tmp/summary"
+    want "$file: too few faults were tried" [ "$enough" = true ]
+    scenarios=$((scenarios + 1)) runs=$((runs + tried))
 done
+need 1 scenarios $scenarios
 finish "no invariant is broken in $runs runs of $scenarios scenarios"

@@ -1,0 +1,3 @@
+#!/bin/sh
+# A sample of bad_updates.sh.
+exec tests/tune/bad_updates.sh 3 3
