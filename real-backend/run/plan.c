@@ -158,6 +158,7 @@ struct scenario *run_scenario(const struct real_answer *answer, const struct run
     }
     if (scenario != NULL) {
         run_set_options(options, &answer->snapshot, scenario);
+        scenario->start_ms = run_now();
     }
     return scenario;
 }

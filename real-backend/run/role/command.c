@@ -180,7 +180,6 @@ static int check_options(const struct task *task)
         return run_say_why(task->request, why, CAU_EXIT_USAGE);
     }
     struct scenario_plan plan;
-    scenario->start_ms = run_now();
     scenario->plugins[0].reboot.a = 0; /* only the plug-ins know whether they can restart */
     bool good = scenario_plan_init(&plan, scenario, 0, 0, &why) == 0;
     if (good) {
