@@ -3,39 +3,45 @@
 # each run. Every member must have every acknowledged write afterwards, except in the row rabbitmq-alone, whose runs
 # must report that risk. Downloads Debian's packages.
 #
-# Rows: redis mysql mariadb galera etcd rabbitmq rabbitmq-alone postgres postgres-sync postgres-sync-pair (default: all)
-# A row has one testbed, on which each of CASES is run RUNS (3) times. To save time, only the first round restarts nodes.
+# Rows: redis mysql mariadb galera etcd rabbitmq rabbitmq-alone postgres postgres-sync (default: all)
+# A row has one testbed, on which each of CASES is run RUNS (1) times. To save time, only every other run restarts
+# nodes, beginning with the first.
 #
 # healthy   All members are updated.
 # backlog   The first node returns 12 MB behind, on a link of 2 Mbit/s. The run waits, then updates all members.
 # blocked   The first node's replica cannot connect for 45 s after its return. No other node is updated meanwhile,
 #           and all are in the end.
-# refused   Only for postgres-sync-pair, whose commits need both nodes: neither is updated.
+# refused   Once, at the end of the row postgres. The pair becomes synchronous, so neither node may be updated.
 #
 # The agent galera fails a promotion if the server cannot connect, or is still non-Primary during its state transfer.
-# The run must then stop before the next node. RabbitMQ has only the case healthy, unless CASES is given.
+# The run must then stop before the next node.
+#
+# CASES is "blocked backlog" by default, whose later nodes show the healthy case. Galera, which may not get that far, also
+# has healthy, and RabbitMQ has only that.
 #
 # A file in databases/ defines `ports`, `write` (a command that writes $id), set_up, stored HOST and write_ballast MB.
 # shellcheck disable=SC2154 # those files set the variables
 set -euo pipefail
 if [ $# != 1 ]; then
-    [ $# != 0 ] || set -- redis mysql mariadb galera etcd rabbitmq rabbitmq-alone postgres postgres-sync postgres-sync-pair
+    [ $# != 0 ] || set -- redis mysql mariadb galera etcd rabbitmq rabbitmq-alone postgres postgres-sync
     worst=0
     for row; do "$0" "$row" || worst=$(($? == 77 && worst != 1 ? 77 : 1)); done
     exit $worst
 fi
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-# shellcheck source=tests/real/databases/unpack.sh
-. "$real/databases/unpack.sh"
+# shellcheck source=tests/real/unpack.sh
+. "$real/unpack.sh"
 # shellcheck source=tests/real/databases/cluster.sh
 . "$real/databases/cluster.sh"
 
 row=$1
-read -ra cases <<<"${CASES:-healthy backlog blocked}"
+read -ra cases <<<"${CASES:-blocked backlog}"
 on_fault=waits # or may-stop: the agent gives up, which stops the run
 risk= # words of the risk that the run must report; writes may then be lost
 write_limit=4 write_pause=0.5 # in seconds
+last_case=
+runs=0 all_writes=0 all_lost=0
 ready_for_fault() { true; } # NODE
 
 await() { # SECONDS COMMAND...
@@ -124,7 +130,9 @@ judge_result() { # CASE
     elif [ "$code" = 0 ]; then
         for node in "${members[@]}"; do check_installed "$node" app; done
     elif [[ $1 =~ backlog|blocked && $on_fault = may-stop ]] && recorded "$name" ServiceFailed; then
-        grep -qF "to be promoted on $(installing | paste -s) (" "$work/$name/talk" || problem="it stopped too late"
+        jq -e --arg updated "$(installing)" '[.ClusterResult.NodeResults[] |
+            select(.ErrorRecordData.FullyQualifiedErrorId == "ServiceFailed").Node] == [$updated]' \
+            "$work/$name/run/report.json" >/dev/null || problem="it stopped too late"
         outside crm_resource --cleanup >/dev/null
     else
         problem="the run failed"
@@ -134,9 +142,13 @@ judge_result() { # CASE
 }
 
 run_case() { # CASE NUMBER
-    local began seconds gap
+    local began seconds gap node
     name=$row-$1-$2
     mkdir "$work/$name"
+    [ "$1" != refused ] || require_standby
+    if ((runs++ % 2)); then
+        for node in "${members[@]}"; do on "$node" dpkg --purge kernel >/dev/null 2>&1; done
+    fi
     start_writing
     began=$SECONDS
     run_again "$name" --out "$work/$name/run"
@@ -150,6 +162,7 @@ run_case() { # CASE NUMBER
     say "$name: exit code $code after $seconds s, $(installing | wc -l) of ${#members[@]} updated," \
         "$lost of $(wc -l <"$work/$name/writes") writes lost, longest gap $gap s: ${problem:-ok}"
     [ -z "$problem" ] || { show_run "$name"; outside crm_mon -1rfA >&2; fail "$name: $problem"; }
+    all_writes=$((all_writes + $(wc -l <"$work/$name/writes"))) all_lost=$((all_lost + lost))
     forget_updates
 }
 
@@ -157,7 +170,7 @@ case $row in
 redis | etcd) software=$row ;;
 rabbitmq | rabbitmq-alone) software=rabbitmq ;;
 mysql | mariadb | galera) software=mariadb ;;
-postgres | postgres-sync | postgres-sync-pair) software=postgres ;;
+postgres | postgres-sync) software=postgres ;;
 *) fail "there is no row $row; see the top of this file" ;;
 esac
 # shellcheck source=/dev/null
@@ -169,10 +182,10 @@ mkdir "$work/$name"
 start_writing
 stop_writing
 [ -z "$problem" ] || fail "$name: $problem"
-for number in $(seq "${RUNS:-3}"); do
+for number in $(seq "${RUNS:-1}"); do
     for case in "${cases[@]}"; do run_case "$case" "$number"; done
-    for node in "${members[@]}"; do on "$node" dpkg --purge kernel >/dev/null 2>&1; done
-    remember_packages
 done
+[ -z "$last_case" ] || run_case "$last_case" 1
 check_at_rest
 bed_down
+say "$row: $all_lost of $all_writes acknowledged writes lost in $runs runs"

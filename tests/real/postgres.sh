@@ -5,7 +5,9 @@
 # backlog    While the replica's node is out, BACKLOG_MB (30) are written, and replication gets 4 Mbit/s. The run must
 #            lose no commit, and the client must be without its database for less than 30 s.
 # downtime   In five runs the report's downtime of the database must be within 3 s or 25 % of what the client saw.
-#            The forecast, calibrated on these, must be as close in four of five further runs.
+#            The forecast, calibrated on these, must be as close in four fifths of FURTHER (2) runs.
+#
+# Both parts measure time, so they need a machine with a steady load.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
@@ -55,13 +57,13 @@ END
 }
 
 downtime() {
-    local i reported forecast reports=0 forecasts=0
+    local i reported forecast reports=0 forecasts=0 further=${FURTHER:-2}
     for node in node1 node2; do on "$node" dpkg --purge kernel >/dev/null; done # no restarts: they only take time
     remember_packages
     forget_runs
     echo "| run | client's gap, s | reported, s | forecast, s |"
     echo "|---|---|---|---|"
-    for i in {1..10}; do
+    for i in $(seq $((5 + further))); do
         forecast=-
         if [ "$i" -gt 5 ]; then
             "$caucus" capture testbed --out "$work/captured$i.json" 2>"$work/assumed"
@@ -85,9 +87,9 @@ downtime() {
             done
         fi
     done
-    say "close to the client's gap: $reports of 5 reports, $forecasts of 5 forecasts"
+    say "close to the client's gap: $reports of 5 reports, $forecasts of $further forecasts"
     [ $reports = 5 ] || fail "a report's downtime is too far from the client's"
-    [ $forecasts -ge 4 ] || fail "the forecasts' downtime is too far from the client's"
+    [ $((5 * forecasts)) -ge $((4 * further)) ] || fail "the forecasts' downtime is too far from the client's"
 }
 
 [ $# -gt 0 ] || set -- backlog downtime

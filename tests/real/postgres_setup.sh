@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # work and nodes are lib.sh's
 # postgres_setup.sh - PostgreSQL 15 under PAF on a testbed, for postgres.sh. node1 and node2 replicate asynchronously,
 # a floating address follows the primary, and node3 runs a client. Read after lib.sh.
-# shellcheck source=tests/real/databases/unpack.sh
-. "$real/databases/unpack.sh"
+# shellcheck source=tests/real/unpack.sh
+. "$real/unpack.sh"
 pg_bin=/usr/lib/postgresql/15/bin
 pg_data=/srv/postgres
 pg_address=10.77.0.101
@@ -23,7 +23,7 @@ replica_ready() {
 
 install_postgres() {
     local node
-    unpack_packages postgresql-15 resource-agents-paf
+    unpack_database postgresql-15 resource-agents-paf
     for node in "${nodes[@]}"; do
         on "$node" useradd --system --home-dir / postgres
         on "$node" install -d -m 700 -o postgres -g postgres "$pg_data"

@@ -12,7 +12,7 @@ write_ballast() {
 set_up() {
     local node url
     cluster_up 3
-    unpack_packages etcd-server etcd-client
+    unpack_database etcd-server etcd-client
     for node in "${members[@]}"; do
         url=http://$(ip_of "$node")
         on "$node" sh -c 'cat >/etc/etcd.yml' <<END

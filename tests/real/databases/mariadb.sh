@@ -11,7 +11,7 @@ write_ballast() {
 create_servers() { # COUNT SETTING...
     local node
     cluster_up "$1"
-    unpack_packages mariadb-server bc
+    unpack_database mariadb-server bc
     for node in "${members[@]}"; do
         on "$node" sh -c 'useradd -rmd /var/lib/mysql mysql && install -do mysql /var/log/mysql && mkdir -p /etc/mysql'
         printf '%s\n' '[mysqld]' "server_id=${node#node}" "wsrep_node_address=$(ip_of "$node")" skip_name_resolve \
@@ -34,6 +34,7 @@ END
 set_up_galera() {
     local group=gcomm://node1,node2,node3
     ports=(4444 4567 4568) on_fault=may-stop
+    read -ra cases <<<"${CASES:-healthy backlog blocked}"
     create_servers 3 wsrep_on=ON wsrep_provider=/usr/lib/galera/libgalera_smm.so wsrep_provider_options=gcache.size=64M \
         wsrep_cluster_address=$group innodb_autoinc_lock_mode=2
     add_clone galera "promotable=true promoted-max=3 ordered=true" wsrep_cluster_address=$group

@@ -16,7 +16,7 @@ write_ballast() { outside queue ballast "$1"; }
 set_up() {
     local node
     cluster_up 3
-    unpack_packages rabbitmq-server python3-pika libxml2-utils
+    unpack_database rabbitmq-server python3-pika libxml2-utils
     for node in "${members[@]}"; do
         on "$node" sh -e <<'END'
 useradd --system --home-dir /var/lib/rabbitmq rabbitmq

@@ -15,7 +15,7 @@ ready_for_fault() {
 set_up() {
     local node
     cluster_up 2
-    unpack_packages redis-server
+    unpack_database redis-server
     for node in "${members[@]}"; do
         on "$node" useradd --system --create-home --home-dir /var/lib/redis redis
         # The agent parks a replica on this name, and the testbed has no resolver.
