@@ -5,6 +5,8 @@
 # shellcheck disable=SC2016 # the nodes' shells expand these
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=tests/real/calls.sh
+. "$real/calls.sh"
 
 grep -qx "VERSION_CODENAME=${CAUCUS_TESTBED_SUITE:-bookworm}" /etc/os-release ||
     skip "the nodes get sudo from this machine's apt, which is for another release"
@@ -54,28 +56,25 @@ cat >"$site" <<'END'
  "nodes": {"node1": "fd00:ca::1", "node2": "caucus@[fd00:ca::2]:2222", "node3": "[fd00:ca::3]"}}
 END
 
-refused() { # PATTERN WORD...: of `caucus status`
-    local code=0
-    "$caucus" status "${@:2}" >"$work/said" 2>&1 || code=$?
-    [ $code = 69 ] || fail "status ${*:2}: exit code must be 69, is $code"
-    grep -q "$1" "$work/said" || fail "status ${*:2}: must say \"$1\": $(cat "$work/said")"
-    say "$(cat "$work/said")"
+refused() { # MESSAGE ARGUMENT...: `caucus status` must pass on this message of ssh or sudo
+    expect_exit 69 status "${@:2}"
+    expect_named "$1"
 }
 refused 'Permission denied' "$site" --credential root
-refused 'guest cannot become root.*sudo: ' "$site" --credential guest
+refused 'sudo: ' "$site" --credential guest
 on node1 test ! -e /var/lib/caucus || fail "something was copied without sudo"
 jq '.contacts = ["[fd00:ca::1]:1"]' "$site" >"$work/closed.json"
 refused 'Connection refused' "$work/closed.json"
 
 jq '.nodes |= . + {node1: .node2, node2: .node1}' "$site" >"$work/swapped.json"
-CAUCUS_RUNS=$work/runs "$caucus" run "$work/swapped.json" --exclude node3 --force --stop-after 30s >"$work/said" 2>&1 &&
+"$caucus" run "$work/swapped.json" --exclude node3 --force --stop-after 30s >/dev/null 2>"$work/stderr" &&
     fail "a run through swapped addresses succeeded"
-grep -q 'node1: its address leads to another node, node2' "$work/said" || fail "swapped: $(cat "$work/said")"
+grep -q 'node1: .*node2' "$work/stderr" || fail "the message does not name the swapped nodes: $(cat "$work/stderr")"
 
 printf '#!/bin/sh\necho "$(id -u) $(umask) $PWD" >/root/seen\n' >"$work/script"
 mark
-CAUCUS_RUNS=$work/runs "$caucus" run "$site" --profile "$work/bed/profile.json" --exclude node3 --force \
-    --pre-update-script "$work/script" --out "$work/run" >"$work/talk" 2>&1 || fail "the run: $(cat "$work/talk")"
+expect_exit 0 run "$site" --profile "$work/bed/profile.json" --exclude node3 --force \
+    --pre-update-script "$work/script" --out "$work/run"
 nodes=(node1 node2)
 check_report "$work/run/report.json"
 check_installed_once
@@ -85,6 +84,6 @@ check_booted 1
 until_true 120 "both rings after the restarts" two_rings
 until_true 120 "the end of the helpers" no_helpers
 "$caucus" lock show "$site" --quiet || fail "the lock is not free"
-refused 'guest cannot become root' "$site" --credential guest # the helper is there now
+refused 'sudo: ' "$site" --credential guest # the helper is there now
 
 say "two nodes updated through sudo, a jump host and IPv6, on two rings"

@@ -3,8 +3,11 @@
 # them. Only the cluster's name is replaced.
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=tests/real/calls.sh
+. "$real/calls.sh"
 . "$real/../cli/cau_examples.sh"
-bed_up "$real/three.json"
+jq '.nodes = 2 | .cluster.quorum.two_node = true' "$real/four.json" >"$work/scenario.json"
+bed_up "$work/scenario.json"
 remember_packages
 
 example() { # NUMBER: its output is in $work/NUMBER, and its run directory in $work/runs-NUMBER
@@ -17,8 +20,7 @@ example() { # NUMBER: its output is in $work/NUMBER, and its run directory in $w
 
 mark
 example 1
-grep -q 'note: Microsoft.WindowsUpdatePlugin: using its counterpart, the plug-in apt$' "$work/1" ||
-    fail "example 1 does not name the counterpart: $(cat "$work/1")"
+check_json "$work"/runs-1/*/report.json '[.. | .Plugin? | strings] | unique == ["apt"]'
 check_report "$work"/runs-1/*/report.json
 check_installed_once
 check_booted 1

@@ -1,11 +1,14 @@
 #!/bin/bash
-# life_cycle.sh [SUITE MANAGER] - the whole life cycle on real nodes: check, plan, a run of the plan that is taken over, a bad
-# update, the rollback of that one package, and its fix. A client counts the servers throughout. Without arguments it
-# runs a row for each package manager in bookworm and in trixie, and continues after a row has failed.
+# life_cycle.sh [SUITE MANAGER] - the whole life cycle on real nodes: check, plan, and a run of the plan that is taken over.
+# Then the role meets a bad update, which no later run spreads. The rollback of that one package is taken over too, and
+# the fix reaches all nodes. A client counts the servers throughout.
+#
+# Without arguments it runs a row for each package manager, and continues after a row has failed. rehearsal.sh has each
+# of them on the other release of Debian.
 set -euo pipefail
 if [ $# = 0 ]; then
     worst=0
-    for row in {bookworm,trixie}' '{apt,dnf,zypper}; do
+    for row in 'bookworm apt' 'trixie dnf' 'trixie zypper'; do
         code=0
         "$0" "${row% *}" "${row#* }" || code=$?
         [ $code != 77 ] || exit 77
@@ -16,14 +19,24 @@ if [ $# = 0 ]; then
 fi
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=tests/real/calls.sh
+. "$real/calls.sh"
 # shellcheck source=tests/real/shop.sh
 . "$real/shop.sh"
-export CAUCUS_RUNS=$work/runs
 
-expect() { # EXIT-CODE ARGUMENT...
-    local code=0
-    "$caucus" "${@:2}" >"$work/output" 2>&1 </dev/null || code=$?
-    [ $code = "$1" ] || fail "caucus ${*:2} ended with $code, not $1: $(cat "$work/output")"
+# Runs Caucus, and kills it while the node installs a package.
+kill_during_installation() { # NODE ARGUMENT...
+    on "$1" sh -c 'rm -f /run/held && touch /run/hold'
+    "$caucus" "${@:2}" >"$work/killed" 2>&1 </dev/null &
+    pid=$!
+    started+=("$pid")
+    until_true 600 "$1 must begin to install" is_installing "$1"
+    kill -KILL "$pid"
+    on "$1" rm /run/hold
+}
+is_installing() { # NODE
+    alive "$pid" || fail "the run has ended early: $(cat "$work/killed")"
+    on "$1" test -e /run/held
 }
 
 check_state() { # STEP SHOP-VERSIONS OTHER-VERSIONS SERVERS MARKS
@@ -45,35 +58,40 @@ shop_bed_up "$2" --suite "$1"
 publish_both 1
 start_shop
 publish_both 2
-expect 0 check testbed
-expect 0 plan testbed --node-order node1,node2,node3 --out "$work/plan"
+expect_exit 0 check testbed
+expect_exit 0 plan testbed --node-order node1,node2,node3 --out "$work/plan"
 
 # The next versions appear after the plan, so neither coordinator may install them.
 publish_both 3 'NoSuchOption yes'
-on node2 touch /run/hold
-"$caucus" run --plan "$work/plan" --force >"$work/first" 2>&1 </dev/null &
-pid=$!
-started+=("$pid")
-is_installing() {
-    alive "$pid" || fail "the run has ended early: $(cat "$work/first")"
-    on node2 sh -c 'sleep 1; test -e /run/held'
-}
-until_true 600 "the second installation must begin" is_installing
-kill -KILL "$pid"
-on node2 rm /run/hold
-CAUCUS_RUNS=$work/elsewhere expect 0 run testbed --force --take-over
+kill_during_installation node2 run --plan "$work/plan" --force
+CAUCUS_RUNS=$work/elsewhere expect_exit 0 run testbed --force --take-over
 check_state "plan and takeover" "2 2 2" "2 2 2" 3 0
 
-expect 1 run testbed --force --no-forecast
+# Debian's repositories have only the newest version, so apt's rollback must do without the old ones.
+rm -f "$work"/repo/*_[12]_all.deb
+publish_packages
+install_caucus
+add_role --node-order node1,node2,node3
+run_role 1
 check_state "bad update" "2 2 3" "2 2 3" 2 1
 
-expect 0 rollback testbed --force --no-forecast --cau-plugin-arguments Query=shop
+marked=$(jq -r '.Marks[0].Node' "$work/status")
+on "$marked" crm_resource --cleanup >/dev/null
+run_role 1
+check_state "run after a cleanup" "2 2 3" "2 2 3" 2 1
+
+kill_during_installation "$marked" rollback testbed --force --no-forecast --cau-plugin-arguments Query=shop
+CAUCUS_RUNS=$work/elsewhere expect_exit 0 rollback testbed --force --take-over
 check_state "rollback of shop" "2 2 2" "2 2 3" 3 1
+
+run_role 1
+check_state "run after the rollback" "2 2 2" "3 3 3" 3 1
 
 build_package shop 4
 publish_packages
-expect 0 run testbed --force --no-forecast
+run_role 0
 check_state "fix" "4 4 4" "3 3 3" 3 0
 
 stop_client
+expect_exit 0 role remove testbed
 check_at_rest

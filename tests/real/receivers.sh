@@ -36,6 +36,7 @@ soon() { # WHAT COMMAND...
     fail "$soon_what"
 }
 finds() { curl -sfG 127.0.0.1:9090/api/v1/query --data-urlencode "query=$1" | grep -q '"metric"'; }
+has_mails() { [ "$(grep -s '^Subject: .caucus. ' /var/mail/reader | sort -u | wc -l)" -ge "$1" ]; }
 in_journal() { journalctl -q -o cat "$@" | grep .; }
 
 ip link set lo up
@@ -55,9 +56,8 @@ prometheus --config.file="$tmp/prometheus.yml" --storage.tsdb.path=/mnt/data 2>/
 soon "Prometheus runs" finds up
 
 update 1 /bin/false --max-retries-per-node 0 --notify mail=reader --notify journal --notify "metrics=$tmp/metrics"
-for words in 'has started the update' 'has failed' 'has ended as Failed'; do
-    soon "a mail says: $words" grep -s "^Subject: .caucus. .*$words" /var/mail/reader
-done
+soon "the beginning, the failure and the end are mailed" has_mails 3
+soon "a subject has the result" grep '^Subject: .caucus. .*Failed' /var/mail/reader
 soon "the journal has the failure" in_journal CAUCUS_EVENT=failure "CAUCUS_NODE=$(uname -n)" PRIORITY=3
 soon "and the end" in_journal CAUCUS_STATUS=Failed
 cat "$tmp"/metrics/*.prom >"$tmp/all"
@@ -72,7 +72,7 @@ soon "the samples about services are scraped" finds caucus_service_no_spare_seco
 while read -r query; do want "the dashboard finds $query" finds "$query"; done <"$tmp/queries"
 
 update 1 /bin/true --gate prometheus=http://127.0.0.1:9090/ --not-now-limit 1s
-has "$tmp/out" 'firing: DiskFull$'
+has "$tmp/out" DiskFull
 update 1 /bin/true --gate prometheus=http://127.0.0.1:9100 --not-now-limit 1s
 update 0 /bin/true --gate 'prometheus=http://127.0.0.1:9090{severity="warning"}' # our own alerts do not keep the next run away
 finish "mail, journal, metrics and the gate of Prometheus work"

@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # it is read after lib.sh
 # shop.sh - a real service on three nodes of a testbed, packages for it, and a client. The service is an sshd on port 2200,
 # and the package shop is its configuration. An installation waits while /run/hold exists.
+# shellcheck source=tests/real/unpack.sh
+. "$real/unpack.sh"
 
 shop_bed_up() { # MANAGER [OPTION]...
     manager=$1
@@ -30,14 +32,9 @@ build_package() { # NAME VERSION [LINE of its configuration]
 
 # Indexes $work/repo, and copies it to the nodes.
 publish_packages() {
-    local repo=$work/repo file node
+    local repo=$work/repo node
     if [ "$manager" = apt ]; then
-        for file in "$repo"/*.deb; do
-            dpkg-deb --field "$file"
-            printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' "${file##*/}" "$(stat -c %s "$file")" "$(sha256sum <"$file")"
-        done >"$repo/Packages"
-        printf 'Date: %s\nSHA256:\n %.64s %s Packages\n' "$(date -Ru)" "$(sha256sum <"$repo/Packages")" \
-            "$(stat -c %s "$repo/Packages")" >"$repo/Release"
+        index_debs "$repo"
     else
         createrepo_c --quiet "$repo"
     fi
