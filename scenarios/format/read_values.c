@@ -2,7 +2,7 @@
 #include "scenarios/format/read.h"
 
 #include "core/cli/calendar.h"
-#include "core/util/strv.c"
+#include "core/util/strv.h"
 #include "core/util/units.h"
 
 #include <ctype.h>
