@@ -220,6 +220,7 @@ foreach(entry IN ITEMS
     set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${seconds})
 endforeach()
 set_property(TEST report.pages_short APPEND PROPERTY LABELS needs:browser)
+set_property(TEST bench.smoke APPEND PROPERTY LABELS needs:simpy)
 # The longest of the other tests start first too; a fresh build directory has no times to go by.
 set_tests_properties(released.answers golden.replay manual.examples cli.forecast_services cli.notices golden.scenarios
                      unit.tune cli.outputs cli.role cli.forecast_vary cli.capture cli.serve verify.command bench.smoke
