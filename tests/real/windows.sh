@@ -1,21 +1,22 @@
 #!/bin/bash
-# windows.sh - four real nodes, a window that closes after two of them, and the next one, which ends the run: with
+# windows.sh - three real nodes, a window that closes after one of them, and the next one, which ends the run: with
 # another coordinator, and with the same. Then the gates that look at the cluster.
+# shellcheck disable=SC2016 # jq expands them
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
 window() { echo "$(date -u -d "@$1" '+%F %T')-$(date -u -d "@$2" +%T) UTC"; }
-# The window is good for this many seconds. A gate holds the second node until they are over, on any machine.
+# The window is good for this many seconds. A gate holds the first node until they are over.
 first_window() { # NAME OPTION...
     over=$(($(date +%s) + 60))
-    rm -f "$work/one"
     run_start "$@" --window "$(window $((over - 100)) $((over + 10)))" --turn-time 10s --gate \
-        "command=[ \$CAUCUS_GATE = before ] || { while [ -e $work/one ] && [ \$(date +%s) -le $over ]; do sleep 1; done; touch $work/one; }"
+        "command=[ \$CAUCUS_GATE = before ] || while [ \$(date +%s) -le $over ]; do sleep 1; done"
 }
-ended() { # NAME CODE
-    run_wait "$pid"
-    [ "$code" = "$2" ] || { show_run "$1"; fail "$1 ended with $code"; }
+check_rested() { # NAME: exactly one node began in the first window
+    check_json "$work/$1/records" -s --argjson over $((over + 10)) '[.[] | select(.Status == "Suspending" and
+        (.Timestamp[:19] + "Z" | fromdate) <= $over) | .Node] | unique | length == 1'
+    grep -q -w '1 of 3' "$work/$1/talk" || fail "$1 does not report its progress: $(cat "$work/$1/talk")"
 }
 whole() { # NAME
     check_report "$work/$1/run/report.json"
@@ -27,42 +28,44 @@ whole() { # NAME
     mark
 }
 
-bed_up "$real/four.json"
+jq '.nodes = 3' "$real/four.json" >"$work/scenario.json"
+bed_up "$work/scenario.json"
 remember_packages
 mark
 first_window first --window "$(date -u -d '3 days' +%F)" --no-wait
-ended first 5
-grep -q '2 of 4 nodes are done' "$work/first/talk" || fail "$(cat "$work/first/talk")"
+check_exit first 5
+check_rested first
 check_at_rest
 "$caucus" lock take testbed -- true
-"$caucus" status testbed | grep 'is waiting for its next window' || fail "status does not know of the run"
-"$caucus" report list testbed | grep Resting || fail "nor does the history"
+check_answer 0 .Resting status testbed
+check_answer 0 '[.Runs[].Status] == ["Resting"]' report list testbed
 "$caucus" status testbed --wait --quiet && code=0 || code=$?
 [ "$code" = 5 ] || fail "status --wait takes a rest for the end: $code"
 on node1 sh -c 'crm_attribute -n startup-fencing -v false && cibadmin -C -o nodes -X "<node id=\"9\" uname=\"node9\"/>"'
 "$caucus" run testbed --what-if --no-forecast >"$work/said" 2>&1 || true
-grep -q 'a new run replaces it' "$work/said" || fail "a new node goes unnoticed: $(cat "$work/said")"
+# A note gives the date of the unfinished run. It advises `caucus recover` only if that run would be continued.
+grep -E 'note: .*[0-9]{4}-[0-9]{2}-' "$work/said" | grep -v 'caucus recover' || fail "a new node goes unnoticed: $(cat "$work/said")"
 on node1 cibadmin -D -o nodes -X '<node id="9"/>'
 now=$(date +%s)
 run_start second --window "$(window $((now + 15)) $((now + 3600)))"
-ended second 0
+check_exit second 0
 [ "$(cat "$work"/{first,second}/records | jq -r '.RunId // empty' | sort -u | wc -l)" = 1 ] || fail "these are two runs"
 head -n 1 "$work/second/run/journal.ndjson" | jq -e '.plan.nodes | all(.turn_ms | . > 0 and . < 1800000)' >/dev/null ||
     fail "the turns were not estimated: $(cat "$work/second/talk")"
 whole second
-say "two nodes in one window, two in the next under another coordinator"
+say "one node in one window, two in the next under another coordinator"
 
 now=$(date +%s)
-first_window same --window "$(window $((now + 90)) $((now + 3600)))"
-ended same 0
-grep -q '2 of 4 nodes are done' "$work/same/talk" || fail "$(cat "$work/same/talk")"
+first_window same --window "$(window $((now + 100)) $((now + 3600)))"
+check_exit same 0
+check_rested same
 whole same
 say "the same with one coordinator that waits"
 
 closed() { # GATE WORDS
     run_start "$1" --gate "$1" --not-now-limit 1s
-    ended "$1" 1
-    grep "gate $1 reports \"not now\": .*$2" "$work/$1/talk" | head -n 1 || fail "$(cat "$work/$1/talk")"
+    check_exit "$1" 1
+    grep "gate $1 .*$2" "$work/$1/talk" | head -n 1 || fail "$(cat "$work/$1/talk")"
     check_booted 0
 }
 on node1 crm_resource --fail --resource web --node node1 >/dev/null
@@ -76,7 +79,7 @@ on node1 crm_resource --wait
 closed healthy mail
 on node1 crm_resource --resource mail --meta --set-parameter target-role --parameter-value Stopped >/dev/null
 run_start open --gate idle --gate healthy --gate fail-counts --gate storage --canary 1 --canary-soak 3s
-ended open 0
+check_exit open 0
 whole open
 bed_down
 say "all well"
