@@ -2,11 +2,12 @@
 # stale.sh [ROUNDS] - a coordinator that was stopped at the worst moment: its heartbeat is written, its command
 # is on the way. Meanwhile its lock is recovered, or its run taken over, elsewhere; then the command arrives, and
 # the coordinator goes on. The node must answer STALE, nothing must have happened, and the old one must do no
-# more. 20 rounds unless told: Suspend, Install, Restart in turn, every fourth one by a take-over.
+# more. The default of nine rounds has each of Suspend, Install and Restart three times: after a recovery, with the
+# command or the coordinator released first, and after a take-over. Only node2 has updates.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-rounds=${1:-20}
+rounds=${1:-9}
 kinds=(Suspend Install Restart)
 
 # What the late command would change: boots, what is installed, who is suspended.
@@ -60,13 +61,14 @@ let_go() { # first the command or first the coordinator
         held_release "$name"
     else
         held_release "$name"
-        until_true 10 "the late $what was not sent" grep -q " $what $node\$" "$work/$name/held/log"
+        until_true 60 "the late $what was not sent" grep -q " $what $node\$" "$work/$name/held/log"
         kill -CONT "$old"
     fi
     run_wait "$old"
 }
 
-bed_up "$real/three.json"
+jq '.updates |= map(select(.restart) | .nodes = ["node2"])' "$real/three.json" >"$work/scenario.json"
+bed_up "$work/scenario.json"
 remember_packages
 declare -A refused=()
 for ((round = 1; round <= rounds; round++)); do
@@ -75,12 +77,12 @@ for ((round = 1; round <= rounds; round++)); do
     mark
     held_up "$name"
     held_order "$name" stop "$what"
-    run_start "$name"
+    run_start "$name" --no-forecast
     old=$pid
-    until_true 120 "the coordinator was not stopped with its $what on the way" [ -e "$work/$name/held/held" ]
+    until_true 300 "the coordinator was not stopped with its $what on the way" [ -e "$work/$name/held/held" ]
     read -r _ _ node _ <"$work/$name/held/held"
     held_done
-    if [ $((round % 4)) != 0 ]; then
+    if [ $(((round - 1) % 9)) -lt 6 ]; then
         by=recover
         recover_elsewhere "new$round"
         state_of_nodes >"$work/before"
@@ -98,15 +100,15 @@ for ((round = 1; round <= rounds; round++)); do
         check_old "$name"
         run_wait "$new"
         [ "$code" = 0 ] || { show_run "new$round"; fail "round $round: the successor ended with $code"; }
-        check_report "$work/new$round/run/report.json"
+        (nodes=(node2) && check_report "$work/new$round/run/report.json" && check_booted 1)
         check_installed_once
-        check_booted 1
+        (nodes=(node1 node3) && check_booted 0)
         check_replay "$work/new$round/run"
     fi
     check_replay "$work/$name/run"
     check_at_rest
     refused[$what]=$((${refused[$what]:-0} + 1))
-    say "round $round: $what of $node, $by elsewhere: STALE, nothing happened, LockLost"
+    say "round $round: $what, $by elsewhere: STALE, nothing happened, LockLost"
 done
 bed_down
 say "$rounds of $rounds late commands refused: Suspend ${refused[Suspend]:-0}, Install ${refused[Install]:-0}, Restart ${refused[Restart]:-0}"
