@@ -243,12 +243,15 @@ static void put_side(struct json_writer *json, const char *key, const struct sid
     for (size_t i = 0; i < run->node_count; i++) {
         const struct decisions_of_node *a = find(&side->decisions, run->nodes[i].name);
         const struct decisions_of_node *b = find(&other->decisions, run->nodes[i].name);
+        const bool same =
+            a == NULL || b == NULL ? a == b : a->count == b->count && common(a, b) == a->count;
         json_begin_object(json, NULL);
         json_put_string(json, "Name", run->nodes[i].name);
         json_put_string(json, "Status", run->nodes[i].status);
-        json_put_bool(json, "Same",
-                      a == NULL || b == NULL ? a == b
-                                             : a->count == b->count && common(a, b) == a->count);
+        json_put_bool(json, "Same", same);
+        if (!same && a != NULL && b != NULL) {
+            json_put_uint(json, "DiffersAtStep", common(a, b) + 1);
+        }
         put_seconds(json, "OutOfServiceSeconds", run->nodes[i].suspended_ms);
         json_end(json);
     }
@@ -266,12 +269,13 @@ static void put_side(struct json_writer *json, const char *key, const struct sid
     json_end(json);
 }
 
-static void print_json(const struct side sides[2], bool same)
+static void print_json(const struct side sides[2], bool same, bool same_order)
 {
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     json_begin_object(&json, NULL);
     json_put_bool(&json, "Same", same);
+    json_put_bool(&json, "SameOrder", same_order);
     put_side(&json, "A", &sides[0], &sides[1]);
     put_side(&json, "B", &sides[1], &sides[0]);
     json_end(&json);
@@ -385,11 +389,12 @@ static int compare(void *arguments)
     output_paragraph(out,
                      "The first step that differs for each node, and for the cluster as a whole:");
     bool same = compare_nodes(out, &sides[0], &sides[1]);
-    same = compare_order(out, &sides[0], &sides[1]) && same;
+    const bool same_order = compare_order(out, &sides[0], &sides[1]);
+    same = same && same_order;
     add_times(out, sides[0].run, sides[1].run);
     add_services(out, sides[0].run, sides[1].run);
     if (request->json) {
-        print_json(sides, same);
+        print_json(sides, same, same_order);
     } else {
         fputs(output_text(out), stdout);
     }
