@@ -33,22 +33,32 @@ seconds() { # REPORT: how long the run took
 }
 drain_order() { awk 'NF == 3 && $3 == "Suspending" && !seen[$2]++ { print $2 }' "$1/trace.txt"; } # RUN-DIRECTORY
 
-# Whether `compare` finds differences only at steps where the model is known to differ (sim/MODEL.md). It shows the first
-# difference of each node, so the later decisions of these nodes are not compared.
-is_known_difference() { # NAME FILE
-    local steps
+# Whether `compare` finds differences only at steps where the model is known to differ. It shows the first difference of
+# each node, so the later decisions of these nodes are not compared.
+is_known_difference() { # NAME
+    local steps='{}' any_order=false
     case $1 in
-        real-02-*) steps='node3 .* step 11 .*After: *Caucus starts the installation' ;; # whether ssh or the cluster notices the crash first
+        real-02-*) steps='{"node3": 11}' ;; # whether ssh or the cluster notices the crash first
         # a3 sees the fencing in progress, and the roles of site b stay where they prefer to run
-        real-07-*) steps='a3 .* step 13 .*After: *Restarting|b[12] .* step 20 .*After: *Caucus starts the return' ;;
-        back) steps='node1 .* step 20 .*After: *Caucus starts the return' ;; # whether the failback answers before it is canceled
+        real-07-*) steps='{"a3": 13, "b1": 20, "b2": 20}' ;;
+        real-22-*) steps='{"node1": 10}' ;; # whether the drain is over, or must be canceled, when a poll shows the loss
+        back) steps='{"node1": 20}' ;; # whether the failback answers before it is canceled
         real-20-*) # two drains that begin together may end in either order
-            ! grep -q ' differs at step ' "$2" && [ "$(drain_order "$work/$1.sim")" = "$(drain_order "$work/$1.real/c1")" ]
-            return
-            ;;
+            [ "$(drain_order "$work/$1.sim")" != "$(drain_order "$work/$1.real/c1")" ] || any_order=true ;;
         *) return 1 ;;
     esac
-    grep -q '^Order  *the same' "$2" && ! sed -n '/ differs at step /{N;s/\n/ /;p}' "$2" | grep -v -E "^($steps)" >/dev/null
+    [ "$("$bin/caucus" compare "$work/$1.sim" "$work/$1.real/c1" --format json |
+        jq --argjson steps "$steps" --argjson any_order $any_order '(.SameOrder or $any_order) and
+            all(.A.Nodes[]; .Same or (.DiffersAtStep // 0) == $steps[.Name])')" = true ]
+}
+
+# The testbed builds a role that is only `promoted` as a clone with a replica on every node. Prints the scenario with
+# these replicas, so that the simulator gets the same cluster.
+add_replicas() { # FILE
+    jq 'del(.expect) | .nodes as $nodes | .roles |= [.[]? | if .promoted and (.promotable | not) then
+        ($nodes | (numbers | "node\(range(1; . + 1))"), .[]?.name) as $node |
+        . + {service: .name, name: "\(.name)-\($node)", node: $node, promotable: true, promoted: ($node == .node)}
+        else . end]' "$1"
 }
 
 files=()
@@ -61,7 +71,7 @@ for word in "$@"; do
 done
 [ ${#files[@]} -gt 0 ] || { echo "twelve.sh: no scenario is called like that" >&2; exit 64; }
 
-worst=0
+worst=0 same_outcomes=0 same_decisions=0
 printf '%-28s %-5s %4s %-16s %-24s %8s %6s  %s\n' scenario world exit outcome reason restarts secs nodes
 for file in "${files[@]}"; do
     name=$(basename "$file" .json)
@@ -73,7 +83,8 @@ for file in "${files[@]}"; do
 
     "$bin/caucus" scenario test "$file" >"$work/$name.test" 2>&1 || verdict="not as expected in simulation"
     rm -rf "${work:?}/$name.sim" "${work:?}/$name.real"
-    "$bin/caucus" simulate "$file" --engine heap --out "$work/$name.sim" >/dev/null 2>&1
+    add_replicas "$file" >"$work/$name.sim.json"
+    "$bin/caucus" simulate "$work/$name.sim.json" --engine heap --out "$work/$name.sim" >/dev/null 2>&1
     sim=$(line $? "$work/$name.sim/report.json")
 
     "$bin/caucus-testbed" run "$file" --out "$work/$name.real" >"$work/$name.out" 2>"$work/$name.err"
@@ -92,9 +103,12 @@ for file in "${files[@]}"; do
     done
     [ "$verdict" != equal ] || [ "$sim" = "$real" ] || verdict="simulation and testbed differ"
     [ "$verdict" = equal ] || worst=1
-    if ! "$bin/caucus" compare "$work/$name.sim" "$work/$name.real/c1" >"$work/$name.compare" 2>&1; then
+    [ "$sim" != "$real" ] || same_outcomes=$((same_outcomes + 1))
+    if "$bin/caucus" compare "$work/$name.sim" "$work/$name.real/c1" >"$work/$name.compare" 2>&1; then
+        same_decisions=$((same_decisions + 1))
+    else
         verdict="${verdict/#equal/equal outcome}, other decisions"
-        if is_known_difference "$name" "$work/$name.compare"; then verdict+=" (known)"; else worst=1; fi
+        if is_known_difference "$name"; then verdict+=" (known)"; else worst=1; fi
     fi
     printf '%-28s %s\n' "$name" "$verdict"
     if [ "$verdict" != equal ]; then
@@ -103,4 +117,5 @@ for file in "${files[@]}"; do
         [ $code = 1 ] || [ $code = 0 ] || tail -n 3 "$work/$name.err" | sed 's/^/    /'
     fi
 done
+echo "of ${#files[@]} scenarios, $same_outcomes have the same outcome and $same_decisions the same decisions"
 exit $worst
