@@ -3,7 +3,10 @@
 # newer ones have appeared, also after a takeover. A second testbed then follows the first one's report.
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
-export CAUCUS_RUNS=$work/runs
+# shellcheck source=tests/real/calls.sh
+. "$real/calls.sh"
+# shellcheck source=tests/real/unpack.sh
+. "$real/unpack.sh"
 repo=$work/main
 jq '.nodes = 2 | .cluster.quorum.two_node = true | .roles = .roles[:1] | .updates += [{id: "extra", install: "1s"}]' \
     "$real/three.json" >"$work/staging.json"
@@ -11,13 +14,7 @@ jq '.cluster.name = "production"' "$work/staging.json" >"$work/production.json"
 
 # Indexes the test's own copy of the repository, and gives it to the nodes.
 index_repo() {
-    local file
-    for file in "$repo"/*.deb; do
-        dpkg-deb --field "$file"
-        printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' "${file##*/}" "$(stat -c %s "$file")" "$(sha256sum <"$file")"
-    done >"$repo/Packages"
-    sed -i "s/^Date: .*/Date: $(date -Ru)/; \$d" "$repo/Release"
-    printf ' %.64s %s Packages\n' "$(sha256sum <"$repo/Packages")" "$(stat -c %s "$repo/Packages")" >>"$repo/Release"
+    index_debs "$repo"
     for node in "${nodes[@]}"; do
         tar -C "$work" -c main | on "$node" sh -ec 'rm -rf /opt/main; tar -C /opt -x; sed -i s,/srv/repo,/opt, /etc/apt/sources.list'
     done
@@ -41,37 +38,42 @@ check_versions() { # RUN-DIRECTORY
     check_at_rest
 }
 
-refused() { # MESSAGE [CLUSTER]
-    local code=0 before
+refused() { # NAMED [CLUSTER]
+    local before
     before=$(cib configuration && versions)
-    "$caucus" run "${@:2}" --plan "$work/plan" --force 2>&1 | tee "$work/refusal" || code=$?
-    [ "$code" = 4 ] || fail "the exit code is $code, not 4"
-    grep -q "$1" "$work/refusal" || fail "the refusal lacks '$1'"
+    expect_exit 4 run "${@:2}" --plan "$work/plan" --force
+    expect_named "$1"
     [ "$(cib configuration && versions)" = "$before" ] || fail "a refused run has changed the cluster"
 }
+
+is_waiting() { [[ $(cib configuration) = *caucus-waiting* ]]; }
 
 bed_up "$work/staging.json"
 on node1 tar -C /srv/repo -c main | tar -C "$work" -x
 mv "$repo/extra_2.0_all.deb" "$work/"
 index_repo
-"$caucus" plan testbed --max-retries-per-node 1 --out "$work/plan"
+began=$SECONDS
+expect_exit 0 plan testbed --max-retries-per-node 1 --out "$work/plan"
+planning=$((SECONDS - began))
 mv "$work/extra_2.0_all.deb" "$repo/"
 publish plain 3.0
 
 say "a new constraint"
 constraint='<rsc_location id="new" rsc="web" node="node1" score="1"/>'
 on node1 cibadmin --create --scope constraints --xml-text "$constraint"
-refused '+ location web on node1: score 1'
+refused web
 on node1 cibadmin --delete --xml-text "$constraint"
 
 say "the same while the run waits for its window"
-"$caucus" plan testbed --window "$(date -u -d '2 minutes' +%H:%M) for 2h UTC" --out "$work/later"
-"$caucus" run --plan "$work/later" --force 2>"$work/waiting" &
+opens=$(date -u -d "$((20 + 4 * planning)) seconds" '+%F %T')
+expect_exit 0 plan testbed --window "$opens for 2h UTC" --out "$work/later"
+"$caucus" run --plan "$work/later" --force 2>"$work/stderr" &
 started+=($!)
-until_true 60 "the wait" grep -q 'next window opens' "$work/waiting"
+until_true 300 "the wait" is_waiting
 on node1 cibadmin --create --scope constraints --xml-text "$constraint"
 run_wait $!
-[[ $code = 4 && $(<"$work/waiting") = *'+ location web on node1'* ]] || fail "exit code $code: $(<"$work/waiting")"
+[ "$code" = 4 ] || fail "exit code $code: $(<"$work/stderr")"
+expect_named web
 on node1 cibadmin --delete --xml-text "$constraint"
 check_at_rest
 
@@ -88,9 +90,9 @@ started+=($!)
 until_true 300 "an installation" grep -q '"Installing"' "$work/first"
 kill -KILL $!
 on node1 cibadmin --create --scope constraints --xml-text "$constraint"
-code=0
-"$caucus" run testbed --take-over --force 2>&1 | tee "$work/stopped" || code=$?
-[[ $code = 3 && $(<"$work/stopped") = *'+ location web on node1'* ]] || fail "the successor must stop; exit code $code"
+expect_exit 3 run testbed --take-over --force --out "$work/stopped"
+check_json "$work/stopped/report.json" '.ClusterResult.PlanProblem != null'
+expect_named web
 [[ $(versions) = *'kernel 1.0 plain 1.0 slow 1.0'* ]] || fail "both nodes were updated"
 on node1 cibadmin --delete --xml-text "$constraint"
 check_at_rest
@@ -101,15 +103,15 @@ started+=($!)
 until_true 300 "an installation" grep -q '"Installing"' "$work/records"
 kill -KILL $!
 publish kernel 3.0
-"$caucus" run testbed --take-over --force --out "$work/staged"
+expect_exit 0 run testbed --take-over --force --out "$work/staged"
 check_versions "$work/staged"
 bed_down
 
 say "production follows staging"
 bed_up "$work/production.json"
 index_repo
-refused 'this is cluster production' testbed
-"$caucus" plan testbed --approved "$work/staged/report.json" --out "$work/followed"
-"$caucus" run --plan "$work/followed" --force --out "$work/produced"
+refused production testbed
+expect_exit 0 plan testbed --approved "$work/staged/report.json" --out "$work/followed"
+expect_exit 0 run --plan "$work/followed" --force --out "$work/produced"
 check_versions "$work/produced"
 say passed
