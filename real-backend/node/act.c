@@ -19,7 +19,9 @@
 bool node_must_hold(struct node_job *job)
 {
     enum cau_result_code code = node_held(job);
-    if (code != CAU_RC_OK) {
+    if (code == CAU_RC_UNKNOWN && node_canceled()) { /* the cancel has ended the query */
+        node_say_end(job, CAU_RC_CANCELED, 0, "canceled before it began");
+    } else if (code != CAU_RC_OK) {
         node_say_end(
             job, code, 0, "%s",
             code == CAU_RC_STALE

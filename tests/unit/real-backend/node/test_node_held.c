@@ -356,6 +356,17 @@ static void test_scripts(void)
     CU_ASSERT_EQUAL(end_of(&talk, n), CAU_RC_CANCELED);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "true"), CAU_RC_OK); /* free again */
     close(fd);
+    /* canceled while the lock is read: nothing has happened, and the cluster is not to blame */
+    put("bin/cibadmin", "#!/bin/sh\necho >$CAUCUS_NODE_ROOT/fifo; exec tail -f /dev/null\n", 0700);
+    n = send_request(
+        &talk,
+        (struct wire_request){.verb = WIRE_SCRIPT, .key = KEY_2, .name = "pre", .text = "true"});
+    fd = open(fifo, O_RDONLY | O_CLOEXEC);
+    CU_ASSERT_EQUAL(read(fd, &byte, 1), 1);
+    send_request(&talk, (struct wire_request){.verb = WIRE_CANCEL, .target = n});
+    CU_ASSERT_EQUAL(end_of(&talk, n), CAU_RC_CANCELED);
+    make_tools();
+    close(fd);
     free(fifo);
     talk_end(&talk);
 }
