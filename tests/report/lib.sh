@@ -7,6 +7,7 @@ caucus=${CAUCUS:-${CAUCUS_BUILD:-$top/build}/bin/caucus}
 work=$(mktemp -d "${TMPDIR:-/tmp}/caucus-look.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 keep=${1:-$work/pictures}
+[ $# -gt 0 ] || export NO_PICTURES=1 # screenshots of whole pages are slow, and would be deleted
 mkdir -p "$keep"
 keep=$(cd "$keep" && pwd)
 

@@ -66,10 +66,12 @@ async function look(browser, name, file) {
     await check(page, name, 420);
     const tables = await tab(page, name);
     await page.setViewportSize({ width: 1200, height: 900 });
-    await page.screenshot({ path: `${name}.png`, fullPage: true });
     await page.pdf({ path: `${name}.pdf`, format: 'A4', margin: { top: '1cm', bottom: '1cm', left: '1cm', right: '1cm' } });
-    await page.addStyleTag({ content: 'html { filter: grayscale(1) }' });
-    await page.screenshot({ path: `${name}-grey.png`, fullPage: true });
+    if (!process.env.NO_PICTURES) {
+        await page.screenshot({ path: `${name}.png`, fullPage: true });
+        await page.addStyleTag({ content: 'html { filter: grayscale(1) }' });
+        await page.screenshot({ path: `${name}-grey.png`, fullPage: true });
+    }
     console.log(`ok      ${name}: ${rules} rules hold, the keyboard reaches ${tables} tables`);
     await page.close();
 }
