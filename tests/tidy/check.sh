@@ -14,6 +14,7 @@
 #   words     nothing unfinished
 #   calls     calls that are not made here, each with what to do instead (calls.txt)
 #   digests   each time in the state of a simulation is in its digest, or has a reason (digests.txt)
+#   functions no script that reads tests/lib/*.sh defines one of its functions again
 #   spec      each rule cited exists in core/SPEC.md, each rule is cited by a test
 #
 # Each of these has a bad sample under bad/WHAT, which bad.sh shows to be refused.
@@ -192,6 +193,27 @@ check_digests() {
     } | stripped | awk -f "$here/digests.awk" "$table" - | sort
 }
 
+# Two scripts share their functions if one reads the other with ". tests/PATH".
+check_functions() {
+    files '*.sh' | xargs awk '
+        $1 == "." && $2 ~ /^tests\// { reader[++reads] = FILENAME; target[reads] = $2 }
+        /^ *[a-z_]+ *\(\)/ {
+            name = $1; sub(/\(.*/, "", name)
+            if (FILENAME ~ /^tests\/lib\//) { library[name] = FILENAME; shares[FILENAME] = 1 }
+            else { file[++count] = FILENAME; line[count] = FNR; defined[count] = name }
+        }
+        END {
+            do {
+                added = 0
+                for (i = 1; i <= reads; i++)
+                    if (shares[reader[i]] != shares[target[i]]) added = shares[reader[i]] = shares[target[i]] = 1
+            } while (added)
+            for (i = 1; i <= count; i++)
+                if (shares[file[i]] && defined[i] in library)
+                    printf "%s:%d: %s is already defined in %s\n", file[i], line[i], defined[i], library[defined[i]]
+        }'
+}
+
 check_spec() {
     if [ ! -f core/SPEC.md ]; then
         echo "core/SPEC.md:1: is missing"
@@ -235,7 +257,7 @@ symbols | circles)
     [ -s "$top" ] || { echo "check.sh: no archive $top" >&2; exit 2; }
     looked="$top"
     ;;
-arrows | headers | switches | lengths | folders | format | words | calls | reasons | digests | spec)
+arrows | headers | switches | lengths | folders | format | words | calls | reasons | digests | functions | spec)
     cd "$top"
     looked="$(code | wc -l) files"
     [ "$(code | wc -l)" -gt 0 ] || { echo "check.sh: no sources under $top" >&2; exit 2; }
