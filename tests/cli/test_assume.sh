@@ -1,22 +1,23 @@
 #!/bin/sh
 # --assume from the command line to the saved run, the note on no_return with every, and storage in the timeline.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 
 cat >"$tmp/plain.json" <<'END'
 {"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "updates": [{"id": "k", "restart": true}],
  "storage": {"resync": "5m"}}
 END
-assumed='typical rates, not measured on this cluster: 0.5 % of restarts'
+assumed='typical .* 0.5 %'
 
 ends 0 simulate "$tmp/plain.json" --engine heap
 want "nothing is assumed without the flag" [ "$(grep -c Assumed "$tmp/out")" = 0 ]
 ends 64 simulate "$tmp/plain.json" --assume worst
 ends 0 simulate "$tmp/plain.json" --engine heap --assume typical --out "$tmp/run"
-want "the summary names the assumptions" grep -q "^Assumed   $assumed" "$tmp/out"
+unwrap "$tmp/out" >"$tmp/fields"
+expect_wording "$tmp/fields" "^Assumed   $assumed"
 want "so does the page" grep -q "<dt>Assumed</dt><dd>$assumed" "$tmp/run/report.html"
 ends 0 simulate "$tmp/run/scenario.json" --engine heap --assume bad-night
 want "and the saved scenario" grep -q "^Assumed   $assumed" "$tmp/out"
-want "whose rates win" grep -q 'assume bad-night changes nothing' "$tmp/err"
+expect_wording "$tmp/err" 'assume bad-night'
 
 ends 0 policy validate --on "$tmp/plain.json" --assume bad-night --runs 50 --jobs 1
 replay=$(sed -n 's/^Example  *caucus \(simulate .*--assume bad-night .*\)/\1/p' "$tmp/out" | head -n 1)

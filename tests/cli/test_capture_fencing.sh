@@ -1,34 +1,31 @@
 #!/bin/sh
 # `caucus capture` reads what decides the length of a failover, and accounts for every cluster option of Pacemaker.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 . tests/cli/capture/cib.sh
 table=$PWD/real-backend/capture/config/cluster_options.def
 cd "$tmp"
 
 capture() { ends 0 capture --cib cib.xml --questions 0 --out c.json "$@"; }
-has() { # FILTER JSON
-    want "$1 must be $2, is $(jq -c "$1" c.json)" [ "$(jq "($1) == $2" c.json)" = true ]
-}
 
 cluster 3 "$(machines 1)" "" stonith-enabled=no no-quorum-policy=Freeze
 capture
-has '.cluster | [.fencing.enabled, .no_quorum_policy, .ignored_options]' '[false, "freeze", null]'
-has .cluster.detection '"8030ms"' # the third node adds 650 ms to the token
+expect_json c.json '.cluster | [.fencing.enabled, .no_quorum_policy, .ignored_options] == [false, "freeze", null]'
+expect_json c.json '.cluster.detection == "8030ms"' # the third node adds 650 ms to the token
 jq 'del(.roles[].unknown)' c.json >timed.json
 ends 1 verify ./timed.json --nodes n2 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=1h' --format json
 want "a guessed token timeout is no evidence" grep -q -e '--corosync-conf FILE' out
 printf 'totem {\ntoken: 30000\ntoken_coefficient: 1000\nconsensus: 40000\n}\n' >corosync.conf
 capture --corosync-conf corosync.conf
-has .cluster.detection '"71000ms"'
-has .cluster.detection_guessed null
+expect_json c.json '.cluster.detection == "71000ms"'
+expect_json c.json '.cluster.detection_guessed == null'
 
 cluster 2 "" "" have-watchdog=true stonith-watchdog-timeout=-1
 capture
-has .cluster.fencing.unknown '"86400000ms"'
+expect_json c.json '.cluster.fencing.unknown == "86400000ms"'
 
 cluster 5 "$(machines 1)" "" have-watchdog=true stonith-watchdog-timeout=2min
 capture
-has .cluster.fencing '{enabled: true, delay: "120000ms", watchdog: "60000ms"}'
+expect_json c.json '.cluster.fencing == {enabled: true, delay: "120000ms", watchdog: "60000ms"}'
 ends 1 verify ./c.json --nodes n1 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=2m'
 want "the watchdog timeout is downtime" grep -q FAIL out
 
@@ -36,23 +33,23 @@ cluster 4 "$(device a fence_ipmilan 'pcmk_host_list=n1 n2' 'pcmk_delay_base=n1:7
     device b fence_apc 'pcmk_host_map=n3:1,2;n44:3' pcmk_delay_base=5 pcmk_delay_max=30)" "" \
     fencing-action=off priority-fencing-delay=15 stonith-timeout=90 no-quorum-policy=suicide
 capture
-has '[.nodes[].fencing_delay]' '["8000ms", "1000ms", "30000ms", "never"]'
-has .cluster.fencing '{enabled: true, delay: "5000ms", unknown: "90000ms", priority_delay: "15000ms", action: "off"}'
-has .cluster.no_quorum_policy '"fence"'
+expect_json c.json '[.nodes[].fencing_delay] == ["8000ms", "1000ms", "30000ms", "never"]'
+expect_json c.json '.cluster.fencing == {enabled: true, delay: "5000ms", unknown: "90000ms", priority_delay: "15000ms", action: "off"}'
+expect_json c.json '.cluster.no_quorum_policy == "fence"'
 levels="<fencing-level id='l1' target='n1' index='1' devices='a'/><fencing-level id='l2' target='n1' index='2' devices='b'/>"
 sed -i "s|</configuration>|<fencing-topology>$levels</fencing-topology>&|" cib.xml
 capture
-has .cluster.fencing.unknown '"180000ms"'
+expect_json c.json '.cluster.fencing.unknown == "180000ms"'
 capture --fencing-time 12s
-has '.cluster.fencing | [.delay, .unknown]' '["12000ms", null]'
+expect_json c.json '.cluster.fencing | [.delay, .unknown] == ["12000ms", null]'
 ends 64 capture --cib cib.xml --fencing-time soon
 
 cluster 2 "$(device sbd fence_sbd)" "" have-watchdog=true stonith-timeout=144 \
     transition-delay=20s shutdown-lock=on start-failure-is-fatal=yes cluster-recheck-interval=900 enable-acl=false
 capture
-has .cluster.fencing '{enabled: true, delay: "144000ms"}'
-has .cluster.ignored_options '["shutdown-lock=on", "transition-delay=20s"]'
-want "ignored options are named" grep -q 'ignores shutdown-lock=on, transition-delay=20s$' err
+expect_json c.json '.cluster.fencing == {enabled: true, delay: "144000ms"}'
+expect_json c.json '.cluster.ignored_options == ["shutdown-lock=on", "transition-delay=20s"]'
+expect_wording err 'shutdown-lock=on, transition-delay=20s'
 
 # The cluster's version decides which name of an option counts.
 cluster 3 "$(device a fence_ipmilan)" "" dc-version=2.1.5 stonith-enabled=false fencing-enabled=true fencing-action=off
@@ -60,11 +57,11 @@ ends 1 check ./cib.xml
 want "fencing is off" grep -qF '(stonith-enabled=false)' out err
 sed -i 's/2[.]1[.]5/3.0.2/' cib.xml
 capture
-has '.cluster.fencing | [.enabled, .action]' '[true, "off"]'
+expect_json c.json '.cluster.fencing | [.enabled, .action] == [true, "off"]'
 cluster 3 "$(device a fence_ipmilan)" "" dc-version=3.0.0 fencing-enabled=false
 capture
-has .cluster.fencing.enabled true
-want "the ignored name is noted" grep -q 'fencing-enabled is ignored' err
+expect_json c.json '.cluster.fencing.enabled == true'
+expect_wording err fencing-enabled
 
 # The table against the installed daemons. The default of concurrent-fencing depends on the build.
 for daemon in /usr/lib*/pacemaker/pacemaker-schedulerd /usr/lib*/pacemaker/pacemaker-controld \

@@ -1,7 +1,7 @@
 #!/bin/sh
 # `caucus check` tries gates and receivers, and sends a notice only when it is asked to.
 # shellcheck disable=SC2016 # the commands' own shell expands their variables
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 . tests/cli/alone.sh
 mkfifo "$tmp/port"
 python3 tests/cli/receiver.py "$tmp/port" "$tmp/posted" &
@@ -25,27 +25,27 @@ want "nothing is sent" [ ! -e posted ] && want "no command is run" [ ! -e heard 
 want "the gate is asked" [ "$(cat asked)" = check ]
 
 check 0 --send-notice --notify webhook=good --notify 'command=echo "$CAUCUS_MESSAGE" >>heard' --notify metrics=.
-has posted 'this is a test'
-has heard 'this is a test'
+expect_match posted -F "$(cat heard)"
+expect_wording heard -o ': .*--send-notice.*'
 want "the metrics of the last run stay" [ -z "$(find . -name '*.prom')" ]
 
 check 1 --send-notice --notify webhook=bad
-has out 'notify: webhook: .*403'
+expect_match out 'notify: webhook: .*403'
 check 1 --send-notice
-has out 'no receiver is configured'
+expect_wording out '\[receivers\]'
 
 check 1 --notify 'command=no-such-pager now' --notify 'command=echo "' --notify metrics=nowhere \
     --gate 'command=echo broken; exit 3' --gate "prometheus=http://127.0.0.1:$port"
-has out 'no-such-pager: no such program \[receivers\]'
-has out 'notify: command: .*[Ss]yntax error'
-has out 'notify: metrics: nowhere'
-has out 'gate command reports "stop": broken \[gates\]'
-has out 'gate prometheus .*501'
+expect_wording out 'no-such-pager: .*\[receivers\]'
+expect_match out 'notify: command: .*[Ss]yntax error'
+expect_match out 'notify: metrics: nowhere'
+expect_wording out '"stop".*broken \[gates\]'
+expect_match out 'gate prometheus .*501'
 
 kill $receiver
 wait $receiver || :
 check 1 --notify webhook=good
-has out 'notify: webhook: .*onnect'
+expect_match out 'notify: webhook: .*onnect'
 want "no secret is shown" [ "$(grep -c s3cret out)" = 0 ]
 
 # On a terminal, and only there, a verdict follows the findings.
@@ -54,9 +54,10 @@ on_terminal() {
     SHELL=/bin/sh script -qec "'$CAUCUS' check local --backend local --skip reachable,packages,auto-updates,restart,room $*" \
         out </dev/null >/dev/null || :
 }
+mask_wording 's/^Cluster [^ ]*/Cluster HOST/; s/ [0-9]+ / N /'
 on_terminal
-has out '^Cluster .* passes all [0-9]* rules that apply'
+expect_wording out -o '^Cluster [[:print:]]*'
 on_terminal --notify webhook=good
-has out '^Cluster .* is not ready for a run'
+expect_wording out -o '^Cluster [[:print:]]*'
 
 finish "gates and receivers are tested"

@@ -1,10 +1,8 @@
 #!/bin/sh
 # The downtime of services in each form of a run's report: planned, unexpected, and with odd names.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 scenarios=$PWD/scenarios
 cd "$tmp" || exit 1
-has() { want "$1 must have '$2': $(head -c 3000 "$1")" grep -Eq -- "$2" "$1"; }
-lacks() { want "$1 must not have '$2'" [ "$(grep -Ec -- "$2" "$1")" = 0 ]; }
 
 cat >calm.json <<'END'
 {"caucus": 1, "cluster": {"name": "shop"}, "nodes": 3, "plugins": [{"name": "apt"}],
@@ -20,45 +18,46 @@ jq '.faults = [{kind: "crash", nodes: ["node3"], repair: "1m", at: "1s"}]' \
 
 # Planned moves are measured, and alarm nobody. A live migration is no outage.
 ends 0 simulate calm.json --engine heap --out calm
-has out '^web +44s +2 +-$'
-lacks out 'WARNING|^vm '
+expect_match out -E '^web +44s +2 +-$'
+expect_no_match out -E 'WARNING|^vm '
 want "the report has each service" jq -e '.ClusterResult.Services | INDEX(.Name) |
     (.web.Outages | map(.Cause)) == ["Drain", "Failback"] and .db.Outages[0].ToNode == "node2" and
     .db.NoSpareDuration > "00:05" and .vm.Outages == [] and .vm.Moves > 0 and all(.Unexpected | not)' calm/report.json
-has calm/report.html 'class="outcome Succeeded">Succeeded after [^;]*</p>'
+expect_wording calm/report.html -o 'class="outcome Succeeded">[^<]*'
 jq '.roles[2] += {start: "500ms", stop: "100ms"}' calm.json >quick.json
 ends 0 simulate quick.json --engine heap --out quick
 want "a move back just before the next drain is not that drain's" jq -e '.ClusterResult.Services[] |
     select(.Name == "web") | .Outages | map(.Cause) == ["Drain", "Failback"]' quick/report.json
-has calm/report.html '<dt>Downtime</dt><dd>.*web 44s'
-has calm/report.html '<dt>No spare</dt><dd>db '
+expect_match calm/report.html -E '<dt>Downtime</dt><dd>.*web 44s'
+expect_match calm/report.html -E '<dt>No spare</dt><dd>db '
 ends 0 report calm --format junit
-has out 'failures="0"'
-has out 'name="service web" time="44.000"'
+expect_match out -E 'failures="0"'
+expect_match out -E 'name="service web" time="44.000"'
 ends 0 report calm --format csv --table services
-has out '^web,44.000,2,22.000,,,,false$'
+expect_match out -E '^web,44.000,2,22.000,,,,false$'
 ends 0 report calm --format csv --table outages
-has out '^web,[0-9.]+,22.000,node3,node.,Drain,true,true,false$'
+expect_match out -E '^web,[0-9.]+,22.000,node3,node.,Drain,true,true,false$'
 
 # All nodes succeed, but a crash took a service down.
 ends 0 simulate crash.json --engine heap --out crash
-has out '^WARNING +service web was down unexpectedly .*: the service or its node failed$'
-has crash/report.html 'class="outcome Canceled">Succeeded after .*; unexpected downtime'
+expect_json crash/report.json '.ClusterResult.Services[] | select(.Name == "web").Unexpected'
+expect_wording out '^WARNING .*web'
+expect_wording crash/report.html -o 'class="outcome Canceled">[^<]*'
 ends 0 report crash --format junit
-has out 'type="UnexpectedDowntime"'
-lacks out 'failures="0"'
+expect_match out -E 'type="UnexpectedDowntime"'
+expect_no_match out -E 'failures="0"'
 ends 0 report crash --format text
-has out '^Warning +service web'
+expect_wording out '^Warning .*web'
 ends 1 compare calm crash
-has out '^web +44s .*  B$'
+expect_match out -E '^web +44s .*  B$'
 
 # An update breaks a service that reaches the updated nodes only after their results.
 jq '.roles = [{name: "web", node: "node1"}] | .updates[0].breaks = ["web"]' calm.json >broken.json
 ends 1 simulate broken.json --engine heap --out broken
-has out '^node2 +PartiallyFailed .* ServiceFailed$'
-has out '^Cause +node2: service web failed on an updated node'
-has broken/report.html '<li>node2[^:]*: service web'
-has broken/report.html 'node2</th><td><span class="PartiallyFailed">PartiallyFailed.*service web'
+expect_match out -E '^node2 +PartiallyFailed .* ServiceFailed$'
+expect_wording out '^Cause  *node2: .*web'
+expect_wording broken/report.html -o '<li>node2[^<]*web[^<]*'
+expect_match broken/report.html -E 'node2</th><td><span class="PartiallyFailed">PartiallyFailed.*web'
 ends 0 report broken --format junit
 want "node2's test case fails" [ "$(grep -A1 'name="node2"' out | grep -c 'type="ServiceFailed"')" = 1 ]
 
@@ -69,17 +68,17 @@ rm odd/world.ndjson odd/manifest.json
 name='=<i>&"`touch ran`'
 jq --arg name "$name" '(.ClusterResult.Services[] | select(.Name == "web")).Name = $name' crash/report.json >odd/report.json
 ends 0 report odd --format csv --table roles
-has out '^"'"'"'=<i>&""`touch ran`",node3,'
+expect_match out -E '^"'"'"'=<i>&""`touch ran`",node3,'
 ends 0 report odd
-lacks odd/report.html '<i>'
-has odd/report.html '>=&lt;i&gt;&amp;&quot;'
+expect_no_match odd/report.html -E '<i>'
+expect_match odd/report.html -E '>=&lt;i&gt;&amp;&quot;'
 ends 0 report odd --format junit
 want "the JUnit file is XML" python3 -c 'import xml.dom.minidom as m; m.parse("out")'
 if command -v gnuplot >/dev/null; then
     want "no name is run" [ -z "$(find . -name ran)" ]
-    has odd/timeline.svg 'service down, unexpected'
-    has calm/timeline.svg '>down 44s<'
-    lacks calm/timeline.svg 'unexpected|>vm<'
+    expect_match odd/timeline.svg -E 'service down, unexpected'
+    expect_match calm/timeline.svg -E '>down 44s<'
+    expect_no_match calm/timeline.svg -E 'unexpected|>vm<'
 fi
 
 # The drain that follows a refused one is drawn as a drain.
@@ -96,8 +95,8 @@ state() { # TIME STATE [REASON]
     state 00:03:00 Resuming
 } >again/records.ndjson
 ends 0 report again --format csv --table states
-has out '^n1,1.000,22.000,21.000,Suspending,SuspendNotBegun,'
-has out '^n1,22.000,120.000,98.000,Suspending,,1,true,'
+expect_match out -E '^n1,1.000,22.000,21.000,Suspending,SuspendNotBegun,'
+expect_match out -E '^n1,22.000,120.000,98.000,Suspending,,1,true,'
 # A node whose drain is refused for degraded storage stays in service.
 "$CAUCUS" simulate "$scenarios/cases/storage-longer-than-the-timeout.json" --engine heap --no-charts --out degraded >out || :
 ends 0 report degraded --format csv --table states
@@ -107,15 +106,15 @@ want "none is out of service" [ "$(grep -c ',StorageDegraded,.*,true' out)" = 0 
 # The drain that follows a refusal is out of service, and so is all that comes after it.
 ends 0 simulate "$scenarios/cases/service-two-at-once.json" --engine heap --no-charts --out refused
 ends 0 report refused --format csv --table states
-has out '^node2,.*,Installing,,1,true,'
-lacks out ',(Installing|Restarting),,1,false,'
+expect_match out -E '^node2,.*,Installing,,1,true,'
+expect_no_match out -E ',(Installing|Restarting),,1,false,'
 
 # With one node in an administrator's standby, a drain leaves one node in service.
 jq '.nodes = [{name: "node1"}, {name: "node2"}, {name: "node3", standby: true}] | .roles = [] |
     .policy.nodes = ["node1"]' calm.json >standby.json
 ends 0 simulate standby.json --engine heap --no-charts --out standby
 ends 0 report standby --format text
-has out 'only one node in service 3m'
+expect_wording out '^Exposure .* 3m'
 
 # A node that dies after its turn is down until the end, also where only the records tell.
 jq '.nodes = 5 | .roles = [] | .policy.node_order = ["node1", "node2"] |
@@ -123,9 +122,9 @@ jq '.nodes = 5 | .roles = [] | .policy.node_order = ["node1", "node2"] |
 "$CAUCUS" simulate dead.json --engine heap --no-charts --out dead >out || :
 rm dead/world.ndjson
 ends 0 report dead --format csv --table states
-has out '^node1,.*,false,false,true$'
+expect_match out -E '^node1,.*,false,false,true$'
 ends 0 report dead
-has dead/report.html '<li>node1: down'
-! command -v gnuplot >/dev/null || has dead/timeline.svg '>down, unreachable<'
+expect_wording dead/report.html -o '<li>node1: [^<]*'
+! command -v gnuplot >/dev/null || expect_match dead/timeline.svg -E '>down, unreachable<'
 
 finish "each report has the downtime of services"

@@ -2,7 +2,7 @@
 # Downtime and the guard's waits as a real run shows them, with Pacemaker's scheduler: status, notices, metrics
 # and the history on the nodes. Transitions take no time here; tests/real/postgres.sh measures them.
 . tests/cli/paper.sh
-has() { want "$1 must have '$2': $(cat "$1")" grep -Eq -- "$2" "$1"; }
+mask_wording 's/\b[0-9][0-9.hm]*[ms]\b/DURATION/g'
 has_change() { grep -qs "$1" "$tmp"/runs/*/services.ndjson; }
 is_saved() { grep -qs '"mail"' "$paper"/n2/var/lib/caucus/runs/*/services.ndjson; }
 shows_wait() { "$CAUCUS" status root@n2 >"$tmp/status" 2>&1 && grep -q '^Waiting' "$tmp/status"; }
@@ -12,10 +12,10 @@ cluster 2 "$(clone db Stateful promotable=true)"
 score db n1 100
 start --nodes n1
 await shows_wait
-has "$tmp/status" '^Waiting +n1: service db has no .*let a replica catch up'
+expect_wording "$tmp/status" '^Waiting  *n1: .*db'
 ends 0 status root@n2 --format json
-has "$tmp/out" '"Reason":"NothingToPromote","Service":"db"'
-has_logged 'n1  waits in service: service db '
+expect_match "$tmp/out" -E '"Reason":"NothingToPromote","Service":"db"'
+expect_wording "$tmp/log" -o -m 1 'n1  .* db .*'
 score db n2 100
 exits 0
 want "its switchover is planned" jq -e '.ClusterResult.Services[0] |
@@ -40,17 +40,17 @@ cibadmin --delete --xml-text "$(location mail n2 -INFINITY)"
 await has_change '"mail","State":"Up","Node":"n2"'
 touch "$tmp/go"
 exits 0
-has_logged '^WARNING  *service mail was down unexpectedly .at least '
+expect_wording "$tmp/log" '^WARNING .*mail'
 want "the first coordinator's part is there" jq -e '.ClusterResult.Services[] | select(.Name == "web") |
     .FirstNode == "n1" and .Moves == 1 and (.Unexpected | not)' "$tmp"/runs/*/report.json
 want "its clients' recovery counts" jq -e '.ClusterResult.Services[] | select(.Name == "mail") |
     .ClientRecoveryDuration == "00:01:00.000" and .DownDuration > .ClientRecoveryDuration' "$tmp"/runs/*/report.json
-has "$tmp/caucus-paper.prom" '^caucus_run_unsuccessful.* 1$'
-has "$tmp/caucus-paper.prom" '^caucus_service_unexpected_downtime.cluster="paper",service="mail". 1$'
-has "$tmp/caucus-paper.prom" '^caucus_service_unexpected_downtime.cluster="paper",service="web". 0$'
-has "$tmp/notices" '"Reason":"UnexpectedDowntime","Status":"Succeeded","Service":"mail".*WITH UNEXPECTED DOWNTIME'
+expect_match "$tmp/caucus-paper.prom" -E '^caucus_run_unsuccessful.* 1$'
+expect_match "$tmp/caucus-paper.prom" -E '^caucus_service_unexpected_downtime.cluster="paper",service="mail". 1$'
+expect_match "$tmp/caucus-paper.prom" -E '^caucus_service_unexpected_downtime.cluster="paper",service="web". 0$'
+expect_match "$tmp/notices" -E '"Reason":"UnexpectedDowntime","Status":"Succeeded","Service":"mail".*UNEXPECTED'
 ends 0 report list root@n2
-has "$tmp/out" 'Succeeded .* UNEXPECTED: mail$'
+expect_match "$tmp/out" -E 'Succeeded .* UNEXPECTED: mail$'
 ends 0 report show root@n2 --format csv --table roles
-has "$tmp/out" '^web,n1,n[23],1,'
+expect_match "$tmp/out" -E '^web,n1,n[23],1,'
 finish "real runs show waits and downtime"

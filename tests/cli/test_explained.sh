@@ -5,12 +5,12 @@ without_pictures
 cd "$tmp" || exit 1
 
 ends 2 simulate shop --out first --soak 1m
-want "a node's error is explained: $(cat out)" grep -q '^Cause  *web1: the cluster fenced the node.*(Fenced)$' out
+expect_wording out '^Cause  *web1: .*(Fenced)$'
 sed -n '/<h2>Run parameters/,/<details>/p' first/report.html >changed
 sed -n '/<summary>The other options/,/<\/details>/p' first/report.html >defaults
 want "an option that was set comes first, with its meaning" \
     grep -q '<dt>soak</dt><dd>1m<' changed
-want "which follows it" grep -q '<dd class="soft">How long to wait after a node is back' changed
+expect_wording changed -o '<dd class="soft">[^<]*'
 want "so does a default that depends on the cluster" grep -q '<dt>max_failed_nodes</dt><dd>1<' changed
 want "and little else: $(cat changed)" [ "$(grep -c '<dt>' changed)" -eq 3 ]
 want "the defaults are folded away" grep -q '<dt>max_retries_per_node</dt><dd>3<' defaults
@@ -20,8 +20,8 @@ ends 3 simulate shop --stop-after 1s
 want "the run's reason is explained once: $(cat out)" [ "$(grep -c 'StopAfter: ' out)" -eq 1 ]
 
 ends 0 forecast shop.json --vary max_failed_nodes=0..1 --runs 10 --out varied
-want "the columns are explained" grep -q '>Duration 90th pct: 90th percentile of ' varied/index.html
-want "each of them" grep -q '>Nodes lost: mean number of nodes ' varied/index.html
+expect_wording varied/index.html -o '>Duration 90th pct: [^<]*'
+expect_wording varied/index.html -o '>Nodes lost: [^<]*'
 
 # A real run's scenario is captured before the user confirms. Its times count from the start that the report names.
 cp -R first real

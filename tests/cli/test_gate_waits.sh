@@ -63,9 +63,10 @@ set -- --window "$(date -u -d yesterday +%F)..$(date -u -d tomorrow +%F) UTC" --
     --not-now-limit 1ms --no-wait --notify "command=cat >>$tmp/notices"
 for _ in first second; do
     update 5 /bin/true "$@" --gate 'command=exit 75'
-    has "$tmp/err" 'a health check (gate) still reports "not now"; 0 of 1 nodes are done.*-06-01 .*(wait 1 of 3)'
+    mask_wording 's/^[0-9:]{8} +//; s/([A-Z][a-z]{2} )?[0-9]{4}-06-01/DATE/'
+    expect_wording "$tmp/err" 'gate.* 0 .* 1 .*-06-01 .* 1 .* 3'
 done
-has "$tmp/notices" '"Event":"rest".*a health check (gate) still reports'
+expect_match "$tmp/notices" '"Event":"rest".*(gate)'
 update 0 /bin/true "$@" --gate command=true
 
 finish "$checks checks"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # What the program says about itself: each command's help, each option in each place where options are
 # described, the manual page without a complaint of the formatter.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 
 # ask WHAT ARGUMENT...: into $tmp/out; exit code 0, nothing on stderr, something on stdout, no line
 # that is too wide for a terminal or ends with blanks, no flag twice.
@@ -20,13 +20,9 @@ ask() {
     want "caucus $*: $ask_flaws" [ -z "$ask_flaws" ]
 }
 
-says() {
-    want "$1: must say: $2" grep -q -e "$2" "$tmp/out"
-}
-
 ask 80 --help
 cp "$tmp/out" "$tmp/help"
-says --help '^usage: caucus COMMAND'
+expect_match "$tmp/out" '^usage: caucus COMMAND'
 ask 80 help
 want "help: must be --help" cmp "$tmp/help" "$tmp/out"
 ask 80 -h
@@ -40,7 +36,7 @@ while read -r command; do
         continue
     fi
     ask 80 "$command" --help
-    says "$command --help" "^usage: caucus $command"
+    expect_match "$tmp/out" "^usage: caucus $command"
     want "--help: must name $command" grep -qw "$command" "$tmp/help"
     want "$command --help: must begin with examples" \
         [ "$(grep -m 1 -e '^Examples:' -e '^  --' "$tmp/out")" = Examples: ]
@@ -115,9 +111,9 @@ while read -r name cau sets; do
     cp "$tmp/out" "$tmp/one"
     [ ! -s "$tmp/ones" ] || echo >>"$tmp/ones"
     cat "$tmp/one" >>"$tmp/ones"
-    says "policy explain $name" "^$name  ("
+    expect_match "$tmp/out" "^$name  ("
     for what in value default for; do
-        says "policy explain $name" "^    $what: *[^ ]"
+        expect_match "$tmp/out" "^    $what: *[^ ]"
     done
     for other in "${flag#--}" "$cau"; do
         [ "$other" != - ] || continue

@@ -8,7 +8,7 @@ if [ -z "${CAUCUS_INSIDE:-}" ]; then
     fi
     CAUCUS_INSIDE=1 exec unshare --mount --pid --fork --kill-child --mount-proc "$0"
 fi
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 umask 022
 mkdir "$tmp/bin" "$tmp/node"
 cp "$CAUCUS" "$(dirname "$CAUCUS")/caucus-run" "$(dirname "$CAUCUS")/caucus-node" "$tmp/bin/"
@@ -27,10 +27,8 @@ copy=$helpers/caucus-node-$(caucus-node --hash)
 installed=/usr/local/libexec/caucus/caucus-node
 
 works() { ends 0 status n1 --backend local; }
-refused() { # WORDS
-    ends 69 status n1 --backend local
-    want "the message must have '$1': $(cat "$tmp/err")" grep -qF -e "$1" "$tmp/err"
-}
+helper_is_refused() { expect_refusal 69 "$1" status n1 --backend local; } # FACT
+mask_wording 's/caucus-node-[0-9a-f]+/caucus-node-HASH/g'
 apply_remedy() { sh -ec "$(sed -n 's/.*; fix it with: //p' "$tmp/err")"; }
 
 works
@@ -42,24 +40,24 @@ rm "$copy" # a helper that has not exited yet keeps its file from being written
 printf '#!/bin/sh\ntouch "%s/hijacked"\n' "$tmp" >"$copy"
 chmod 755 "$copy"
 chown 1234 "$copy"
-refused "chown -h root $copy"
+helper_is_refused "chown -h root $copy"
 want "root must not run another account's helper" [ ! -e "$tmp/hijacked" ]
 rm "$copy"
 chown 1234 $helpers
 chmod 777 /var/lib/caucus
-refused "chmod go-w /var/lib/caucus && chown -h root $helpers"
+helper_is_refused "chmod go-w /var/lib/caucus && chown -h root $helpers"
 want "root must not write into another account's directory" [ ! -e "$copy" ]
 apply_remedy
 works
 chmod g+w $helpers # root's own group
 works
 chgrp 1234 $helpers
-refused "chmod go-w $helpers"
+helper_is_refused "chmod go-w $helpers"
 apply_remedy
 mkdir -m 777 /var/lib/data
 mv /var/lib/caucus /var/lib/data/
 ln -s data/caucus /var/lib/caucus
-refused "chmod go-w /var/lib/data"
+helper_is_refused "chmod go-w /var/lib/data"
 chmod +t /var/lib/data
 works
 
@@ -74,7 +72,7 @@ chown -R root /var/lib/data/caucus
 
 # ---- noexec ----
 mount -o remount,bind,noexec /var/lib
-refused "$helpers is mounted noexec"
+helper_is_refused "$helpers.*noexec"
 apply_remedy
 works
 rm -r /usr/local/libexec "$copy"
@@ -82,10 +80,10 @@ install -D "$tmp/bin/caucus-node" $installed
 works
 want "with an installed helper nothing is copied" [ ! -e "$copy" ]
 chown 1234 $installed
-refused "$installed is unsafe without chown -h root $installed"
+helper_is_refused "chown -h root $installed"
 { cat "$tmp/bin/caucus-node" && echo; } >"$tmp/other-build"
 install "$tmp/other-build" $installed
-refused "$installed is another build"
+helper_is_refused "$installed"
 mount -o remount,bind,exec /var/lib
 works
 

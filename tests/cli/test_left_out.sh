@@ -23,7 +23,7 @@ END
     chmod 755 "$paper/$node/usr/local/lib/caucus/plugins/card"
 done
 note() { printf '{"note":"%s","text":"%s"}\n' "$2" "$3" >>"$paper/$1/notes"; }
-has() { want "$1 must have '$2': $(cat "$1")" grep -q -e "$2" "$1"; }
+mask_wording 's/\b[0-9][0-9.hm]*[ms]\b/DURATION/g'
 start() {
     coordinate root@n1 --force --no-forecast --node-order n1,n2 --cau-plugin-name card "$@"
 }
@@ -56,23 +56,24 @@ note n2 held 'on hold: <db>'
 note n2 source 'cannot read https://user:pw1234@mirror/x?sig=pw1234'
 start --notify "command=cat >$tmp/notice" --notify "metrics=$tmp" --out "$tmp/first"
 exits 0
-has_logged '^Status    Succeeded, with omissions'
+expect_wording "$tmp/log" '^Status    Succeeded.'
 has_logged '^Left out  n1, n2: on hold: <db>'
 left_out '[["held","blocked"],["held","source"]]'
-has "$tmp/notice" '"Reason":"LeftOut","Status":"Succeeded".*WITH OMISSIONS (held, blocked, source on 2 nodes): on hold'
-has "$tmp/caucus-paper.prom" '^caucus_run_nodes_left_out{cluster="paper",kind="held"} 2$'
-has "$tmp/caucus-paper.prom" '^caucus_run_nodes_left_out{cluster="paper",kind="module"} 0$'
-has "$tmp/first/report.html" 'class="outcome Canceled">Succeeded after .*, with omissions'
-has "$tmp/first/report.html" '<td>on hold: &lt;db&gt;</td><td>n1, n2</td>'
+expect_match "$tmp/notice" '"Reason":"LeftOut","Status":"Succeeded"'
+expect_wording "$tmp/notice" -o '[A-Z ]*(held, blocked, source.*2.*: on hold'
+expect_match "$tmp/caucus-paper.prom" '^caucus_run_nodes_left_out{cluster="paper",kind="held"} 2$'
+expect_match "$tmp/caucus-paper.prom" '^caucus_run_nodes_left_out{cluster="paper",kind="module"} 0$'
+expect_wording "$tmp/first/report.html" -o 'class="outcome Canceled">[^<]*'
+expect_match "$tmp/first/report.html" '<td>on hold: &lt;db&gt;</td><td>n1, n2</td>'
 want "a token must be hidden" [ -z "$(grep -rl pw1234 "$tmp/first" "$paper"/n?/var "$tmp/notice")" ]
 ends 0 report show root@n1
-has "$tmp/out" '^blocked  *cannot be installed: ssl'
+expect_match "$tmp/out" '^blocked  *cannot be installed: ssl'
 ends 0 report show root@n1 --format junit
-has "$tmp/out" 'failures="0" errors="0" skipped="4"'
+expect_match "$tmp/out" 'failures="0" errors="0" skipped="4"'
 ends 0 report list root@n1
-has "$tmp/out" 'Succeeded .*LEFT OUT: held, blocked, source on 2 nodes'
+expect_match "$tmp/out" 'Succeeded .*LEFT OUT: held, blocked, source.* 2 '
 ends 0 status root@n2
-has "$tmp/out" '^ *n1: cannot be installed: ssl'
+expect_match "$tmp/out" '^ *n1: cannot be installed: ssl'
 ends 0 status root@n2 --format json
 want "status must list four" jq -e '.LeftOut | map(.Node) == ["n1", "n1", "n2", "n2"]' "$tmp/out"
 
@@ -102,7 +103,8 @@ printf '#!/bin/sh\necho "drbd/9.2.0, 1.0, x86_64: installed"\n' >"$paper/bin/dkm
 chmod +x "$paper/bin/dkms"
 start --nodes n1
 exits 0
-has_logged "^Left out  n1: kernel $(uname -r) lacks DKMS modules .*: drbd"
+mask_wording "s/$(uname -r | sed 's/[^[:alnum:]]/./g')/RELEASE/g"
+expect_wording "$tmp/log" "^Left out  n1: .*$(uname -r).*drbd"
 
 echo "a complete run clears it"
 rm "$paper/bin/dkms"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Notices and gates of real runs on this machine: commands, a webhook, metrics. tests/real/receivers.sh has the others.
 # shellcheck disable=SC2016 # the commands' own shell expands their variables
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 . tests/cli/alone.sh
 mkfifo "$tmp/port" "$tmp/ended" "$tmp/go"
 python3 tests/cli/receiver.py "$tmp/port" "$tmp/posted" &
@@ -21,28 +21,29 @@ want "the webhook hears of both ends" jq -es 'map(.Event) == ["begin", "end"] an
     (.[0].text | endswith("the \"big\" one: $(x) \\ ü"))' posted
 want "so does the command" [ "$(xargs <events)" = "begin end Succeeded" ]
 want "the gate is asked twice" [ "$(xargs <asked)" = "before $(uname -n) after $(uname -n)" ]
-has err 'via webhook was not delivered: .*403'
-has err 'via webhook are still being delivered'
-has caucus-*.prom '^caucus_run_nodes_done{.*} 1$'
-has caucus-*.prom '^caucus_run_unsuccessful{.*} 0$'
+mask_wording 's/curl: .*/curl: .../'
+expect_wording err -o 'note: .*webhook.*403'
+expect_wording err 'webhook.*undelivered.txt'
+expect_match caucus-*.prom '^caucus_run_nodes_done{.*} 1$'
+expect_match caucus-*.prom '^caucus_run_unsuccessful{.*} 0$'
 want "no secret anywhere" [ -z "$(grep -rl "$port/.*s3cret" err out lines runs node)" ]
 
 rm posted
 update 1 /bin/false --max-retries-per-node 1 --notify webhook=good --notify metrics=.
 want "each failure is told" jq -es 'map(.Event) == ["begin", "failure", "failure", "end"] and .[2].Reason != ""' posted
-has caucus-*.prom '^caucus_run_unsuccessful{.*} 1$'
+expect_match caucus-*.prom '^caucus_run_unsuccessful{.*} 1$'
 
 rm posted
 echo 'my_metric 1' | tee caucus-*.prom >/dev/null
 update 1 /bin/true --gate 'command=echo the shop is down; exit 1' --notify webhook=good --notify metrics=.
-has caucus-*.prom '^my_metric 1$'
-has out 'the shop is down'
-has posted '"Reason":"GateStopped"'
+expect_match caucus-*.prom '^my_metric 1$'
+expect_match out 'the shop is down'
+expect_match posted '"Reason":"GateStopped"'
 update 1 /bin/true --gate 'command=exit 75' --not-now-limit 1s --warn-after 500ms --notify webhook=good
-has out GateTimeout
-has posted '"Event":"attention".*"Reason":"WarnAfter"'
+expect_match out GateTimeout
+expect_match posted '"Event":"attention".*"Reason":"WarnAfter"'
 update 1 /bin/true --gate 'command=cat go' --script-limit 200ms --not-now-limit 1ms
-has out GateTimeout
+expect_match out GateTimeout
 
 # A receiver that is stuck until the run is over still gets all of it.
 update 0 /bin/true --notify 'command=if [ "$CAUCUS_EVENT" = end ]; then echo >ended; else cat go; fi'

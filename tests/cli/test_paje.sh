@@ -1,6 +1,6 @@
 #!/bin/sh
 # pj_dump reads the Paje trace of a simulated run, and its states agree with the report.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 command -v pj_dump >/dev/null || { echo "pj_dump is missing (Debian: pajeng)" && exit 77; }
 
 cat >"$tmp/compare.py" <<'END'
@@ -50,20 +50,17 @@ check() {
     pj_dump "$tmp/run/trace.paje" >"$tmp/dump" || fail "$1: pj_dump must read the trace"
     want "$1: the trace must agree with the report" python3 "$tmp/compare.py" "$tmp/run" "$tmp/dump"
 }
-has() {
-    want "the trace must have $1" grep -q "^State, $1" "$tmp/dump"
-}
 
 check shop
 check update-fails-everywhere
 check coordinator-dies
-has '.*, Activity, .*, Died$'
+expect_match "$tmp/dump" '^State, .*, Activity, .*, Died$'
 check recorded-failures
-has 'node4, Power, 240.000000, 540.000000, .*, Off$'
+expect_match "$tmp/dump" '^State, node4, Power, 240.000000, 540.000000, .*, Off$'
 jq '.failure_trace = {outages: [range(3; 6) | {node: "node\(.)", start: "10s", end: "20s"}]} |
     .roles[0].service = "a \"web\" #1,\nshop" | .cluster.name = "node1" | .coordinators = [{name: "n0"}]' \
     scenarios/recorded-failures.json >"$tmp/names.json"
 check "$tmp/names.json" --engine heap
-has 'node1, Quorum, .*, Lost$'
+expect_match "$tmp/dump" '^State, node1, Quorum, .*, Lost$'
 
 finish "$checks checks"

@@ -1,6 +1,6 @@
 #!/bin/sh
 # A scenario with its own SimGrid platform: durations, state files, the saved copy, and bad platforms.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 [ "$CAUCUS_WITH_SIMGRID" = 1 ] || { echo "this build has no SimGrid" && exit 77; }
 plain_download=$CAUCUS_BUILD/tests/plain_download
 export COLUMNS=2000
@@ -52,9 +52,6 @@ seconds() {
 near() {
     want "$1 must be $3, is $2" awk "BEGIN { exit !($2 - $3 <= $4 && $3 - $2 <= $4) }"
 }
-stderr_has() {
-    want "stderr must contain '$1': $(cat err)" grep -qF -- "$1" err
-}
 # downloads_match FLAG...: compares run/ with the plain program. Messages and rounding add up to 3 ms.
 downloads_match() {
     "$plain_download" --log=root.thres:critical "$@" in/grid/p.xml 80000000 mirror a b "c 1" | sed 's/^c /c_/' >plain
@@ -78,7 +75,7 @@ done
 config='s|<zone id|<config><prop id="network/model" value="CM02"/><prop id="tracing" value="yes"/></config>&|'
 prepare "$config" .
 simulate run in/s.json
-stderr_has "not simulated: the setting tracing"
+expect_wording err tracing
 # Here and below, SimGrid's acknowledgments take 5 % of a link.
 near "with the file's own model, the download" "$(seconds run c_1 Staging)" 42.005 0.003
 prepare "$config" '.platform.network_model = "LV08"'
@@ -104,8 +101,8 @@ printf '# a <comment>\r\n1 0\r\n3 1\r\n' >in/grid/b.txt
 prepare 's|<host id="b"|& state_file="b.txt"|; s|<link id="far"|& bandwidth_file="none.txt"|' .
 for engine in heap simgrid; do
     simulate run in/s.json --engine $engine
-    stderr_has "not simulated: the bandwidth_file of links"
-    [ $engine = simgrid ] || stderr_has "the heap engine cannot use the platform's routes"
+    expect_wording err bandwidth_file
+    [ $engine = simgrid ] || expect_wording err heap
     [ $engine = simgrid ] || want "the heap engine writes no platform" [ ! -e run/platform.xml ]
     jq -r 'select(.Event == "crash" or .Event == "repaired") | "\(.Event) \(.Node) \(.Timestamp[14:23])"' \
         run/world.ndjson | xargs >events
@@ -137,15 +134,15 @@ simulate run named.json
 echo "studies"
 prepare '' .
 ends 0 verify in/s.json
-want "verify must say what it leaves out" grep -q "search cannot use the platform's routes" out
+expect_wording out platform
 ends 0 forecast in/s.json --runs 10 --format json
 is .Engine '"simgrid"'
-stderr_has "fault searches use the heap engine"
+expect_wording err heap
 echo '{"campaign": 1, "scenario": "s.json", "runs": 2}' >in/plan.json
 ends 0 campaign in/plan.json --out study --shard 1/1
 prepare 's/4MBps/5MBps/' .
 ends 65 campaign in/plan.json --out study --shard 1/1
-stderr_has "differs in platform"
+expect_wording err platform
 ends 0 campaign repeat study 0 1 --out repeated --no-charts
 near "in a campaign, the download" "$(seconds repeated b Staging)" "$default" 0
 
@@ -153,8 +150,7 @@ echo "without SimGrid"
 mkdir bin
 cp "$CAUCUS" "$CAUCUS-sim" bin/
 bin/caucus simulate in/s.json >out 2>err || fail "the heap engine must take over: $(cat err)"
-stderr_has "hosts and routes were not checked"
-stderr_has "the heap engine cannot use the platform's routes"
+expect_wording err 'note: '
 
 echo "bad platforms"
 echo "the fault search cannot confirm a downtime that a slow host prolongs"
@@ -164,39 +160,39 @@ is '.Requirements[0].Verdict' '"INCONCLUSIVE"'
 eval "ends 1 $(jq -r '.Requirements[0].Command | ltrimstr("caucus ")' out) --runs 10 --format json"
 is '.Requirements[0].Verdict' '"FAIL"'
 
-# refused SED JQ MESSAGE
-refused() {
+# What follows these places is SimGrid's own text, which depends on its version.
+mask_wording 's/(xml: SimGrid[^:]*: (line [0-9]+: )?).*/\1.../; s/("b": )[A-Z].*/\1.../'
+
+# platform_is_refused SED JQ FACT
+platform_is_refused() {
     prepare "$1" "$2"
-    ends 65 simulate in/s.json --out refused
-    stderr_has "$3"
+    expect_refusal 65 "$3" simulate in/s.json --out refused
     want "there must be one line: $(cat err)" [ "$(wc -l <err)" = 1 ]
     want "nothing may be left behind" [ ! -e refused ]
 }
-refused 's/"4MBps"/"4 apples"/' . 'platform grid/p.xml: SimGrid rejects it: line 11: '
-refused 's/<link id="far"/<lnk id="far"/' . 'SimGrid rejects it: line 11: '
-refused 's/id="b"/id="a"/' . 'SimGrid rejects it: '
-refused '' '.platform.network_model = "Constant"' 'there is no link in the Constant network model'
-refused '' '.nodes[1].name = "z"' 'has no host "z" for the node of that name; it has 4 hosts: "a", "b"'
-refused '' 'del(.platform.repository)' 'has no host "repository" for platform.repository'
-refused '/dst="b"/d' . 'has no usable route from "mirror" to "b"'
-refused 's/4MBps/0Bps/' . 'from "mirror" to "b": a link on it has no bandwidth'
-refused 's/4MBps/0Bps/' '.platform.network_model = "CM02"' 'to "b": a link on it has no bandwidth'
-refused 's|</zone>|&<trace id="t" periodicity="-1">9 0</trace><trace_connect trace="t" element="B"/>|' . \
-    'has no host "B" for a <trace_connect>'
-refused 's/Floyd/Full/; s/src="a"/src="mirror"/' '.roles = [{name: "vm", node: "a", size: 1}]' 'route from "a" to "b"'
-refused 's|<host id="b"|& state_file="no.txt"|' . 'line 8: in/grid/no.txt: No such file'
-refused 's|<zone id|<config><prop id="network/model" value="ns-3"/></config>&|' . 'ns-3 is not supported'
-refused '/<\/platform/d' . 'is not a complete SimGrid platform'
-refused '' '.platform.file = "grid"' 'must be a regular file'
-refused '/dst="b"/d' . 'has no usable route'
+platform_is_refused 's/"4MBps"/"4 apples"/' . 'grid/p.xml: .*line 11: '
+platform_is_refused 's/<link id="far"/<lnk id="far"/' . 'SimGrid.*line 11: '
+platform_is_refused 's/id="b"/id="a"/' . SimGrid
+platform_is_refused '' '.platform.network_model = "Constant"' Constant
+platform_is_refused '' '.nodes[1].name = "z"' '"z".* 4 .*"a", "b"'
+platform_is_refused '' 'del(.platform.repository)' '"repository".*platform.repository'
+platform_is_refused '/dst="b"/d' . '"mirror".*"b"'
+platform_is_refused 's/4MBps/0Bps/' . '"mirror".*"b"'
+platform_is_refused 's/4MBps/0Bps/' '.platform.network_model = "CM02"' '"mirror".*"b"'
+platform_is_refused 's|</zone>|&<trace id="t" periodicity="-1">9 0</trace><trace_connect trace="t" element="B"/>|' . \
+    '"B".*<trace_connect>'
+platform_is_refused 's/Floyd/Full/; s/src="a"/src="mirror"/' '.roles = [{name: "vm", node: "a", size: 1}]' '"a".*"b"'
+platform_is_refused 's|<host id="b"|& state_file="no.txt"|' . 'line 8: in/grid/no.txt: '
+platform_is_refused 's|<zone id|<config><prop id="network/model" value="ns-3"/></config>&|' . ns-3
+platform_is_refused '/<\/platform/d' . p.xml
+platform_is_refused '' '.platform.file = "grid"' grid
+platform_is_refused '/dst="b"/d' . '"mirror".*"b"'
 for command in "scenario check" forecast verify; do
     # shellcheck disable=SC2086
-    ends 65 $command in/s.json
-    stderr_has 'has no usable route'
+    expect_refusal 65 '"mirror".*"b"' $command in/s.json
 done
 ends 65 campaign in/plan.json --out refused
 want "a campaign must not begin" [ ! -e refused ]
-ends 65 simulate in/grid/good.xml
-stderr_has "platform.file"
+expect_refusal 65 platform.file simulate in/grid/good.xml
 
 finish "$checks checks"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # caucus policy set and validate, as a change pipeline uses them: what is written, the exit code, the
 # same answer from any number of processes, and each event counted when it happens and only then.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 scenarios=$PWD/scenarios
 cd "$tmp"
 
@@ -10,11 +10,6 @@ call() {
     call_want=$1
     shift
     ends "$call_want" policy "$@"
-}
-
-# says WHAT PATTERN: the output must have such a line.
-says() {
-    want "$1: must say: $2" grep -q -e "$2" "$tmp/out"
 }
 
 differs() {
@@ -100,38 +95,39 @@ want "validate: another seed must be another weather" differs one.json out
 # ---- the bounds: 1 - 0.05^(1/1000) when it never happens, its mirror when it always does
 
 call 0 validate --on "$fc1" --require 'P(quorum_lost)<0.3%' --format json
-says "no event in a thousand runs" '"quorum_lost":{"Runs":0,"FirstRun":null,"Low":0,"High":0.00299125,"Probability":0}'
-says "the requirement" '"Text":"P(quorum_lost)<0.3%","Shown":true,'
+is .Events.quorum_lost '{"Runs":0,"FirstRun":null,"Low":0,"High":0.00299125,"Probability":0}'
+is '.Requirements[0] | [.Text, .Shown]' '["P(quorum_lost)<0.3%",true]'
 call 1 validate --on "$fc1" --require 'P(quorum_lost)<0.29%' --runs 1000
-says "one run in a thousand too few" '^P(quorum_lost)<0.29%: INCONCLUSIVE: 0 of 1000 runs, so between 0 % and 0.3 %[.] Missing: a larger sample; run .* --runs 4000.$'
+mask_wording "s,'(TOP/[^']*)',\1," # a path with a space is quoted
+expect_wording out '^P(quorum_lost)<0.29%: INCONCLUSIVE: 0 .* 1000 .* 0 % .* 0.3 %.* --runs 4000' # one run too few
 call 0 validate --on "$fc1" --require ' P( quorum_lost ) < 0.29 %'
-says "as many runs as it needs" '^P( quorum_lost ) < 0.29 %: PASS: 0 of 10[0-9][0-9] runs, so less than 0.29 %; no faults were'
+expect_wording out '^P( quorum_lost ) < 0.29 %: PASS: 0 .* 10[0-9][0-9] .* 0.29 %' # as many runs as it needs
 call 1 validate --on "$fc1" --runs 50 --require 'P(longer:1s)<0.5' \
     --require 'P(failed)<0.1'
-says "what always happens" '^P(longer:1s)<0.5: FAIL: 50 of 50 runs do not finish in time, so more than 0.94$'
-says "what never happens" '^P(failed)<0.1: PASS: 0 of 50 runs, so less than 0.059; no faults were'
+expect_wording out '^P(longer:1s)<0.5: FAIL: 50 .* 50 .* 0.94'
+expect_wording out '^P(failed)<0.1: PASS: 0 .* 50 .* 0.059'
 
 call 0 validate --on "$scenarios/cases/two-nodes-plain.json" --runs 50 --format json
-says "what always happens, exactly" '"failed":{"Runs":50,"FirstRun":0,"Low":0.941845,"High":1,"Probability":1}'
+is .Events.failed '{"Runs":50,"FirstRun":0,"Low":0.941845,"High":1,"Probability":1}'
 
 # ---- what no expectation of a scenario tells
 
 call 0 validate --on "$scenarios/cases/lock-held.json" --runs 5 --format json
-says "another holds the lock" '"refused":{"Runs":5,"FirstRun":0,'
+is '.Events.refused | [.Runs, .FirstRun]' '[5,0]'
 # small FILE COORDINATOR MORE
 small() {
     echo "{\"caucus\": 1, \"cluster\": {\"name\": \"c\"}, \"nodes\": 3, \"coordinators\": [$2]${3:-}}" >"$1"
 }
 small dies.json '{"name": "c1"}' ', "faults": [{"kind": "coordinator_death", "coordinator": "c1", "at": "1s"}]'
 call 0 validate --on dies.json --runs 5 --format json
-says "nobody is left to end it" '"not_ended":{"Runs":5,"FirstRun":0,'
-says "it takes no time that could be told" '"LengthSeconds":{"0.5":null,'
+is '.Events.not_ended | [.Runs, .FirstRun]' '[5,0]'
+expect_json out '.LengthSeconds | has("0.5") and .["0.5"] == null'
 small soon.json '{"name": "c1"}'
 small late.json '{"name": "c1", "start": "1h"}'
 call 0 validate --on soon.json --runs 5 --format json
 length=$(grep -o '"LengthSeconds":{[^}]*}' out)
 call 0 validate --on late.json --runs 5 --format json
-says "a run is as long wherever it begins" "$length"
+expect_match out -F "$length" # a run is as long wherever it begins
 
 # ---- the policy decides
 
@@ -153,19 +149,20 @@ want "$(cat named.sh): must not go well" [ "$code" -ne 0 ]
 
 # ---- a limit that quorum never lets be reached
 
-# room LINES MOST NODES: what the check of such a scenario says besides that it is good.
+# room NOTES MOST NODES: the check of such a scenario must print that many notes.
 room() {
     echo "{\"caucus\": 1, \"cluster\": {\"name\": \"c\"}, \"nodes\": $3, \"policy\": {\"max_parallel_nodes\": $2}}" >room.json
     ends 0 scenario check room.json
-    want "$2 of $3 at once: $(cat out)" [ "$(sed 1d out)" = "$1" ]
+    want "$2 of $3 at once: $(cat out)" [ "$(sed 1d out | wc -l)" = "$1" ]
+    sed 1d out | record_wording "$2 of $3 at once"
 }
-room '' 2 5
-room 'room.json: note: at most 2 nodes can be out of service at the same time without loss of quorum, so max_parallel_nodes 3 has no effect beyond that' 3 5
-room 'room.json: note: at most 1 node can be out of service at the same time without loss of quorum, so max_parallel_nodes 2 has no effect beyond that' 2 3
-room 'room.json: note: quorum does not let any node go out of service, so no node will be updated' 1 2
+room 0 2 5
+room 1 3 5
+room 1 2 3
+room 1 1 2
 left='"updating_suspended": true}'
-room '' 2 "[{\"name\": \"a\"}, {\"name\": \"b\", $left, {\"name\": \"c\", $left]"
-room '' 1 "[{\"name\": \"a\", $left, {\"name\": \"b\", $left]"
+room 0 2 "[{\"name\": \"a\"}, {\"name\": \"b\", $left, {\"name\": \"c\", $left]"
+room 0 1 "[{\"name\": \"a\", $left, {\"name\": \"b\", $left]"
 
 # ---- which run is shown
 
@@ -186,7 +183,7 @@ for file in "$scenarios"/*.json "$scenarios"/testbed/*.json "$scenarios"/cases/*
     event=$(echo "none failed partially_failed canceled" | cut -d ' ' -f $((expected + 1)))
     for one in failed partially_failed canceled; do
         n=$([ "$one" = "$event" ] && echo 1 || echo 0)
-        says "$(basename "$file"), exit $expected" "\"$one\":{\"Runs\":$n,"
+        want "$file, exit $expected: $one must be $n" grep -q "\"$one\":{\"Runs\":$n," out
     done
     grep -o '"[a-z_]*":{"Runs":1,' out >>seen || :
     checked=$((checked + 1))

@@ -1,12 +1,12 @@
 #!/bin/sh
 # The page of a run: its first sheet, the lanes of its timeline, and the picture of several runs.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 command -v gnuplot >/dev/null || { echo "skipped: gnuplot is missing"; exit 77; }
 scenarios=$PWD/scenarios
 cd "$tmp" || exit 1
 
-# shows FILE PATTERN EXPECTED: the matches of the pattern, in order and separated by "|".
-shows() {
+# matches_are FILE PATTERN EXPECTED: the matches of the pattern, in order and separated by "|".
+matches_are() {
     found=$(grep -Eo "$2" "$1" | tr -d '<>"' | paste -sd '|' -)
     want "$1 must show '$3', not '$found'" [ "$found" = "$3" ]
 }
@@ -18,14 +18,14 @@ jq -n '{caucus: 1, cluster: {name: "c"}, sites: [{name: "east"}, {name: "west"}]
 lanes='>(site [a-z0-9]+|n[0-9]|db|a copy is lost)<|[0-9] cop(y|ies) lost'
 nodes='site east|n1|n3|n5|site west|n2|n4'
 ends 0 simulate mixed.json --engine heap --out calm
-shows calm/timeline.svg "$lanes" "$nodes"
+matches_are calm/timeline.svg "$lanes" "$nodes"
 ends 2 simulate mixed.json --engine heap --fault crash:node=n4,at=1m --out lost
-shows lost/timeline.svg "$lanes" "$nodes|db|1 copy lost|a copy is lost"
+matches_are lost/timeline.svg "$lanes" "$nodes|db|1 copy lost|a copy is lost"
 ends 0 simulate mixed.json --engine heap --fault crash:node=n4,at=1m,repair=1m --out back
-shows back/timeline.svg "$lanes" "$nodes|db|a copy is lost"
+matches_are back/timeline.svg "$lanes" "$nodes|db|a copy is lost"
 
 echo "the page begins with the verdict, the timeline and three cards"
-shows lost/report.html '"outcome|Chart: timeline|h2>(What|How|Summary)[^<]*' \
+matches_are lost/report.html '"outcome|Chart: timeline|h2>(What|How|Summary)[^<]*' \
     'outcome|Chart: timeline|h2What happened|h2How things stand|h2What to do next|h2Summary'
 want "a card names the fault" grep -q '^<li>simulated: n4 ' lost/report.html
 jq 'del(.expect) | .coordinators |= .[:3]' "$scenarios/six-nights.json" >undone.json
@@ -35,25 +35,25 @@ want "the cards include the automatic rollback" grep -q '^<li>automatic rollback
 echo "lanes from the records alone, as after a real run"
 rm lost/world.ndjson calm/world.ndjson calm/scenario.json
 ends 0 report lost
-shows lost/timeline.svg "$lanes" "$nodes|db|1 copy lost|a copy is lost"
+matches_are lost/timeline.svg "$lanes" "$nodes|db|1 copy lost|a copy is lost"
 ends 0 report calm
-shows calm/timeline.svg "$lanes" "$nodes"
+matches_are calm/timeline.svg "$lanes" "$nodes"
 
 echo "six nights: behind on day 6, from day 13 to 28, and on day 34"
 behind='behind for [0-9]+d|still is'
 ends 0 simulate "$scenarios/six-nights.json" --engine heap --out six
-shows six/report.html "$behind" 'behind for 17d|behind for 17d|behind for 17d'
-shows six/report.html 'row">night[34][^<]*' 'rownight3|rownight3-rollback|rownight4'
-shows six/timeline.svg 'night[0-9]|>site ' night6
+matches_are six/report.html "$behind" 'behind for 17d|behind for 17d|behind for 17d'
+matches_are six/report.html 'row">night[34][^<]*' 'rownight3|rownight3-rollback|rownight4'
+matches_are six/timeline.svg 'night[0-9]|>site ' night6
 
 echo "without the vendor's fix, only a node that never needed the bad update catches up"
 jq 'del(.expect, .updates[4]) | .updates[2].nodes = ["node1", "node2"]' "$scenarios/six-nights.json" >unfixed.json
 ends 1 simulate unfixed.json --engine heap --out six --force
-shows six/runs.svg "$behind" 'behind for 23d|still is|behind for 23d|still is|behind for 3d'
+matches_are six/runs.svg "$behind" 'behind for 23d|still is|behind for 23d|still is|behind for 3d'
 
 echo "an installation that outlived its coordinator counts once the next run finds nothing to do"
 ends 0 simulate "$scenarios/cases/installer-of-a-recovered-run.json" --engine heap --out orphan
-shows orphan/runs.svg 'behind for|still is' 'behind for|behind for|behind for'
+matches_are orphan/runs.svg 'behind for|still is' 'behind for|behind for|behind for'
 
 echo "a damaged earlier run does not cost the page"
 echo '{"Type": "NodeResult"}' >six/coordinators/0/records.ndjson

@@ -3,7 +3,7 @@
 # that the helper keeps below a directory of its own, and a stand-in for systemctl. Then one whose
 # coordinator is killed in the installation and that is resumed. Nothing waits for a clock: what has
 # to be waited for is a line in a pipe.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 bin=$(dirname "$CAUCUS")
 for program in caucus-run caucus-node; do
     [ -x "$bin/$program" ] || [ -x "$bin/../libexec/caucus/$program" ] || {
@@ -24,6 +24,7 @@ CAUCUS_NODE_ROOT=$tmp/node
 CAUCUS_RUNS=$tmp/runs
 export PATH CAUCUS_NODE_ROOT CAUCUS_RUNS
 host=$(uname -n)
+mask_wording "s/(^|\^|  )$host(:|  )/\1HOST\2/; s/^[0-9:]{8}/TIME/; s/\b[0-9][0-9m]*[ms]\b/DURATION/g"
 
 # caucus WORD...: the exit code is in $code.
 caucus() {
@@ -32,9 +33,6 @@ caucus() {
 }
 code_is() {
     want "$2: exit code must be $1, is $code: $(tail -n 3 "$tmp/err")" [ "$code" -eq "$1" ]
-}
-has() {
-    want "$1 must have: $2" grep -q -e "$2" "$1"
 }
 
 # A program that counts its runs, tells of its start, and waits to be let go where it is told to.
@@ -52,16 +50,16 @@ set -- --backend local --cau-plugin-name exec --cau-plugin-arguments "$arguments
 
 caucus scan local "$@"
 code_is 0 "scan"
-has "$tmp/out" "^$host: 1 update$"
-has "$tmp/out" "A demonstration"
+expect_wording "$tmp/out" "^$host: .*1"
+expect_match "$tmp/out" "A demonstration"
 caucus scan local --format json "$@"
-has "$tmp/out" '^{"Type":"UpdateInfo",.*"UpdateId":"demo","UpdateTitle":"A demonstration"'
+expect_json "$tmp/out" -s 'any(.Type == "UpdateInfo" and .UpdateId == "demo" and .UpdateTitle == "A demonstration")'
 mkdir -p "$tmp/node/run"
 : >"$tmp/node/run/reboot-required"
 caucus scan local --backend local --cau-plugin-name exec \
     --cau-plugin-arguments "Id=old;Command=/bin/false;Check=/bin/true"
 code_is 0 "scan where a restart is owed"
-has "$tmp/out" "^$host: has to restart because of an earlier update$"
+expect_wording "$tmp/out" "^$host: "
 rm "$tmp/node/run/reboot-required"
 want "a scan must install nothing" [ ! -e "$tmp/count" ]
 want "a scan must make no run directory" [ ! -e "$tmp/runs" ]
@@ -72,20 +70,20 @@ code_is 0 "lock take"
 caucus run local --force "$@"
 code_is 75 "a run while the lock is held"
 caucus lock show local --backend local
-has "$tmp/out" "^Reason  *a test$"
+expect_match "$tmp/out" "^Reason  *a test$"
 caucus lock release local --backend local
 code_is 0 "lock release"
 want "no run directory of a refused run" [ -z "$(ls "$tmp/runs" 2>/dev/null)" ]
 
 caucus run local --force --out "$tmp/first" --format json "$@"
 code_is 0 "run"
-has "$tmp/out" '^{"Type":"ClusterResult",.*"Status":"Succeeded"'
+is 'select(.Type == "ClusterResult").Status' '"Succeeded"'
 want "the update must be installed once" [ "$(wc -l <"$tmp/count")" -eq 1 ]
 want "stdout must be the records" cmp -s "$tmp/out" "$tmp/first/records.ndjson"
 caucus replay "$tmp/first"
 code_is 0 "replay"
 caucus status local --backend local --format json
-has "$tmp/out" '"RunState":"RunNotInProgress"'
+is .RunState '"RunNotInProgress"'
 caucus run local --force --out "$tmp/first" --resume "$@"
 code_is 64 "run --resume --out"
 
@@ -93,7 +91,7 @@ code_is 64 "run --resume --out"
 # there are lines.
 cat >"$tmp/on-terminal" <<END
 #!/bin/sh
-stty cols 80 rows 24
+stty cols 160 rows 24 # wide enough for any host name
 TERM=xterm exec "$CAUCUS" run local --force --backend local --cau-plugin-name exec \\
     --cau-plugin-arguments "\$arguments" \$more
 END
@@ -109,14 +107,14 @@ for more in "--out $tmp/seen" "--out $tmp/lines --progress" "--out $tmp/json --f
     code_is 0 "run on a terminal $more"
     case $more in
     *seen)
-        has "$tmp/err" "  Ended, Succeeded  [0-9ms]*  .*failed 0 of at most 0$escape"
-        has "$tmp/err" "^$host  .*Succeeded.*  [0-9]*s"
-        has "$tmp/err" ": Succeeded after .*, 1 of 1 node updated$"
-        want "a view, no lines" [ "$(grep -c "installs updates$" "$tmp/err")" -eq 0 ]
+        expect_match "$tmp/err" "  Ended, Succeeded  [0-9ms]*  .*failed 0 of at most 0$escape"
+        expect_match "$tmp/err" "^$host  .*Succeeded.*  [0-9]*s"
+        expect_wording "$tmp/err" -o ': Succeeded .*1.*1.*'
+        expect_no_match "$tmp/err" "^[0-9:]*  $host  "
         ;;
     *)
         want "$more: no view" [ "$(grep -c "$escape" "$tmp/err")" -eq 0 ]
-        has "$tmp/err" "^[0-9:]*  $host  installs updates$"
+        expect_wording "$tmp/err" "^[0-9:]*  $host  [^:]*\$" # a wait, which has a colon, depends on the timing
         ;;
     esac
 done
@@ -131,22 +129,23 @@ kill -9 "$killed"
 wait "$killed" 2>/dev/null || true
 want "the installation must have begun" [ "$word" = begun ]
 caucus status local --backend local
-has "$tmp/out" "taken out of service by a run"
+sed -n "s/^$host  .*  //p" "$tmp/out" >"$tmp/remark"
+expect_wording "$tmp/remark" .
 echo go >"$tmp/go"
 rm "$tmp/begun" "$tmp/go"
 caucus run local --backend local --resume --force
 code_is 0 "run --resume"
-has "$tmp/out" "^Status  *Succeeded$"
+expect_match "$tmp/out" "^Status  *Succeeded$"
 want "the update must be installed once" [ "$(wc -l <"$tmp/count")" -eq 1 ]
 # shellcheck disable=SC2046 # a word each
 set -- $(find "$tmp/runs" -mindepth 1 -maxdepth 1 -type d)
 want "one run directory" [ $# -eq 1 ]
-has "$1/manifest.json" '"exit": 0'
+expect_match "$1/manifest.json" '"exit": 0'
 caucus replay "$1"
 code_is 0 "replay of the resumed run"
 caucus lock show local --backend local
 code_is 0 "lock show"
-has "$tmp/out" "^Lock  *free$"
+expect_match "$tmp/out" "^Lock  *free$"
 
 # A helper's job that dies in an installation: its installer goes on, and nothing is begun beside it.
 cat >"$tmp/update" <<END

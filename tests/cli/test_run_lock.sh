@@ -2,7 +2,7 @@
 # `caucus lock take ... -- COMMAND` on this machine without Pacemaker: two of the same account exclude each
 # other and a run, whatever ends the command frees the lock, and its exit code is passed on. Nothing waits
 # for a clock but the second command, which is told to.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 bin=$(dirname "$CAUCUS")
 for program in caucus-run caucus-node; do
     [ -x "$bin/$program" ] || [ -x "$bin/../libexec/caucus/$program" ] || {
@@ -27,9 +27,6 @@ lock() {
 }
 code_is() {
     want "$2: exit code must be $1, is $code: $(tail -n 3 "$tmp/err")" [ "$code" -eq "$1" ]
-}
-has() {
-    want "$1 must have: $2, has: $(cat "$1")" grep -q -e "$2" "$1"
 }
 is_free() {
     lock show
@@ -61,8 +58,9 @@ ended() {
 begin first --reason "new firmware"
 lock take -- touch "$tmp/beside"
 code_is 75 "a second command"
-has "$tmp/err" "for a command.*(reason: new firmware)"
-has "$tmp/err" "the lock is released when the command ends (process $holder on "
+mask_wording "s/\b$holder\b/PID/g; s/[^ ]+@[^ ]+/USER@HOST/; s/ $(uname -n)\)/ HOST)/; s/\b[0-9][0-9m]*[ms]\b/DURATION/g"
+expect_wording "$tmp/err" 'new firmware'
+expect_wording "$tmp/err" -w "$holder"
 want "nothing may run beside the first command" [ ! -e "$tmp/beside" ]
 lock show --quiet
 code_is 75 "lock show for somebody else"
@@ -117,7 +115,7 @@ code_is 0 "lock take"
 lock take -- true
 code_is 0 "a command under a lock by hand"
 lock show
-has "$tmp/out" "^Reason  *by hand$"
+expect_match "$tmp/out" "^Reason  *by hand$"
 lock release
 code_is 0 "lock release"
 is_free "after the release"

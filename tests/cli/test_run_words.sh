@@ -1,7 +1,7 @@
 #!/bin/sh
 # Whose words reach what: a file that happens to be called like a host, a node that sends control
 # characters, a profile that others can read. An ssh of the test's own stands for the network.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 run=$(dirname "$CAUCUS")/caucus-run
 [ -x "$run" ] || {
     echo "caucus-run is not built here"
@@ -31,7 +31,7 @@ status node3
 want "status node3: exit code must be 69, is $code" [ "$code" -eq 69 ]
 want "node3 must be the host" grep -qx node3 called
 want "node3 must not be the file" sh -c '! grep -qx elsewhere called'
-want "the file must be named: $(cat err)" grep -q 'note: node3 is treated as a host name; for the file, write ./node3$' err
+expect_wording err 'note: .*[.]/node3'
 status ./node3
 want "./node3 must be the file" grep -qx elsewhere called
 for option in -a -x -k ClearAllForwardings=yes; do
@@ -41,7 +41,7 @@ chmod 666 node3
 status ./node3
 want "a file that others may write: exit code must be 65, is $code" [ "$code" -eq 65 ]
 want "a file that others may write: ssh must not be called" [ ! -e called ]
-want "a file that others may write: must say how to fix it" grep -q 'fix it with `chmod go-w .*/node3`$' err
+expect_wording err '`chmod go-w .*/node3`'
 
 status node4
 want "control characters must be shown, not sent: $(cat -v err)" \
@@ -51,7 +51,8 @@ echo '{"cau_plugin_name": ["card"], "cau_plugin_arguments": [{"Token": "hush"}]}
 for mode in 644 600; do
     chmod $mode secret.json
     "$CAUCUS" scan node4 --profile secret.json >out 2>err </dev/null || true
-    want "a profile of mode $mode" test "$(grep -c 'readable by other users' err)" -eq $((mode == 644))
+    want "a profile of mode $mode" test "$(grep -c secret.json err)" -eq $((mode == 644))
+    [ $mode = 600 ] || expect_wording err secret.json
     want "a secret must be in no command line" sh -c '! grep -q hush called'
 done
 finish "words of files and nodes"

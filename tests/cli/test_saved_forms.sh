@@ -1,6 +1,6 @@
 #!/bin/sh
 # Each form in which people save a configuration is read, by an ordinary user, and gives the same cluster.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 cluster=$PWD/tests/cli/capture/cluster.xml
 corosync=$PWD/tests/cli/capture/corosync.conf
 mkdir "$tmp/bin" "$tmp/scratch"
@@ -31,7 +31,7 @@ chmod 644 live.xml
 reads() {
     ends 1 check "$1" --format json
     is '[.Findings[] | select(.Rule == "fencing" or .Reason == "QuorumWouldBeLost") | .Node]' '[null,"cora"]'
-    [ $# = 1 ] || want "$1: $2 must be read: $(cat err)" grep -q "assumed: archive: $2 describes" err
+    [ $# = 1 ] || expect_match err "assumed: archive: $2 "
 }
 
 # place FILE PATH...
@@ -95,29 +95,30 @@ property cib-bootstrap-options: \
 END
 ends 1 check show.txt
 want "the text has fencing off: $(cat out err)" grep -q 'stonith-enabled=false' out
-want "and its constraints" grep -q '^error: anna: cannot be drained: .*db-not-bert' out
+expect_wording out '^error: anna: .*db-not-bert'
 rm -r sos/sos_commands/pacemaker/crm_report
 cp show.txt sos/sos_commands/pacemaker/crm_configure_show
 tar -cf text.tar sos
 reads text.tar sos/sos_commands/pacemaker/crm_configure_show
 
-# refused FILE PATTERN
-refused() {
-    ends 65 check "$1"
-    want "$1: the message must have '$2': $(cat err)" grep -q -e "$2" err
+mask_wording '/typo.txt: /s/\(.*\)/(...)/; s/(cut[.a-z]*: [^:(]*)[:(].*/\1.../' # the messages of crmsh and libarchive
+
+# file_is_refused FILE FACT
+file_is_refused() {
+    expect_refusal 65 "$2" check "$1"
     want "$1: no message has a password" [ "$(grep -c planted err)" = 0 ]
 }
 sed 's/^primitive/primitve/' show.txt >typo.txt
-refused typo.txt 'typo.txt: crmsh cannot convert it (.*); save the configuration with `crm configure save xml FILE`'
+file_is_refused typo.txt 'typo.txt: .*(.*).*`crm configure save xml FILE`'
 sed 's/ocf:absent:agent/"two words"/' show.txt >agent.txt
-refused agent.txt 'statement 4 has special characters'
+file_is_refused agent.txt 'statement 4 '
 sed 's/type="nginx"/type="two words"/' show.txt >agent.txt
-refused agent.txt 'statement 5 has special characters'
+file_is_refused agent.txt 'statement 5 '
 { cat show.txt; printf '# a comment\0\nproperty more: stonith-enabled=true\n'; } >nul.txt
-refused nul.txt 'nul.txt: has a NUL byte after'
+file_is_refused nul.txt 'nul.txt: .*NUL'
 
 sed 's/passwd="planted;/passwd=********/' show.txt >scrubbed.txt
-refused scrubbed.txt 'statement 4 has a quote that is never closed, as sos'
+file_is_refused scrubbed.txt 'statement 4 .*sos'
 
 echo "zip and zstd"
 place cib.xml Büro/cib.xml
@@ -126,7 +127,7 @@ reads mail.zip
 tar --zstd -cf backup.tar.zst cib.xml corosync.conf
 reads backup.tar.zst
 head -c 700 mail.zip >cut.zip
-refused cut.zip 'cut.zip: cannot read it'
+file_is_refused cut.zip 'cut.zip: '
 
 echo "supportconfig: only ha.txt counts, whatever the epochs of the older copies"
 section() { # TITLE FILE
@@ -155,9 +156,9 @@ tar --sparse -cf long-logs.tar scc
 reads long-logs.tar
 supportconfig pcmk/anna/cib.xml.live cib.xml
 reads scc.txz
-want "the use of the file on disk must be noted: $(cat err)" grep -q "on the node's disk" err
+expect_wording err 'assumed: .*\(ha.txt\|supportconfig\|cibadmin\)'
 supportconfig pcmk/anna/cib.xml.live /dev/null
-refused scc.txz 'lacks the present CIB'
+file_is_refused scc.txz 'scc.txz: .*CIB'
 
 echo "text that was pasted with its prompt"
 for prompt in 'anna:~ #' '[root@anna ~]#' "$(printf '\033[32mme@anna\033[0m:/tmp$\302\240')" '#'; do
@@ -168,27 +169,27 @@ for prompt in 'anna:~ #' '[root@anna ~]#' "$(printf '\033[32mme@anna\033[0m:/tmp
 done
 printf '%s\n' 'crm(live/anna)configure# show' "$(cat show.txt)" 'anna:~ # exit' >pasted.txt
 ends 1 check pasted.txt
-want "the prompts must be noted: $(cat err)" grep -q 'without 2 lines with a prompt' err
+expect_wording err 'assumed: .* 2 '
 echo logout >>pasted.txt
-refused pasted.txt 'line 15: the output of a second command'
+file_is_refused pasted.txt 'line 15: '
 
 echo "pcs"
 for text in 'Cluster Name: shop\nResources:' '#!/bin/sh\n/usr/sbin/pcs -f new resource create db password=planted' \
     '[root@anna ~]# pcs property set a=b' '- hosts: all\n  tasks:\n    - command: pcs cluster setup shop'; do
     printf '%b\n' "$text" >pcs.txt
-    refused pcs.txt 'pcs cluster cib >cib.xml'
+    file_is_refused pcs.txt 'pcs cluster cib >cib.xml'
 done
 
 echo "a saved file is only read"
 printf '#!/bin/sh\ntouch "%s/scratch/started"\n' "$tmp" >marker
 chmod +x marker
 sed "s,ocf:absent:agent,ocf:heartbeat:../../../../..$tmp/marker," show.txt >agent.txt
-refused agent.txt 'statement 4 names a program that is not a resource agent'
+file_is_refused agent.txt 'statement 4 '
 sed "s,type=\"nginx\",type=\"../../../../..$tmp/marker\"," show.txt >agent.txt
-refused agent.txt 'statement 5 names a program'
+file_is_refused agent.txt 'statement 5 '
 want "the program that the text names must not be started" [ ! -e scratch/started ]
 sed 's/ocf:absent:agent/stonith:cibadmin/' show.txt >agent.txt
-refused agent.txt 'statement 4 names a program'
+file_is_refused agent.txt 'statement 4 '
 # A shadow copy of the CIB would change the time of this directory.
 mkdir spy shadows
 touch -t 200101010000 shadows
@@ -201,28 +202,30 @@ want "no copy of the CIB may be written" [ -z "$(find shadows -newer cib.xml)" ]
 
 echo "unreadable and damaged files"
 install -m 000 cib.xml private.xml
-[ "$(id -u)$become" = 0 ] || refused private.xml 'private.xml: Permission denied'
+wording_part unprivileged
+[ "$(id -u)$become" = 0 ] || file_is_refused private.xml 'private.xml: Permission denied'
+wording_part
 tar -cf none.tar corosync.conf backup.tar.bz2
-refused none.tar 'has no cib.xml, .* extract one of them'
+file_is_refused none.tar 'none.tar: .*cib.xml'
 head -c 700 pcmk.tar.gz >cut.tar.gz
-refused cut.tar.gz 'cut.tar.gz: cannot read it'
+file_is_refused cut.tar.gz 'cut.tar.gz: '
 truncate -s 9G huge
 tar --sparse -cf huge.tar cib.xml huge
-refused huge.tar 'limit of 8 GiB'
+file_is_refused huge.tar '8 GiB'
 truncate -s 5G huge second
 tar --sparse -cf huge.tar cib.xml huge second
-refused huge.tar 'limit of 8 GiB'
+file_is_refused huge.tar '8 GiB'
 rm second
 truncate -s 65M pcmk/anna/cib.xml
 tar --sparse -cf huge.tar pcmk
-refused huge.tar 'pcmk/anna/cib.xml is larger than the limit of 64 MiB'
+file_is_refused huge.tar 'pcmk/anna/cib.xml.*64 MiB'
 truncate -s 0 huge
 yes '# a comment' | head -c 17000000 >pcmk/anna/corosync.conf
 tar -cf huge.tar pcmk/anna/corosync.conf
-refused huge.tar 'corosync.conf files exceed the limit of 16 MiB'
+file_is_refused huge.tar 'corosync.conf.*16 MiB'
 
 CAUCUS=$installed ends 65 plan - <cib.xml
-want "a CIB in a pipe is recognized" grep -q 'is XML.*regular file' "$tmp/err"
+expect_wording err XML
 
 echo "nothing is unpacked or left behind"
 tar -P --transform "s|^|$tmp/scratch/|" -cf absolute.tar cib.xml corosync.conf
@@ -231,18 +234,18 @@ want "the temporary directory is empty: $(ls -A scratch)" [ -z "$(ls -A scratch)
 
 echo "a file that lists hosts is still one, whatever its name"
 printf '// hosts\n{"caucus_cluster": 1, "contact": 1}' >hosts.txt
-refused ./hosts.txt 'hosts.txt: .*contact'
+file_is_refused ./hosts.txt 'hosts.txt: .*contact'
 ends 64 check ./hosts.txt --corosync-conf corosync.conf
 echo "a reference to nothing is an error, and the studies name the way from a file to a scenario"
 for element in '<rsc_colocation id="typo" score="1" rsc="absent" with-rsc="absent"/>' \
     '<rsc_order id="typo"><resource_set id="set"><resource_ref id="absent"/></resource_set></rsc_order>'; do
     sed "s,</constraints>,$element&," "$cluster" >dangling.xml
     ends 1 check dangling.xml --format json
-    is '[.Findings[] | select(.Rule == "references") | .Message | test("refers to absent")]' '[true]'
+    is '[.Findings[] | select(.Rule == "references") | .Message | test("absent")]' '[true]'
 done
 sed 's,</resources>,<primitive id="typo" template="absent"/>&,' "$cluster" >dangling.xml
 ends 1 check dangling.xml
-want "a missing template must be named: $(cat out)" grep -q 'typo refers to absent' out
+expect_wording out 'typo.*absent.*\[references\]'
 CAUCUS=$installed ends 65 forecast ./cib.xml
 want "forecast must name capture: $(cat err)" grep -q 'caucus capture --cib ./cib.xml' err
 

@@ -1,10 +1,8 @@
 #!/bin/sh
 # A first scenario: the list of examples, `scenario new`, all errors at once, and `simulate --fault`.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 top=$PWD
 cd "$tmp"
-
-has() { want "'$2' must be in: $(cat "$1")" grep -q -e "$2" "$1"; }
 
 echo "the examples"
 ends 0 scenario list
@@ -71,9 +69,9 @@ is '[.Errors[] | "\(.Line) \(.Message | sub(":.*"; ""))"]' "$(jq -c . <<'END'
  "11 faults[0].kind", "12 faults[1]", "13 faults[2].at"]
 END
 )"
-is '[.Errors[].Message | capture("did you mean (?<key>.*)[?]").key]' \
+is '[.Errors[].Message | capture("(?<key>[a-z_]+)[?]").key]' \
     '["witness","max_failed_nodes","sigma","promoted","size","restart"]'
-has err '^caucus scenario: wrong.json: line 6: nodes\[1\].colour: unknown key; valid here: name, site, '
+expect_wording err -o 'wrong.json: line 6: nodes\[1\].colour: .*name, site, '
 echo '{"nodes": "many", "roles": [{"name": "a", "node": "n9", "stop": "x"}]}' >bare.json
 ends 65 scenario check bare.json --format json
 is '[.Errors[].Message | sub(":.*"; "")]' '["caucus","cluster","nodes","roles[0].stop"]'
@@ -101,14 +99,15 @@ cp run/scenario.json saved.json
 simulate 1 saved.json
 want "the saved scenario repeats the run" cmp -s run/world.ndjson first.ndjson
 simulate 1 twelve.json --fault update_kills
-has run/report.json MaxLostNodesExceeded
+expect_match run/report.json MaxLostNodesExceeded
 simulate 1 twelve.json --fault update_crashes:delay=1m
 want "the delay is in the scenario" [ "$(jq -r .bad_updates.crash_delay run/scenario.json)" = 1m ]
 want "updated nodes die: $(events crash)" [ "$(events crash | jq length)" -ge 2 ]
 simulate 0 twelve.json --fault crash:node=east5,node=west5,at=1m,lasts=2m --fault witness_lost:at=30d \
     --fault isolate:when=east3:Installing,after=1s,lasts=1s
 want "each fault occurs" [ "$(events crash)$(events isolated)" = '["east5","west5"]["east3"]' ]
-want "only the late one gets a note: $(cat err)" [ "$(grep -o 'fault [^ ]* had no effect' err)" = 'fault witness_lost:at=30d had no effect' ]
+expect_wording err 'witness_lost:at=30d'
+expect_no_match err 'crash:\|isolate:'
 ends 0 scenario expand twelve.json
 jq '.cluster.quorum.witness.site = "west"' out >witness.json
 simulate 1 witness.json --fault site_power:site=west,at=1m
@@ -117,7 +116,7 @@ want "a witness fails with its site" [ "$(events witness_lost)" = '[null]' ]
 ends 0 simulate --help
 sed -n '/^Kinds of --fault/,/^$/s/^  \([a-z_]\+[^ ]*\).*/\1/p' out >kinds
 for kind in $("$CAUCUS" scenario schema | jq -r '.. | .kind?.enum? // empty | select(index("crash")) | .[]'); do
-    has kinds "^$kind\(:\|$\)"
+    expect_match kinds "^$kind\(:\|$\)"
 done
 need 20 "kinds in the help" "$(wc -l <kinds)"
 while read -r fault; do
@@ -128,18 +127,17 @@ while read -r fault; do
     case $code in 64 | 65 | 70) fail "$fault: exit code $code: $(cat err)" ;; esac
 done <kinds
 
-while IFS='|' read -r fault message; do
-    ends 64 simulate twelve.json --fault "$fault"
-    want "$fault: $(cat err)" grep -qF -e "--fault $fault: $message" err
+while IFS='|' read -r fault fact; do
+    expect_refusal 64 "--fault $fault: .*$fact" simulate twelve.json --fault "$fault"
 done <<'END'
-meteor|no such kind
-crash:at=1m|node=NAME must be given, such as node=east1
-site_power:site=mars|sites[0]: there is no site "mars"
-crash:node=east1,at=soon|at: must be a duration
-crash:node=east1,40m|"40m" must be KEY=VALUE
-crash:node=east1,at=1m,at=2m|at: appears twice
-update_kills:at=1m|at: cannot be used
-update_kills:update=glibc|there is no update "glibc"
-update_breaks|service=NAME must be given
+meteor|
+crash:at=1m|node=east1
+site_power:site=mars|"mars"
+crash:node=east1,at=soon|at:
+crash:node=east1,40m|"40m"
+crash:node=east1,at=1m,at=2m|at:
+update_kills:at=1m|at:
+update_kills:update=glibc|"glibc"
+update_breaks|service=NAME
 END
 finish "$checks checks"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # caucus serve, as a client without a browser sees it: what the page says, and what is refused.
 # tests/report/serve.sh looks at it in a browser.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 if "$CAUCUS" serve /dev/null 2>&1 | grep 'built without\|is missing'; then
     exit 77
 fi
@@ -27,20 +27,16 @@ get() {
     got=$(curl -sg --noproxy '*' --path-as-is -o "$tmp/page" -w '%{http_code}' "$@" "$url$get_path")
     want "/$get_path $*: status must be $get_want, is $got" [ "$got" = "$get_want" ]
 }
-shows() {
+# page_has TEXT...: fetches the page, which must contain each text.
+page_has() {
     get 200 ""
-    for text; do
-        want "the page must have: $text" grep -qF -e "$text" "$tmp/page"
-    done
-}
-lacks() {
-    want "the page must not have: $1" [ "$(grep -cF -e "$1" "$tmp/page")" = 0 ]
+    for text; do expect_match "$tmp/page" -F -e "$text"; done
 }
 
 start tests/data/run-sample --host updates.example
 port=${url#http://127.0.0.1:}
-shows '<main data-final>' '<bdi>node2</bdi>' '&lt;b onclick=&quot;x()&quot;&gt;n5' 'attempt 2' 'present</b>'
-lacks '<b onclick'
+page_has '<main data-final>' '<bdi>node2</bdi>' '&lt;b onclick=&quot;x()&quot;&gt;n5' 'attempt 2' 'present</b>'
+expect_no_match "$tmp/page" -F '<b onclick'
 get 200 page.js
 get 200 "" --head
 want "the page may load nothing from elsewhere" grep -q "^Content-Security-Policy: default-src 'none'" "$tmp/page"
@@ -68,7 +64,7 @@ until_shown() {
         curl -s --noproxy '*' "$url" | grep -qF -e "$1" && break
         sleep 0.1
     done
-    shows "$@"
+    page_has "$@"
 }
 # A simulated run that is under way, served before it begins: node1 installs for a day.
 cat >"$tmp/slow.json" <<'END'
@@ -84,9 +80,9 @@ until_shown 'Installing' 'slow: Updating' 'Simulated run of Tue 01 Jan 2030' '0 
 want "the directory appears only when it is complete" [ ! -e "$tmp/live" ]
 kill -KILL "$simulation"
 wait "$simulation" 2>/dev/null || simulation=''
-shows 'No run to show' # what a killed simulation left is not under way
+page_has 'No run to show' # what a killed simulation left is not under way
 ends 0 simulate "$tmp/slow.json" --engine heap --speed 1000000 --out "$tmp/live"
-shows 'slow: Succeeded' '<main data-final>'
+page_has 'slow: Succeeded' '<main data-final>'
 want "no snapshot is left" [ -z "$(find "$tmp" -name '.snapshot*' -o -name 'live.*')" ]
 ends 0 simulate "$tmp/slow.json" --engine heap --out "$tmp/unwatched"
 want "snapshots do not change the run" diff -r "$tmp/live" "$tmp/unwatched"
@@ -95,12 +91,13 @@ simulation=$!
 until_shown 'slow: Updating' # and not the run that it will replace
 kill "$simulation"
 wait "$simulation" 2>/dev/null || simulation=''
-shows 'slow: Succeeded'
+page_has 'slow: Succeeded'
 stop
 
 # Without a directory: a run whose first node was done a week ago, record by record.
 start --listen 127.0.0.2
-shows "There is no run in $tmp/runs yet"
+page_has "$tmp/runs"
+expect_wording "$tmp/page" -o "[^<>]*$tmp/runs[^<>]*"
 want "nothing is written" [ ! -e "$tmp/runs" ]
 dir=$tmp/runs/a
 now=$(date +%s)
@@ -118,25 +115,27 @@ record 10080 Result n1 Failed ',"ErrorRecordData":{"FullyQualifiedErrorId":"Inst
 for node in n2 n3; do
     record 10080 StatusNotification $node Waiting ',"Reason":"QuorumWouldBeLost"'
 done
-shows 'shop: Unfinished' 'No coordinator on this host' '1 of 3 nodes done, 1 failed' 'the installer itself failed' \
-    '<bdi>n2</bdi>, <bdi>n3</bdi></b>: the cluster would lose quorum'
-lacks sesame
+page_has 'shop: Unfinished' 'No coordinator on this host' '1 of 3 nodes done, 1 failed' 'the installer itself failed' \
+    '<bdi>n2</bdi>, <bdi>n3</bdi></b>: '
+expect_wording "$tmp/page" -o '<bdi>n2</bdi>, <bdi>n3</bdi></b>: [^<]*'
+expect_no_match "$tmp/page" -F sesame
 exec 9>"$dir/journal.ndjson"
 flock 9 # as its coordinator does
 echo '2030-01-01T00:00:00.000Z cluster run Paused' >"$dir/trace.txt"
-shows 'shop: Paused' 'the run is paused' '7d cut out' 'This run has no forecast' 'Running for 7d'
+page_has 'shop: Paused' 'the run is paused' '7d cut out' 'This run has no forecast' 'Running for 7d'
 echo '{"Courses": [[1200, 613200, 616800, 616800]]}' >"$dir/expected.json"
-shows 'The run is being held back'
+page_has 'The run is being held back'
 echo '2030-01-01T00:00:00.000Z cluster run Updating' >>"$dir/trace.txt"
 record 5 StatusNotification n2 Installing
-shows 'shop: Updating' "<strong>$(date -d "@$((now + 3 * 3600 + 30))" +%R)</strong>"
+page_has 'shop: Updating' "<strong>$(date -d "@$((now + 3 * 3600 + 30))" +%R)</strong>"
 cp -r tests/data/run-sample "$tmp/runs/b"
 touch -d '1 hour ago' "$dir/records.ndjson"
-shows 'shop: Updating'
+page_has 'shop: Updating'
 exec 9>&-
-shows '<bdi>node2</bdi>' '<main>'
+page_has '<bdi>node2</bdi>' '<main>'
 echo damaged >>"$tmp/runs/b/records.ndjson"
-shows 'No run to show' 'must have one JSON object per line'
+page_has 'No run to show'
+expect_wording "$tmp/page" -o '[^<>]*JSON[^<>]*'
 stop
 
 if command -v gnuplot >/dev/null; then

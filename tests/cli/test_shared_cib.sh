@@ -14,9 +14,6 @@ copies() { # NODE NAME: the ids and values of its permanent attributes of that n
 has_copies() {
     want "$1 must have $2 as '$3', has '$(copies "$1" "$2")'" [ "$(copies "$1" "$2")" = "$3" ]
 }
-has() { # FILE PATTERN
-    want "'$2' is wanted in: $(cat "$1")" grep -q -e "$2" "$1"
-}
 quickly='--drain-limit 20s --max-retries-per-node 0 --suspend-retries-per-node 0'
 
 # n1 has crmsh's pair; n2 a set, where pcs will look; n3 a transient "off", which overrides a permanent "on".
@@ -51,7 +48,7 @@ exits 1 # the node cannot be checked
 has_copies n1 standby nodes-1-standby=off
 has_copies n1 maintenance nodes-1-maintenance=true
 ends 1 check root@n1 --skip versions,packages,auto-updates,sources,proxy,room,fencing,restart
-has "$tmp/out" 'n1: is in maintenance mode, so a run does not update it'
+expect_wording "$tmp/out" 'n1: .*\[available\]'
 
 # What an earlier version left on a node with crmsh's pair: Pacemaker obeys the later one.
 cluster 3 "$(primitive a)"
@@ -60,9 +57,9 @@ add_set 1 old standby=Yes caucus-by=0123
 ends 0 status root@n1 --format json
 want "the standby is ours: $(cat "$tmp/out")" grep -q '"Ours"' "$tmp/out"
 "$CAUCUS" check root@n1 >"$tmp/out" || :
-has "$tmp/out" 'n1: has the attribute standby 2 times'
+expect_wording "$tmp/out" 'n1: .*standby.* 2 '
 ends 0 recover root@n1 --force
-has "$tmp/err" 'n1: merged 2 copies of the attribute standby'
+expect_wording "$tmp/err" 'n1: .* 2 .*standby'
 has_copies n1 standby crmsh-standby=Yes
 sed -n 's/^ *\(crm_attribute .*\)/\1/p' "$tmp/err" | sh -e
 converge

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Nothing is run that another account can change, and the command that a refusal names fixes it.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 . tests/cli/alone.sh
 umask 022
 ran=$tmp/ran
@@ -11,8 +11,8 @@ script() {
     chmod "$2" "$1"
 }
 
-# refused CODE PROGRAM [OPTION]...: nothing may run. Then the named remedy is applied.
-refused() {
+# refuse_then_fix CODE PROGRAM [OPTION]...: nothing may run. Then the named remedy is applied.
+refuse_then_fix() {
     : >"$ran"
     update "$@"
     want "$*: nothing may run: $(cat "$ran")" [ ! -s "$ran" ]
@@ -24,22 +24,22 @@ refused() {
 
 mkdir -m 777 "$tmp/shared"
 script "$tmp/shared/pre" 644
-refused 65 /bin/true --pre-update-script "$tmp/shared/pre"
+refuse_then_fix 65 /bin/true --pre-update-script "$tmp/shared/pre"
 script "$tmp/post" 666
-refused 65 /bin/true --post-update-script "$tmp/post"
+refuse_then_fix 65 /bin/true --post-update-script "$tmp/post"
 script "$tmp/gate" 777
-refused 65 /bin/true --gate "command=$tmp/gate --now"
+refuse_then_fix 65 /bin/true --gate "command=$tmp/gate --now"
 : >"$tmp/hook" # refused before it is read
 chmod 666 "$tmp/hook"
-! command -v curl >/dev/null || refused 65 /bin/true --notify "webhook=$tmp/hook"
+! command -v curl >/dev/null || refuse_then_fix 65 /bin/true --notify "webhook=$tmp/hook"
 script "$tmp/installer" 777
-refused 1 "$tmp/installer" --max-retries-per-node 0
+refuse_then_fix 1 "$tmp/installer" --max-retries-per-node 0
 
 for options in "\"gate\": [\"command=echo >>$ran\"]" "\"notify\": [\"command=echo >>$ran\"]" \
     "\"pre_update_script\": \"$tmp/post\"" '"cau_plugin_arguments": [{"Command": "/bin/true"}]'; do
     echo "{$options}" >"$tmp/profile"
     chmod 666 "$tmp/profile"
-    refused 65 /bin/true --profile "$tmp/profile"
+    refuse_then_fix 65 /bin/true --profile "$tmp/profile"
 done
 
 echo "with the remedies applied it all runs, as does anybody's profile without commands"
@@ -51,7 +51,7 @@ want "scripts, gate and installer must run: $(cat "$ran")" [ "$(sort -u "$ran" |
 
 truncate -s 65M "$tmp/huge"
 update 65 /bin/true --pre-update-script "$tmp/huge"
-has "$tmp/err" 'huge: is larger than the limit of 64 MiB'
+expect_wording "$tmp/err" 'huge: .*64 MiB'
 
 echo "a directory above the plug-ins'"
 mkdir -p "$tmp/node/usr/local/lib/caucus/plugins"
@@ -59,7 +59,7 @@ script "$tmp/node/usr/local/lib/caucus/plugins/own" 755
 chmod 777 "$tmp/node/usr/local/lib"
 : >"$ran"
 "$CAUCUS" scan local --backend local --cau-plugin-name own >"$tmp/out" 2>&1 || :
-has "$tmp/out" "chmod go-w $tmp/node/usr/local/lib\`"
+expect_match "$tmp/out" "chmod go-w $tmp/node/usr/local/lib\`"
 want "the plug-in must not run" [ ! -s "$ran" ]
 
 if [ "$(id -u)" = 0 ]; then
@@ -70,10 +70,10 @@ if [ "$(id -u)" = 0 ]; then
     export SUDO_UID=65534
     update 0 "$tmp/installer" --profile "$tmp/profile"
     ends 65 role test local --pre-update-script "$tmp/post"
-    has "$tmp/err" "chown root $tmp/post"
+    expect_match "$tmp/err" "chown root $tmp/post"
     unset SUDO_UID
-    refused 65 /bin/true --profile "$tmp/profile"
-    refused 65 /bin/true --profile "$tmp/profile" # now for its script
+    refuse_then_fix 65 /bin/true --profile "$tmp/profile"
+    refuse_then_fix 65 /bin/true --profile "$tmp/profile" # now for its script
 fi
 
 finish "root runs nothing that others can change"

@@ -10,12 +10,6 @@ printf '#!/bin/sh\necho "$*" >>%s/ssh.log\nexec %s/bin/ssh "$@"\n' "$tmp" "$pape
 chmod +x logging/ssh
 PATH=$tmp/logging:$PATH
 
-is() { # CONDITION FILE
-    jq -e "$@" >/dev/null
-}
-said() { # TEXT
-    want "it must say '$1': $(cat err)" grep -qF -e "$1" err
-}
 search() { # CODE SUBJECT ARGUMENT...
     search_code=$1
     shift
@@ -27,34 +21,33 @@ jq -n --arg command "$paper/bin/update" \
 chmod 600 profile.json
 search 0 n1 --profile profile.json --exclude n3 --out found
 sed '/^Page/s/found/again/' out >live.txt
-said 'caucus capture: assumed: '
+expect_match err 'caucus capture: assumed: '
 want "the credential is used: $(cat ssh.log)" grep -q operator ssh.log
-want "the scenario has the plug-in's update and the run's options, but no credential" \
-    is '.updates[0].id == "tonight" and .policy.exclude == ["n3"] and .policy.credential == ""' found/captured.json
-want "the limits on failures are those that a run on three nodes has" \
-    is '.policy | [.max_failed_nodes, .max_lost_nodes] == [1, 1]' found/captured.json
-want "it begins now" is '(.start[:19] + "Z" | fromdate) - now | fabs < 3600' found/captured.json
+# The scenario has the plug-in's update and the run's options, but no credential.
+expect_json found/captured.json '.updates[0].id == "tonight" and .policy.exclude == ["n3"] and .policy.credential == ""'
+expect_json found/captured.json '.policy | [.max_failed_nodes, .max_lost_nodes] == [1, 1]' # as in a run on three nodes
+expect_json found/captured.json '(.start[:19] + "Z" | fromdate) - now | fabs < 3600'
 want "the cluster is as it was" cmp cib.before "$paper/cib"
-want "the result names the assumptions" is '.Covered.Text | test("made assumptions.*sites")' found/verify.json
+expect_json found/verify.json '.Covered.Text | test("assum.*sites")'
 updated ''
 search 0 found/captured.json --out again
 want "the kept scenario gives the same answer" cmp live.txt out
 
 ends 0 forecast n1 --profile profile.json --vary max_parallel_nodes=1,2 --runs 10 --format json
-want "forecast captures a cluster too: $(cat out)" is '.Cluster == "paper" and (.Rows | length) == 2' out
+expect_json out '.Cluster == "paper" and (.Rows | length) == 2'
 
 search 0 n1 --profile profile.json --set start=2031-02-03 --out found
-want "another day can be set" is '.start | startswith("2031-02-03")' found/captured.json
+expect_json found/captured.json '.start | startswith("2031-02-03")'
 
 # The capture's refusals, with its exit codes.
 search 69 root@n9 --out none
-said 'caucus capture: '
+expect_match err 'caucus capture: '
 want "nothing is made without a cluster" [ ! -e none ]
 search 64 root@n1 --max-retries-per-node many
 search 64 root@n1 --cluster-name other
 chmod 666 profile.json
 search 65 n1 --profile profile.json
-said 'decides what is run'
+expect_wording err profile.json
 
 # These are files, and nobody is asked.
 : >"$paper/logins"
@@ -64,7 +57,7 @@ cp found/captured.json n1
 search 0 n1
 search 0 - <n1
 search 64 n2 --shard 1/2 --out part
-said 'need a scenario file'
+expect_wording err -e --shard
 want "no login for a file" [ ! -s "$paper/logins" ]
 
 finish "verify of a live cluster: $checks checks"

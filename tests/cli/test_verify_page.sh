@@ -1,16 +1,10 @@
 #!/bin/sh
 # The page and the chart of `caucus verify --out`, and `caucus verify report`.
-. tests/golden/rig.sh
+. tests/lib/checks.sh
 command -v gnuplot >/dev/null || { echo "skipped: gnuplot is missing"; exit 77; }
 scenario=$PWD/scenarios/testbed/real-01-clean.json
 cd "$tmp"
 
-has() { # FILE TEXT
-    want "$1 must have '$2'" grep -qF -e "$2" "$1"
-}
-lacks() { # FILE PATTERN
-    want "$1 must not have '$2'" [ "$(grep -ci -e "$2" "$1")" = 0 ]
-}
 search() { # CODE ARGUMENT...
     search_code=$1
     shift
@@ -31,19 +25,21 @@ quorum='rgb(154,  91, 181)'
 outage='rgb(238, 154,  77)'
 
 search 1 --out found --require quorum --require 'out<=3'
-has found/index.html "<dt>Worst case</dt><dd>$(jq -r .WorstCase found/verify.json)<"
+expect_match found/index.html -F "<dt>Worst case</dt><dd>$(jq -r .WorstCase found/verify.json)<"
 need 3 "case files" "$(find found -name 'case-*.json' | wc -l)"
 for file in $(jq -r '.Cases[].File' found/verify.json); do
-    has found/index.html "<a href=\"$file\">"
+    expect_match found/index.html -F "<a href=\"$file\">"
 done
-want "a requirement fails, with its case" grep -q '>quorum: FAIL:<.*quorum is lost.*case-05.json' found/index.html
+expect_wording found/index.html -o '>quorum: FAIL:<.*case-05.json'
 want "another holds" grep -q '>out&lt;=3: PASS:<' found/index.html
-want "what was covered" grep -q '>all [0-9,]* single.* sample of [0-9]* of [0-9,]* pairs' found/index.html
-has found/index.html '<svg role="img"'
-for label in node1 node2 node3 crash 'update that prevents booting' 'quorum lost because of the run'; do
-    has found/faults.svg ">$label<"
+mask_wording '/<dt>Covered/s/[0-9][0-9,]+ /N /g' # these counts change with the core
+expect_wording found/index.html -o '<dt>Covered.*'
+expect_match found/index.html -F '<svg role="img"'
+for label in node1 node2 node3; do
+    expect_match found/faults.svg -F ">$label<"
 done
-lacks found/index.html '\<safe'
+chart_labels found/faults.svg | grep '^[a-z]' | record_wording 'the labels of faults.svg'
+expect_no_match found/index.html -i '\<safe'
 need 2 "bars of lost quorum" "$(bars found/faults.svg "$quorum" | wc -w)"
 
 variant alone .
@@ -61,8 +57,7 @@ want "a millisecond is visible, and a timeless fault spans the run: $(bars short
 
 variant waiting '.Timeline.Moments = [{AtSeconds: 0, Seconds: 50}, {AtSeconds: 50, Seconds: 50}] | .Timeline.Faults = [] |
     .Timeline.States = [{Node: "a", State: "Suspending"} | . + {Moment: 0, Waits: true}, . + {Moment: 1}]'
-has waiting/faults.svg '>held back<'
-has waiting/faults.svg '>drain<'
+chart_labels waiting/faults.svg | grep '^[a-z]' | record_wording 'the labels of a chart with a wait'
 
 variant permanent '.Cases = [] | .Timeline.States = [] |
     .Timeline.Moments = [{AtSeconds: 0, Seconds: 50}, {AtSeconds: 50, Seconds: 50}] |
@@ -72,17 +67,17 @@ want "a permanent outage has its own color" [ "$(bars permanent/faults.svg 'rgb(
 # shellcheck disable=SC2016 # backquotes are commands to gnuplot
 variant text '"<b>`touch x`\"\u001b" as $text | .Cluster = $text | .WorstCase = $text | .Timeline.States[].Node = $text |
     .Timeline.Faults[].Label = $text | .Cases[0] += {Row: {Fault: $text, Effect: $text}, Remedy: $text, File: "https://elsewhere/x.json"}'
-lacks text/index.html '<b>\|https://elsewhere'
+expect_no_match text/index.html -i '<b>\|https://elsewhere'
 # shellcheck disable=SC2016
-has text/faults.svg '&lt;b>`touch x`'
+expect_match text/faults.svg -F '&lt;b>`touch x`'
 
 variant defect '.Defects = [.Cases[0] | .Harm = "Defect" | .Violation = "S2: two at once"]'
-has defect/index.html 'S2: two at once'
+expect_match defect/index.html -F 'S2: two at once'
 variant empty '.Timeline = {Moments: [], Faults: []} | .Cases = []'
-has empty/index.html '<svg'
+expect_match empty/index.html -F '<svg'
 
 variant foreign '{}' 65
-has err 'foreign/verify.json: must be the complete JSON'
+expect_wording err 'foreign/verify.json: '
 variant gap '.Timeline.Faults[0].Worst |= .[1:]' 65
 variant newer '.Timeline.Harms[1] = "Fire"' 65
 want "no page of a bad answer" [ ! -e newer/index.html ]
@@ -96,8 +91,9 @@ mkdir tools
 ln -s "$(command -v cat)" tools/
 PATH=$PWD/tools search 0 --out found
 PATH=$path
-has err 'note: gnuplot is not installed'
-has found/index.html 'There is no chart'
+expect_wording err 'note: .*gnuplot'
+expect_no_match found/index.html '<svg'
+expect_wording found/index.html -i chart
 want "the earlier chart is gone" [ ! -e found/faults.svg ]
 
 finish "the page of verify: $checks checks"

@@ -12,9 +12,6 @@ search() { # CODE ARGUMENT...
     shift
     ends "$search_code" verify three.json --fault-kinds crash,stop --faults 3 --budget 600 --require quorum "$@"
 }
-said() { # TEXT
-    want "it must say '$1': $(cat err)" grep -qF -e "$1" err
-}
 
 search 1 --out whole
 sed '/^Page/s/whole/merged/' out >whole.txt
@@ -25,7 +22,7 @@ search 1 --out merged --merge p3 p1 p2
 want "the same text" cmp whole.txt out
 want "the same files" diff -r whole merged
 search 0 --shard 2/3 --out p2
-want "a finished part is kept" grep -qx 'Part 2/3 is in p2 already' out
+expect_wording out '2/3.*p2'
 
 # A budget far beyond all pairs, and more parts than there is work for single faults.
 set -- verify two.json --fault-kinds stop,no_return --budget 1000000000000 --format json
@@ -38,43 +35,43 @@ ends 0 "$@" --merge a1 --merge a2
 want "the same answer of all pairs" cmp all.json out
 
 search 65 --merge p2
-said 'of 3 parts, these are missing: 1, 3'
+expect_wording err ' 3 .*1, 3'
 search 65 --merge p1
-said 'these are missing: 2-3'
+expect_wording err 2-3
 want "no answer without all parts" [ ! -s out ]
 cp -r p1 again
 search 65 --merge p1 p2 p3 again
-said 'again: part 1/3 is repeated; it is in p1 already'
+expect_wording err 'again: .*1/3.*p1'
 search 0 --shard 3/4 --out of4
 search 65 --merge p1 p2 of4
-said 'of4: is one of 4 parts, but p1 is one of 3'
+expect_wording err 'of4: .* 4 .*p1.* 3'
 
 mkdir cut flipped
 head -c 1000 p2/verify.part >cut/verify.part
 cp p3/verify.part flipped/
 printf '\377' | dd of=flipped/verify.part bs=1 seek=70 conv=notrunc 2>/dev/null
 search 65 --merge p1 cut flipped nowhere
-said 'cut/verify.part: is damaged'
-said 'flipped/verify.part: is damaged'
-said 'nowhere/verify.part: cannot be read'
+expect_wording err 'cut/verify.part: '
+expect_wording err 'flipped/verify.part: '
+expect_wording err 'nowhere/verify.part: '
 search 0 --shard 2/3 --out cut
-want "a damaged part is made again" grep -qx 'Part 2/3 is in cut' out
+expect_wording out '2/3.*cut'
 
 search 65 --max-retries-per-node 1 --merge p1 p2 p3
-said 'p1/verify.part: was made for another scenario, or with other options of the run'
+expect_wording err 'p1/verify.part: '
 for other in '--seed 2' '--budget 601' '--fault-kinds hang' '--faults 2'; do
     # shellcheck disable=SC2086 # a flag and its value
     search 65 $other --merge p1 p2 p3
-    said 'was made with another --faults, --budget, --fault-kinds or --seed'
+    expect_wording err 'p1/verify.part: .*--faults.*--budget.*--fault-kinds.*--seed'
 done
 search 65 --require 'out<=1' --merge p1 p2 p3
-said 'was made with other requirements'
+expect_wording err 'p1/verify.part: '
 ends 65 verify three.json --fault-kinds crash,stop --faults 3 --budget 600 \
     --require 'quorum survives any one fault' --merge p1 p2 p3
-said 'was made with other requirements'
+expect_wording err 'p1/verify.part: '
 echo >>bin/caucus-sim
 search 65 --merge p1 p2 p3
-said 'was made by another build'
+expect_wording err 'p1/verify.part: '
 
 search 64 --shard 1/3
 search 64 --shard 4/3 --out x
@@ -82,7 +79,7 @@ search 64 --shard 1/3 --out x --merge p1
 search 64 --scheduler slurm
 search 64 --scheduler cron --out x
 ends 64 verify --merge p1 three.json
-said 'the scenario must be given, before --merge'
+expect_wording err -e --merge
 want "nothing was made for wrong arguments" [ ! -e x ]
 
 finish "parts of verify: $checks checks"

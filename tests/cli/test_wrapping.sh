@@ -13,9 +13,6 @@ in_file() {
     sh -c "'$CAUCUS' $1" >out 2>&1 || true
     want "$1 keeps its long lines in a file" [ "$(wc -L <out)" -gt 60 ]
 }
-shows() {
-    want "'$1' is wanted in: $(cat seen)" grep -q -e "$1" seen
-}
 # Only a single word or command may be wider.
 fits() {
     on_terminal "$1"
@@ -31,7 +28,7 @@ for command in --help 'help options' 'testbed --help' 'policy explain soak' 'cam
     in_file "$command"
     want "$command keeps its words" [ "$(tr -s ' \n' '  ' <seen)" = "$(tr -s ' \n' '  ' <out)" ]
 done
-shows '^  $ caucus plan .* --out saturday$'
+expect_match seen '^  $ caucus plan .* --out saturday$'
 fits 'simulate kinds-of-failure --engine heap'
 fits 'simulate shop --engine heap --what-if'
 on_terminal 'simulate shop --soak 1,5h 2>err'
@@ -46,7 +43,7 @@ done
 
 crm_attribute --set-name caucus-lock --id caucus-lock-marks --name caucus-marks --update damaged
 fits 'status root@n1'
-shows '^Marked '
+expect_match seen '^Marked '
 in_file 'status root@n1'
 crm_attribute --node n1 --name standby --update on
 converge
@@ -72,5 +69,5 @@ want "an update has one line, and a readable size: $(cat seen)" \
 
 crm_attribute --name maintenance-mode --update true
 fits 'check root@n1'
-shows ': crm_attribute --name maintenance-mode --delete$'
+expect_match seen ': crm_attribute --name maintenance-mode --delete$'
 finish "wrapping: $checks checks"

@@ -5,8 +5,8 @@
 # The cluster is the stored answers of its tools (left/) beside a CIB that can be written (tests/real/cibadmin.c).
 # A session "on" a node is the helper here, under that node's name.
 set -euo pipefail
-# shellcheck source=tests/golden/rig.sh
-. tests/golden/rig.sh
+# shellcheck source=tests/lib/checks.sh
+. tests/lib/checks.sh
 left=$PWD/tests/released/d4bfd33/left
 cibadmin=$CAUCUS_BUILD/tests/cibadmin helper=$CAUCUS_BUILD/bin/caucus-node
 for program in "$cibadmin" "$helper"; do
@@ -41,13 +41,9 @@ echo '{"caucus_cluster": 1, "contacts": ["node1", "node2"]}' >"$cluster"
 sed "s/\(name=\"caucus-lock\" value=\"[^\"]*:\)[0-9]*\"/\1$(date +%s000)\"/" "$left/cib.xml" >"$tmp/cib.xml"
 run=$(jq -r .run "$left/run/manifest.json")
 
-# holds WHAT FILE FILTER: of jq, with $run
-holds() {
-    want "$1: $(cat "$2")" [ "$(jq --arg run "$run" "$3" "$2")" = true ]
-}
 ends 0 status "$cluster" --format json
-# shellcheck disable=SC2016 # $run is for jq
-holds "status must know the run, and how far each node is" "$tmp/out" '.RunId == $run and .RunState == "RunInProgress" and
+# status must know the run, and how far each node is
+expect_json "$tmp/out" --arg run "$run" '.RunId == $run and .RunState == "RunInProgress" and
     ([.Nodes[] | "\(.Node) \(.State) \(.Standby)"] == ["node1 Succeeded No", "node2 Waiting No", "node3 Installing Ours"])'
 ends 75 lock show "$cluster"
 
@@ -67,15 +63,16 @@ want "a directory that cannot be resumed must stay as it was" diff -r "$left/run
 want "nor may the cluster be written to" cmp "$tmp/before.xml" "$tmp/cib.xml"
 
 ends 0 run "$cluster" "${work[@]}" --take-over --out "$tmp/taken"
-# shellcheck disable=SC2016 # $run is for jq
-holds "the successor must end the run that was begun" "$tmp/taken/report.json" '.ClusterResult |
+# the successor must end the run that was begun
+expect_json "$tmp/taken/report.json" --arg run "$run" '.ClusterResult |
     .RunId == $run and .Status == "Succeeded" and (.NodeResults | length) == 3'
-holds "what node1 had done before must be known" "$tmp/taken/report.json" '
+# what node1 had done before must be known
+expect_json "$tmp/taken/report.json" --arg run "$run" '
     [.ClusterResult.NodeResults[] | select(.Node == "node1") | .Restarts] == [1]'
 want "node3 must be back in service" [ -z "$(sed -n '/name="standby" value="on"/p' "$tmp/cib.xml")" ]
 ends 0 lock show "$cluster"
 
 # The dead coordinator's run directory.
 ends 0 report "$left/run" --format text
-# shellcheck disable=SC2154 # rig.sh counts them
+# shellcheck disable=SC2154 # checks.sh counts them
 finish "$checks answers about what d4bfd33 left"

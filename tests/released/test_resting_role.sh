@@ -19,23 +19,15 @@ cp -r "$left/node2/." "$paper/node2/var/lib/caucus/"
 cp "$left/cib.xml" "$paper/cib"
 converge
 
-# holds WHAT FILTER [FILE]: of jq, on the last output; $was is the content of FILE.
-holds() {
-    want "$1: $(cat "$tmp/out")" [ "$(jq --slurpfile old "${3:-/dev/null}" "\$old[0] as \$was | $2" "$tmp/out")" = true ]
-}
-
 echo "it is shown"
 ends 0 status root@node1
 want "status must know the resting run: $(cat "$tmp/out")" grep -q "$resting.*is waiting for its next window" "$tmp/out"
 role show --format json
-# shellcheck disable=SC2016 # for jq
-holds "the role must be as it was" 'contains($was | del(.NextRun))' "$left/role.json"
+expect_json "$tmp/out" --slurpfile was "$left/role.json" 'contains($was[0] | del(.NextRun))'
 ends 0 report list root@node1 --format json
-# shellcheck disable=SC2016
-holds "the runs must be listed as they were" 'contains($was)' "$left/list.json"
+expect_json "$tmp/out" --slurpfile was "$left/list.json" 'contains($was[0])'
 ends 0 report show root@node1 "$finished" --format json
-# shellcheck disable=SC2016
-holds "the report must have all that it had" 'contains($was)' "$left/runs/$finished/report.json"
+expect_json "$tmp/out" --slurpfile was "$left/runs/$finished/report.json" 'contains($was[0])'
 
 echo "the role continues its run, and moves on the way"
 role set --window none --soak 0s
@@ -49,7 +41,7 @@ ends 0 report export root@node1 --out "$tmp/export"
 for run in "$finished" "$resting"; do
     want "$run must have a page" [ -s "$tmp/export/$run/report.html" ]
     cp "$tmp/export/$run/report.json" "$tmp/out"
-    holds "$run must have one update on each node" '.ClusterResult | .Status == "Succeeded" and
+    expect_json "$tmp/out" '.ClusterResult | .Status == "Succeeded" and
         [.NodeResults[].NumberOfSucceededUpdates] == [1, 1, 1]'
 done
 want "there must be no third run" [ "$(jq '.Runs | length' "$tmp/export/runs.json")" = 2 ]
