@@ -151,8 +151,8 @@ check_folders() {
 }
 
 check_format() {
-    if ! command -v clang-format >/dev/null; then
-        echo "clang-format is missing (Debian: clang-format): the format was not looked at" >&2
+    if ! clang-format --version 2>/dev/null | grep -q 'version 14[.]'; then
+        echo "needs clang-format 14, as in Debian 12; other versions format some lines differently" >&2
         exit 77
     fi
     code | xargs clang-format --dry-run -Werror 2>&1 |
