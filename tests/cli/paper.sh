@@ -18,6 +18,11 @@ fi
 . tests/golden/rig.sh
 trap - EXIT
 hostname desk
+# crm_simulate takes an ordinary user in these namespaces for root, and writes its scratch files to root's directory.
+if [ -d /var/lib/pacemaker ] && [ ! -w /var/lib/pacemaker/cib ]; then
+    mount -t tmpfs tmpfs /var/lib/pacemaker
+    mkdir /var/lib/pacemaker/cib
+fi
 paper=$tmp/paper
 mkdir "$paper" "$paper/bin" "$paper/real"
 for name in cibadmin crm_attribute crm_mon crm_resource crm_simulate; do
