@@ -50,9 +50,11 @@ done <"$tmp/commands"
 sed '1,/^ .*[*]\/$/d' core/cli/examples.def | tr -d '\n' | grep -o '"[^"]*")' | sed 's/^"//; s/")$//; s/ [|>].*//' |
     grep -v -e '^policy set' -e '^campaign check' >"$tmp/examples"
 need 50 examples "$(wc -l <"$tmp/examples")"
+expect_refusal 64 --unknown-flag simulate --unknown-flag
+unknown=$(grep -o -e '--unknown-flag[^;]*' "$tmp/err")
 while read -r example; do
     eval "ends 64 $example --unknown-flag"
-    want "the example '$example' is not accepted: $(cat "$tmp/err")" grep -q -e '--unknown-flag: no such option' "$tmp/err"
+    want "the example '$example' is not accepted: $(cat "$tmp/err")" grep -qF -e "$unknown" "$tmp/err"
 done <"$tmp/examples"
 ask 80 scenario test --help
 ask 80 policy explain --help

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Makes small CIBs with services. Read after tests/golden/rig.sh.
+# Makes small CIBs with services. Read after tests/lib/checks.sh.
+PATH=$PATH:/usr/sbin
 
 # resource ID AGENT [XML]: a primitive; AGENT is PROVIDER:TYPE
 resource() {
