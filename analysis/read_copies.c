@@ -25,18 +25,37 @@ static void add_loss(struct run *run, const struct run_role *role, int64_t from_
     }
 }
 
-/* Returns the first moment from `from_ms` on at which a fault has the node down, or CAU_NEVER. */
-static int64_t find_failure(const struct run *run, const char *node, int64_t from_ms)
+/* The marks at which a node went down or came back. A service that keeps failing adds thousands of
+ * other marks, and as many stops. */
+struct power_marks {
+    struct run_mark *list;
+    size_t count;
+};
+
+static struct power_marks list_power_marks(struct run *run)
 {
-    int64_t down_ms = CAU_NEVER;
+    struct power_marks marks = {0};
     for (size_t i = 0; i < run->mark_count; i++) {
         const struct run_mark *mark = &run->marks[i];
-        if (mark->coordinator || !streq(mark->who, node)) {
+        if (!mark->coordinator && (mark->kind == RUN_MARK_DOWN || mark->kind == RUN_MARK_UP)) {
+            *RUN_APPEND(run->memory, marks.list, marks.count) = *mark;
+        }
+    }
+    return marks;
+}
+
+/* Returns the first moment from `from_ms` on at which a fault has the node down, or CAU_NEVER. */
+static int64_t find_failure(struct power_marks marks, const char *node, int64_t from_ms)
+{
+    int64_t down_ms = CAU_NEVER;
+    for (size_t i = 0; i < marks.count; i++) {
+        const struct run_mark *mark = &marks.list[i];
+        if (!streq(mark->who, node)) {
             continue;
         }
         if (mark->kind == RUN_MARK_DOWN) {
             down_ms = cau_msec_min(down_ms, mark->at_ms);
-        } else if (mark->kind == RUN_MARK_UP && mark->at_ms <= from_ms) {
+        } else if (mark->at_ms <= from_ms) {
             down_ms = CAU_NEVER;
         }
     }
@@ -44,13 +63,14 @@ static int64_t find_failure(const struct run *run, const char *node, int64_t fro
 }
 
 /* A copy that stops for its node's update and comes back was not lost. */
-static void add_simulated_losses(struct run *run, const struct run_role *role)
+static void add_simulated_losses(struct run *run, const struct run_role *role,
+                                 struct power_marks marks)
 {
     for (size_t i = 0; i < role->stops; i++) {
         const struct run_outage *gap = &role->gaps[i];
         int64_t from_ms = gap->from_ms - run->zero_utc_ms, to_ms = gap->to_ms - run->zero_utc_ms;
         bool came_back = from_ms != role->since_ms;
-        add_loss(run, role, came_back ? find_failure(run, gap->node, from_ms) : from_ms, to_ms);
+        add_loss(run, role, came_back ? find_failure(marks, gap->node, from_ms) : from_ms, to_ms);
     }
 }
 
@@ -69,9 +89,15 @@ static void add_real_losses(struct run *run, const struct run_role *role)
 void reader_find_lost_copies(struct reader *reader)
 {
     struct run *run = reader->run;
+    struct power_marks marks = list_power_marks(run);
     for (size_t i = 0; i < run->role_count; i++) {
-        if (is_copy(run, &run->roles[i])) {
-            (reader->has_world ? add_simulated_losses : add_real_losses)(run, &run->roles[i]);
+        if (!is_copy(run, &run->roles[i])) {
+            continue;
+        }
+        if (reader->has_world) {
+            add_simulated_losses(run, &run->roles[i], marks);
+        } else {
+            add_real_losses(run, &run->roles[i]);
         }
     }
 }
