@@ -12,10 +12,13 @@ struct cau_failures cau_note_failures(const struct cau_service *service, uint8_t
     return now;
 }
 
-struct cau_failures cau_note_failures_if_marked(const struct cau_service *service,
-                                                struct cau_failures noted)
+struct cau_failures cau_note_failures_if_marked(const struct cau_service *service, uint8_t own,
+                                                uint32_t hosts, struct cau_failures noted)
 {
-    if (noted.kind == CAU_FAILURE_START && service->configured <= 1) {
+    /* An instance that runs has failed its promotion, which may be tried again at any time. */
+    bool starts_in_trial =
+        service->configured > 1 && service->configured >= hosts && !(own & CAU_INSTANCE_RUNNING);
+    if (noted.kind == CAU_FAILURE_START && !starts_in_trial) {
         noted.kind = CAU_FAILURE_MONITOR;
     }
     return noted;

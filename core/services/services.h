@@ -236,9 +236,10 @@ struct cau_failures cau_note_failures(const struct cau_service *service, uint8_t
                                       struct cau_failures now);
 
 /* Corrects that for a service that the node is marked for: its failed start excuses no further one,
- * which would show that the fix does not work. An instance of a clone is judged by the trial. */
-struct cau_failures cau_note_failures_if_marked(const struct cau_service *service,
-                                                struct cau_failures noted);
+ * which would show that the fix does not work. The exception is a clone that needs all of the
+ * `hosts` nodes on which it is allowed: it starts during the trial, which judges it. */
+struct cau_failures cau_note_failures_if_marked(const struct cau_service *service, uint8_t own,
+                                                uint32_t hosts, struct cau_failures noted);
 
 /* The same for a note of an older release, which has only the kind. */
 struct cau_failures cau_note_failures_of_kind(enum cau_failure kind);

@@ -139,16 +139,26 @@ static void append_digests(const struct services *services, struct cau_text *tex
     }
 }
 
+static uint32_t count_hosts(const struct snapshot *snapshot, const struct service *service)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        count += !snapshot_is_banned(snapshot, service, snapshot->nodes[i].name);
+    }
+    return count;
+}
+
 static void append_failures(const struct guard *guard, uint32_t index, const char *node,
                             struct cau_text *text)
 {
     const struct service *service = &guard->snapshot->services.list[index];
     const struct service_instance *own = service_instance_on(service, node);
-    struct cau_failures noted = cau_note_failures(
-        &guard->rows[index], own != NULL ? guard_describe_instance(guard, service, own) : 0,
-        guard_failures(service, node));
+    uint8_t instance = own != NULL ? guard_describe_instance(guard, service, own) : 0;
+    struct cau_failures noted =
+        cau_note_failures(&guard->rows[index], instance, guard_failures(service, node));
     if (mark_has_service(marks_find(guard->rules->marks, node), service->name)) {
-        noted = cau_note_failures_if_marked(&guard->rows[index], noted);
+        noted = cau_note_failures_if_marked(&guard->rows[index], instance,
+                                            count_hosts(guard->snapshot, service), noted);
     }
     if (noted.kind != CAU_FAILURE_NONE) {
         cau_text_printf(text, " %c%s/%u/%lld", noted.kind == CAU_FAILURE_START ? '!' : '~',

@@ -383,7 +383,8 @@ static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t no
         struct service_record *record = sim_record_of(w, i, node);
 
         if (sim_mark_has_service(w, node, i)) {
-            noted = cau_note_failures_if_marked(&row, noted);
+            noted = cau_note_failures_if_marked(&row, sim_baseline_instance(w, i, node),
+                                                row.configured, noted);
         }
         record->noted_last = noted.last;
         record->noted_count = noted.count;
