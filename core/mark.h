@@ -48,11 +48,13 @@ enum cau_mark_evidence {
 struct cau_mark_change {
     struct cau_guid run; /* what it installed on the node, or rolls back there, is suspect */
     uint32_t node;
-    uint32_t service; /* that `why` is about, or 0 */
-    uint8_t why;      /* enum cau_reason; CAU_WHY_NONE clears the mark */
-    uint8_t checks;   /* enum cau_check_kind: only a run with these can clear it */
-    bool doubtful;    /* the cause may lie outside its suspects [SPEC 10.9] */
-    bool acquits;     /* it adds no suspects, and drops those that are installed */
+    uint32_t service;  /* that `why` is about, or 0 */
+    uint8_t why;       /* enum cau_reason; CAU_WHY_NONE clears the mark */
+    uint8_t checks;    /* enum cau_check_kind: only a run with these can clear it */
+    bool doubtful;     /* the cause may lie outside its suspects [SPEC 10.9] */
+    bool acquits;      /* it adds no suspects, and drops those that are installed */
+    bool amends;       /* it adds no suspects, and drops none */
+    bool undo_refused; /* an automatic rollback of the node was refused [SPEC 10.7] */
 };
 
 #endif

@@ -182,7 +182,8 @@ struct cau_node_epoch {
     bool deferred;          /* it has let others go first because its drain was refused */
     bool dropped;           /* it went down in its turn, and is resumed as soon as it is back */
     bool failure_reported;  /* a service has newly failed on it */
-    uint8_t reserved[6];
+    bool released;          /* a mark has ended during its attempt [SPEC 10.2] */
+    uint8_t reserved[5];
 };
 #define CAU_NEW_EPOCH                                                                              \
     ((struct cau_node_epoch){.not_now_since = CAU_NEVER, .doubt_since = CAU_NEVER})
@@ -241,8 +242,7 @@ struct cau_node_mark {
     uint8_t why, checks; /* as in cau_mark_change */
     bool changed;
     bool inherited; /* it is set for abandoned_run */
-    bool acquits, doubtful;
-    uint8_t reserved[2];
+    bool acquits, amends, doubtful, undo_refused;
 };
 
 /* What this coordinator has seen happen to the node's services [SPEC 9.17, 9.18]. */

@@ -87,7 +87,8 @@ struct cau_node_facts {
     bool monitor_repeated;   /* without a note: monitor_failed has a fail count above 1 */
     bool migration_may_fail; /* migration_failed is in may_stop */
     bool failed_at_start;    /* without a note: monitor_failed has failed its start instead */
-    uint8_t zero[5];         /* in place of padding: facts are compared as bytes */
+    bool mark_undo_refused;  /* as stored */
+    uint8_t zero[4];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

@@ -185,6 +185,8 @@ bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *no
 /* The node's mark, including a change that is not stored yet. */
 struct cau_node_mark cau_mark_of(const struct cau_node *node);
 void cau_mark_replace(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
+/* The same, without making this run's updates suspect. */
+void cau_mark_amend(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
 /* Like that, but what an existing mark demands is kept. */
 void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
 /* May this run have installed something on the node, or restarted it? */

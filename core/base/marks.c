@@ -9,6 +9,13 @@ void cau_mark_replace(struct cau_core *core, struct cau_node *node, struct cau_n
     core->lock.tell = true;
 }
 
+void cau_mark_amend(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
+{
+    /* An earlier change by this coordinator may not be stored yet. */
+    mark.amends = !node->mark.changed || node->mark.amends;
+    cau_mark_replace(core, node, mark);
+}
+
 struct cau_node_mark cau_mark_of(const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
@@ -16,6 +23,7 @@ struct cau_node_mark cau_mark_of(const struct cau_node *node)
                               : (struct cau_node_mark){.service = facts->mark_service,
                                                        .why = facts->mark,
                                                        .doubtful = facts->mark_doubtful,
+                                                       .undo_refused = facts->mark_undo_refused,
                                                        .checks = facts->mark_checks};
 }
 
@@ -32,8 +40,12 @@ static bool is_doubtful(const struct cau_core *core, const struct cau_node *node
     for (uint32_t i = 0; service != 0 && i < core->plan.node_count; i++) {
         const struct cau_node *other = cau_node_at(core, i);
         was_unstable |= other->incidents.unstable_service == service;
-        failed_once |= other->incidents.failed_service == service;
-        failed_more |= cau_failed_service(other) != 0;
+        failed_once |=
+            other->incidents.failed_service == service ||
+            (!other->stored.begun && other->facts.monitor_failed == service &&
+             other->facts.monitor_failed_at >= core->start && node->facts.instance_lost == 0);
+        /* A crash may have erased the record since that node was marked. */
+        failed_more |= cau_failed_service(other) != 0 || other->epoch.failure_reported;
         was_ahead |= node->stored.begun && other->epoch.in_turn &&
                      other->row_count > node->row_count && !node->local.details_missing;
     }
@@ -41,7 +53,7 @@ static bool is_doubtful(const struct cau_core *core, const struct cau_node *node
         /* The cause may be a suspect that this run has just released. A failed fix leaves no doubt,
          * so that the tries end. */
         return cau_mark_of(node).why == CAU_WHY_NONE && !node->local.fix_offered &&
-               (was_unstable || was_ahead);
+               !(node->local.allowed & CAU_ALLOW_OWN) && (was_unstable || was_ahead);
     }
     return was_unstable || (failed_once && !failed_more);
 }
@@ -113,6 +125,8 @@ uint32_t cau_mark_changes(const struct cau_core *core, struct cau_mark_change *r
                                          .why = mark->why,
                                          .checks = mark->checks,
                                          .doubtful = mark->doubtful,
+                                         .undo_refused = mark->undo_refused,
+                                         .amends = mark->amends,
                                          .acquits = mark->acquits};
         }
     }

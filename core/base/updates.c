@@ -205,6 +205,19 @@ static bool has_withheld_row(const struct cau_core *core, const struct cau_node 
     return false;
 }
 
+/* Does the update give a doubtful mark its one further try? [SPEC 10.9] */
+static bool ends_doubt(const struct cau_core *core, const struct cau_node *node,
+                       const struct cau_update *update)
+{
+    if (!node->facts.mark_doubtful) {
+        return false;
+    }
+    if (update->undone) { /* if the service works, there is no other cause whose fix to wait for */
+        return core->plan.policy.auto_rollback && node->facts.evidence == CAU_EVIDENCE_GOOD;
+    }
+    return !update->suspect && !update->left_out;
+}
+
 /* Takes in what a plug-in offers. False when the node has more updates than the bounds allow. */
 bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
                    const struct cau_result *result, struct cau_actions *ret)
@@ -247,9 +260,7 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         row->stack = update->cluster_stack;
         row->suspect = update->suspect;
         row->undone = update->undone;
-        node->local.fix_offered |=
-            update->replaces_suspect ||
-            (node->facts.mark_doubtful && !update->suspect && !update->undone && !update->left_out);
+        node->local.fix_offered |= update->replaces_suspect || ends_doubt(core, node, update);
         core->feature_offered |= update->feature_set && row->offered;
     }
     node->stored.withholds = has_withheld_row(core, node);

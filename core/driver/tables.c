@@ -131,6 +131,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, mark_checks, UINT),
     PLAIN(struct cau_node_facts, mark_by_monitor, BOOL),
     PLAIN(struct cau_node_facts, mark_doubtful, BOOL),
+    PLAIN(struct cau_node_facts, mark_undo_refused, BOOL),
     PLAIN(struct cau_node_facts, monitor_repeated, BOOL),
     PLAIN(struct cau_node_facts, failed_at_start, BOOL),
     PLAIN(struct cau_node_facts, mark_deleted, BOOL),

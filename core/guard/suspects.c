@@ -46,6 +46,21 @@ static bool are_proven_elsewhere(const struct cau_core *core, const struct cau_n
     return false;
 }
 
+/* The service has failed even without this node's suspects. Is a fix for it on offer elsewhere? */
+static bool has_fix_elsewhere(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    for (uint32_t i = 0; (facts->mark_checks & CAU_CHECK_AFTER_UNDO) && i < core->trial_count;
+         i++) {
+        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        if (other->local.fix_offered && !other->facts.mark_doubtful &&
+            other->facts.mark_service == facts->mark_service) {
+            return facts->mark_by_monitor;
+        }
+    }
+    return false;
+}
+
 uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node *node)
 {
     if (!cau_marks_enforced(core)) {
@@ -59,7 +74,8 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
                    !other_is_marked(core, node, CAU_WHY_NONE);
     /* A failure would be rolled back, so the fix is tried with the other suspects [SPEC 10.7]. */
     bool retries = core->plan.policy.auto_rollback &&
-                   (node->local.fix_offered || are_proven_elsewhere(core, node));
+                   (node->local.fix_offered || are_proven_elsewhere(core, node) ||
+                    has_fix_elsewhere(core, node));
     return (interrupted || cleared ? CAU_ALLOW_OTHERS : 0) | (retries ? CAU_ALLOW_OWN : 0);
 }
 
@@ -100,6 +116,7 @@ bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *nod
     /* A rollback undoes one run, so further updates would take the place of the bad one. */
     bool awaits_rollback = core->plan.policy.auto_rollback && cau_marks_enforced(core) &&
                            node->facts.suspects == CAU_SUSPECTS_INSTALLED &&
+                           !node->facts.mark_undo_refused &&
                            cau_mark_of(node).why != CAU_WHY_UNCHECKED;
     return node->local.on_trial && (cau_withholds_own_suspect(core, node) || awaits_rollback) &&
            !node->local.fix_offered && !node->stored.begun &&
@@ -129,7 +146,7 @@ bool cau_trial_awaits_service(const struct cau_node *node)
 }
 
 /* The cause may be older than this node's suspects. Has a node that is marked for the same service
- * had all its own replaced, and does this one lack nothing? */
+ * succeeded with a fix, and does this one lack nothing? */
 static bool shares_fix(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
@@ -140,7 +157,6 @@ static bool shares_fix(const struct cau_core *core, const struct cau_node *node)
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
         if (other->status == CAU_STATUS_SUCCEEDED && other->facts.fix_installed &&
-            other->facts.suspects == CAU_SUSPECTS_REPLACED &&
             cau_mark_of(other).service == facts->mark_service) {
             return true;
         }
@@ -224,4 +240,37 @@ uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_no
         }
     }
     return 0;
+}
+
+uint32_t cau_trial_failing_service(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (facts->evidence == CAU_EVIDENCE_FAILED) {
+        return facts->evidence_service;
+    }
+    for (uint32_t i = 0; facts->monitor_repeated && i < core->trial_count; i++) {
+        const struct cau_node_facts *other = &cau_node_at(core, cau_order(core)[i])->facts;
+        /* If the other node lacks the service, it needs this one's drain to get it [SPEC 10.8]. */
+        if (other->mark_service == facts->monitor_failed && other->evidence == CAU_EVIDENCE_GOOD) {
+            return facts->monitor_failed;
+        }
+    }
+    return 0;
+}
+
+bool cau_trial_explains_shortage(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    if (facts->service_short == 0 || facts->service_down != 0 || facts->instance_lost != 0 ||
+        (facts->replica_short != 0 && facts->replica_short != facts->service_short)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->trial_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        if (other->state == CAU_NODE_WAITING && !other->stored.begun &&
+            cau_trial_failing_service(core, other) == facts->service_short) {
+            return true;
+        }
+    }
+    return false;
 }

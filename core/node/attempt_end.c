@@ -150,6 +150,14 @@ bool cau_node_will_retry(const struct cau_core *core, const struct cau_node *nod
            cau_window_next_turn(core, node) < cau_begin_until(core);
 }
 
+/* The node's own drain may have proved a fix elsewhere, after its last scan [SPEC 10.2]. */
+static bool may_get_released_updates(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->epoch.released && node->stored.withholds && !cau_stopping(core) &&
+           classify(core, node) == CAU_STATUS_SUCCEEDED && !node->stored.unchecked &&
+           cau_window_next_turn(core, node) == core->now && core->now < cau_begin_until(core);
+}
+
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     uint32_t succeeded, failed;
@@ -169,6 +177,12 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
         core->lock.tell |= node->stored.begun || node->epoch.in_turn;
         cau_node_requeue(core, node, node->error, ret);
         cau_emit_set_retry(ret, cau_node_will_retry(core, node));
+        return;
+    }
+    if (may_get_released_updates(core, node)) {
+        node->epoch.scanned = false;
+        core->lock.tell = true;
+        cau_node_requeue(core, node, CAU_WHY_NONE, ret);
         return;
     }
     if (enter_post_gate(core, node, ret)) {

@@ -19,6 +19,7 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->attempts++;
     node->error = CAU_WHY_NONE;
     node->attempt = CAU_NEW_ATTEMPT;
+    node->epoch.released = false;
     node->stored.trouble_s = 0;
     node->stored.loss_shared = node->stored.passed = node->stored.no_retry = false;
     node->stored.unchecked |= node->stored.watch != CAU_WATCH_OFF; /* a retry repeats the checks */

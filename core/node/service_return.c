@@ -163,6 +163,10 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     if (maintenance != CAU_WHY_NONE) {
         return await_maintenance(core, node, maintenance, overdue, ret);
     }
+    /* Only the other node's turn can bring that instance back. */
+    if (overdue && facts->lacks == CAU_WHY_NONE && cau_trial_explains_shortage(core, node)) {
+        return true;
+    }
     if (facts->service_short != 0) {
         node->idle_since = CAU_NEVER;
     } else if (idle || overdue) {

@@ -83,7 +83,7 @@ static void share_evidence(struct cau_core *core, const struct cau_node *node)
         if (!cau_final(other->state) && mark.why == CAU_WHY_SERVICE_FAILED &&
             mark.service == cau_mark_of(node).service && is_alike(core, node, other)) {
             mark.service = 0;
-            cau_mark_replace(core, other, mark);
+            cau_mark_amend(core, other, mark);
         }
     }
 }
@@ -93,6 +93,18 @@ static void clear_mark(struct cau_core *core, struct cau_node *node)
     cau_mark_replace(core, node, (struct cau_node_mark){0});
     core->notes |= core->plan.mode == CAU_MODE_RUN ? CAU_NOTE_MARK_CLEARED : 0u;
     core->mark_cleared = true;
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        other->epoch.released |= other->epoch.in_turn;
+    }
+}
+
+/* A node that works, and could only not be drained, is no reason to keep updates from the others.
+ */
+static bool has_only_missed_turn(const struct cau_core *core, const struct cau_node *node)
+{
+    return cau_reason_has(node->why, CAU_REASON_DRAIN_REFUSED) && !node->stored.begun &&
+           cau_trial_verdict(core, node) == CAU_WHY_NONE;
 }
 
 static void fail_trial(struct cau_core *core, struct cau_node *node)
@@ -194,10 +206,22 @@ static bool success_ends_mark(const struct cau_core *core, const struct cau_node
     return facts->suspects == CAU_SUSPECTS_INSTALLED && !untried && !has_only_lost_record(node);
 }
 
+/* Later runs must not wait for a rollback that cannot be done [SPEC 10.7]. */
+static void record_refused_rollback(struct cau_core *core, struct cau_node *node)
+{
+    struct cau_node_mark mark = cau_mark_of(node);
+    if (node->why == CAU_WHY_ROLLBACK_REFUSED && core->plan.policy.auto_rollback &&
+        mark.why != CAU_WHY_NONE && !mark.undo_refused) {
+        mark.undo_refused = true;
+        cau_mark_amend(core, node, mark);
+    }
+}
+
 void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
 {
     /* A dry run assumes that what it would install cures the node. */
     bool would_update = node->why == CAU_WHY_WHAT_IF;
+    record_refused_rollback(core, node);
     if (!node->local.on_trial || core->plan.policy.rollback) {
         return;
     }
@@ -206,7 +230,7 @@ void cau_trial_conclude(struct cau_core *core, struct cau_node *node)
             clear_mark(core, node);
         }
     } else if (node->status != CAU_STATUS_SUCCEEDED && !would_update) {
-        if (node->why != CAU_WHY_EXCLUDED) {
+        if (node->why != CAU_WHY_EXCLUDED && !has_only_missed_turn(core, node)) {
             fail_trial(core, node);
         }
     } else if (!cau_stopping(core) && success_ends_mark(core, node)) {

@@ -6,6 +6,7 @@
 enum rank {
     RANK_STARTED,
     RANK_NO_UPDATES,
+    RANK_FAILING,
     RANK_UPDATES,
     RANK_UNCHECKED,
     RANK_SUSPECTS,
@@ -26,10 +27,21 @@ static enum rank turn_rank(const struct cau_core *core, const struct cau_node *n
     if (cau_work_none(core, node)) {
         return RANK_NO_UPDATES;
     }
+    /* The others may be unable to leave until this one can run the service again. */
+    if (cau_trial_failing_service(core, node) != 0) {
+        return RANK_FAILING;
+    }
     /* It may be the only node that can still run what has failed elsewhere. */
     bool serves =
         !cau_mark_names_cause(cau_mark_of(node).why) && node->facts.standby == CAU_STANDBY_NO;
-    return serves ? RANK_UNCHECKED : RANK_UPDATES;
+    /* A node that lacks a service needs the drain of another to get it [SPEC 10.8]. */
+    return serves && node->facts.evidence_service == 0 ? RANK_UNCHECKED : RANK_UPDATES;
+}
+
+static bool are_marks_unstored(const struct cau_core *core)
+{
+    const struct cau_lock_state *lock = &core->lock;
+    return core->mark_changes > 0 && (lock->tell || lock->op != 0 || lock->at != CAU_NEVER);
 }
 
 static bool waits_for_trial(const struct cau_core *core, const struct cau_node *node)
@@ -42,8 +54,7 @@ static bool waits_for_trial(const struct cau_core *core, const struct cau_node *
         }
     }
     /* A successor must find the mark cleared before it finds a suspect on another node. */
-    const struct cau_lock_state *lock = &core->lock;
-    return core->mark_changes > 0 && (lock->tell || lock->op != 0 || lock->at != CAU_NEVER);
+    return are_marks_unstored(core);
 }
 
 /* May the turn of a marked node have taken a suspect out of its mark? */
@@ -61,7 +72,7 @@ static bool marks_may_have_changed(const struct cau_core *core)
 bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
 {
     if (node->stored.begun || cau_is_suspended(node)) {
-        return false; /* its next scan is checked */
+        return node->epoch.released && are_marks_unstored(core); /* it is scanned again anyway */
     }
     if (core->trial_count > 0 && waits_for_trial(core, node)) {
         return true;
@@ -170,6 +181,18 @@ static bool is_lost_by_accident(const struct cau_core *core, const struct cau_no
     return survived && !verdict.canary_failed;
 }
 
+/* The node has had the one try of its doubtful mark, even if another node was blamed [SPEC 10.9].
+ */
+static void end_doubt(struct cau_core *core, struct cau_node *node)
+{
+    struct cau_node_mark mark = cau_mark_of(node);
+    if (mark.doubtful && node->local.fix_offered && node->stored.begun &&
+        (node->local.allowed & CAU_ALLOW_OWN) && node->local.on_trial) {
+        mark.doubtful = false;
+        cau_mark_amend(core, node, mark);
+    }
+}
+
 void cau_marks_at_end(struct cau_core *core)
 {
     if (core->plan.mode != CAU_MODE_RUN || core->plan.policy.rollback || !cau_lock_held(core)) {
@@ -187,6 +210,9 @@ void cau_marks_at_end(struct cau_core *core)
                 mark.why = CAU_WHY_UNCHECKED;
             }
             cau_mark_set(core, node, mark);
+        }
+        if (verdict.any_broke) {
+            end_doubt(core, node);
         }
     }
 }

@@ -98,8 +98,8 @@ struct mark {
     uint32_t run, service;
     uint8_t why, checks;
     bool changed, by_monitor;
-    bool acquits, doubtful; /* as in cau_mark_change */
-    bool released;          /* keep_suspects has taken a suspect out */
+    bool acquits, amends, doubtful, undo_refused; /* as in cau_mark_change */
+    bool released;                                /* keep_suspects has taken a suspect out */
 };
 
 struct node {

@@ -67,4 +67,9 @@ app_went n1:5
 notified 'the automatic rollback has ended as .*Failed.*RollbackRefused'
 want "there must be one rollback" [ "$(grep -c 'has started the automatic rollback' "$tmp/notices")" = 1 ]
 
+echo "the next run does not wait for that rollback"
+release tls 9
+automatic 1 --keep-old-packages=false
+want "n1 must get other updates again: $(cat "$paper/updated")" grep -q '^n1:tls=9' "$paper/updated"
+
 finish "$checks checks"

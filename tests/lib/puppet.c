@@ -221,10 +221,13 @@ static void store_marks(struct puppet *puppet, cau_msec delay)
         facts->mark_service = change->service;
         facts->mark_checks = change->checks;
         facts->mark_doubtful = change->doubtful;
+        facts->mark_undo_refused = change->undo_refused;
         for (uint32_t i = 0; i < PUPPET_UPDATES; i++) {
             struct puppet_update *update = &puppet->updates[change->node][i];
-            update->suspect = change->why != CAU_WHY_NONE &&
-                              (update->installed ? !change->acquits : update->suspect);
+            update->suspect =
+                change->why != CAU_WHY_NONE &&
+                (update->installed && (change->acquits || !change->amends) ? !change->acquits
+                                                                           : update->suspect);
         }
         if (puppet->on_mark != NULL) {
             puppet->on_mark(change);

@@ -376,7 +376,8 @@ static void on_mark(const struct cau_mark_change *change)
     struct cau_mark_change *last = &script.marks[change->node];
     if (last->run.lo == change->run.lo && last->why == change->why &&
         last->service == change->service && last->checks == change->checks &&
-        last->acquits == change->acquits && last->doubtful == change->doubtful) {
+        last->acquits == change->acquits && last->doubtful == change->doubtful &&
+        last->amends == change->amends && last->undo_refused == change->undo_refused) {
         return;
     }
     *last = *change;
@@ -386,6 +387,8 @@ static void on_mark(const struct cau_mark_change *change)
     append_reason(entry, change->why, change->service);
     append(entry, "%s", change->acquits ? ",acquits" : "");
     append(entry, "%s", change->doubtful ? ",doubtful" : "");
+    append(entry, "%s", change->amends ? ",amends" : "");
+    append(entry, "%s", change->undo_refused ? ",undo_refused" : "");
     if (change->checks != 0) {
         append(entry, ",checks=%u", change->checks);
     }

@@ -61,7 +61,7 @@ static const struct setting settings[] = {
     FACT(shut_down, NULL) FACT(services, NULL) FACT(monitor_failed, NULL)
     FACT(monitor_failed_at, NULL) FACT(still_down, NULL) FACT(change, &cau_words_reason)
     FACT(changed_service, NULL) FACT(mark_by_monitor, NULL) FACT(mark_deleted, NULL)
-    FACT(mark_doubtful, NULL) FACT(monitor_repeated, NULL)
+    FACT(mark_doubtful, NULL) FACT(monitor_repeated, NULL) FACT(mark_undo_refused, NULL)
     FACT(fix_installed, NULL) FACT(migration_failed, NULL) FACT(migration_may_fail, NULL)
     UPDATE(id) UPDATE(plugin) UPDATE(restart) UPDATE(stack) UPDATE(fails) UPDATE(returns)
     UPDATE(after) UPDATE(brings) UPDATE(installed) UPDATE(suspect) UPDATE(fixes)

@@ -206,6 +206,16 @@ static bool run_rare_years(void)
         {YEAR_BAD, 21003}, /* a start fails on a node that an earlier run has left in standby */
         {YEAR_BAD, 20553}, /* the service fails again before the marked node has its fix */
         {YEAR_ROLLBACK, 30470}, /* a second marked node had got only the innocent suspect */
+        {YEAR_BAD, 41907},      /* a node's own drain releases an update that it lacks */
+        {YEAR_BAD, 1569},       /* the cause is among the suspects of another node */
+        {YEAR_ROLLBACK, 41525}, /* the rollback is refused */
+        {YEAR_ROLLBACK,
+         41809}, /* the repaired node cannot leave before the failing one is repaired */
+        {YEAR_ROLLBACK, 31924}, /* the second marked node loses its instance during the rollback */
+        {YEAR_ROLLBACK, 1587},  /* a node that was not updated yet loses its instance */
+        {YEAR_ROLLBACK, 50780}, /* the service fails even after the rollback of its node */
+        {YEAR_BAD, 60382},      /* the marked node needs the drain of the failing one */
+        {YEAR_BAD, 60901},      /* the same between two unchecked nodes */
     };
     bool passed = true;
 

@@ -46,6 +46,7 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
     facts->fix_installed = mark_has_fix(guard->rules->marks, mark);
     facts->mark_by_monitor = mark->by_monitor;
     facts->mark_doubtful = mark->doubtful;
+    facts->mark_undo_refused = mark->undo_refused;
     cau_evidence_begin(facts);
     for (uint32_t i = 0; i < services->count; i++) {
         if (!services->list[i].orphan) {

@@ -7,7 +7,8 @@
  *      "approved": "DIGEST", "plan": "DIGEST", "former": "NAME=VERSION...",
  *      "updates": [{"plugin", "id", "name", "version"}],
  *      "marks": [{"node", "reason", "service", "run", "since", "checks", "promotion", "by_monitor",
- *                 "doubtful", "unknown", "baseline", "states", "also_failed": "NAME...",
+ *                 "doubtful", "undo_refused", "unknown", "baseline", "states",
+ *                 "also_failed": "NAME...",
  *                 "also_unpromoted": "NAME...", "unscored": "NAME..."}]}
  *
  * Nodes share the list of updates. `states` has an enum wire_suspect for each, in upper case if the
@@ -38,6 +39,7 @@ struct mark {
     bool promotion;      /* the service started, but was not promoted */
     bool by_monitor;     /* it started, and failed its monitor later */
     bool doubtful;       /* as in cau_mark_change */
+    bool undo_refused;   /* likewise */
     bool unknown;        /* any update may be a suspect */
     /* For advice; not stored. */
     struct strv

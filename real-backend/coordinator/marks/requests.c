@@ -49,9 +49,13 @@ static void apply_change(struct real_backend *backend, const struct cau_mark_cha
     mark->why = change->why;
     mark->checks = change->checks;
     mark->doubtful = change->doubtful;
+    mark->undo_refused = change->undo_refused;
     const char *service = cau_name_service(options->names, change->service);
     if (service != NULL || change->service == 0) {
         cau_replace(&mark->service, xstrdup(wire_text(service)));
+    }
+    if (change->amends && !is_new) {
+        return;
     }
     if (snapshot != NULL) {
         CAU_AT_END(guard_clear) struct guard guard = {0};

@@ -35,6 +35,7 @@ static bool parse_mark(struct marks *marks, const cJSON *json)
     mark->promotion = json_get_bool(json, "promotion");
     mark->by_monitor = json_get_bool(json, "by_monitor");
     mark->doubtful = json_get_bool(json, "doubtful");
+    mark->undo_refused = json_get_bool(json, "undo_refused");
     mark->unknown = json_get_bool(json, "unknown");
     return true;
 }
@@ -130,6 +131,9 @@ static void put_mark(struct json_writer *json, const struct mark *mark, const bo
     }
     if (mark->doubtful) {
         json_put_bool(json, "doubtful", true);
+    }
+    if (mark->undo_refused) {
+        json_put_bool(json, "undo_refused", true);
     }
     json_put_bool(json, "unknown", mark->unknown);
     json_put_string(json, "baseline", mark->baseline);

@@ -50,13 +50,16 @@ void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct ca
     for (uint32_t i = 0; i < a->mark_count; i++) {
         const struct cau_mark_change *change = &a->marks[i];
 
-        changes_of(w, coordinator)[change->node] = (struct mark){.run = sim_run_tag(change->run),
-                                                                 .service = change->service,
-                                                                 .why = change->why,
-                                                                 .checks = change->checks,
-                                                                 .acquits = change->acquits,
-                                                                 .doubtful = change->doubtful,
-                                                                 .changed = true};
+        changes_of(w, coordinator)[change->node] =
+            (struct mark){.run = sim_run_tag(change->run),
+                          .service = change->service,
+                          .why = change->why,
+                          .checks = change->checks,
+                          .acquits = change->acquits,
+                          .doubtful = change->doubtful,
+                          .amends = change->amends,
+                          .undo_refused = change->undo_refused,
+                          .changed = true};
     }
 }
 
@@ -143,19 +146,20 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
         if (!marked ||
             (mark.acquits && (flags[u] & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED)) {
             flags[u] &= (uint8_t)~HAVE_SUSPECT;
-        } else if (adds && !mark.acquits && (flags[u] & HAVE_INSTALLED) &&
+        } else if (adds && !mark.acquits && !mark.amends && (flags[u] & HAVE_INSTALLED) &&
                    sim_installed_in(w, node)[u] == n->last_run) {
             flags[u] |= HAVE_SUSPECT;
         }
     }
     if (mark.why != n->mark.why || mark.service != n->mark.service ||
-        mark.checks != n->mark.checks || mark.doubtful != n->mark.doubtful || mark.acquits) {
+        mark.checks != n->mark.checks || mark.doubtful != n->mark.doubtful ||
+        mark.undo_refused != n->mark.undo_refused || mark.acquits) {
         sim_touch(w, node);
     }
     w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
     mark.by_monitor = has_failed_monitor(w, node, mark);
     mark.since = was_marked ? n->mark.since : w->now;
-    mark.run = mark.acquits ? n->mark.run : mark.run;
+    mark.run = mark.acquits || mark.amends ? n->mark.run : mark.run;
     n->mark = mark;
     if (marked != was_marked) {
         list_unscored(w, marked ? coordinator : NONE, node);
@@ -400,6 +404,7 @@ void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_
     ret->fix_installed = has_fix(w, ret->node);
     ret->mark_by_monitor = n->mark.by_monitor;
     ret->mark_doubtful = n->mark.doubtful;
+    ret->mark_undo_refused = n->mark.undo_refused;
     cau_evidence_begin(ret);
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
         if (sim_service_exists(w, i)) {

@@ -184,6 +184,24 @@ static void test_old_failures(void)
     CU_ASSERT_EQUAL(cau_evidence_failure(&db, UP, &promotion, 99 * hour), CAU_FAILURE_START);
 }
 
+/* Does a further failed start count on a node that was drained with one on record? */
+static bool is_repeat_noticed(const struct cau_service *service, uint8_t own, uint32_t hosts)
+{
+    const struct cau_failures before = {1000, 1, CAU_FAILURE_START};
+    const struct cau_service_history history = {
+        .failures = {2000, 1, CAU_FAILURE_START},
+        .noted_failures = cau_note_failures_if_marked(service, own, hosts, before)};
+    return cau_service_keeps_failing(service, &history);
+}
+
+static void test_failure_after_trial(void)
+{
+    const struct cau_service web = {WEB(MARKED)}, db = {DB(MARKED)};
+    CU_ASSERT(is_repeat_noticed(&web, 0, web.configured + 1));
+    CU_ASSERT(is_repeat_noticed(&db, UP, db.configured));
+    CU_ASSERT(!is_repeat_noticed(&web, 0, web.configured));
+}
+
 /* A fix passes without a service that is elsewhere, but not without its kernel. */
 static void test_service_does_not_hide_kernel(void)
 {
@@ -200,6 +218,7 @@ static const struct unit_test tests[] = {
     {"the worst item decides", test_worst_decides},
     {"a deleted service", test_deleted_service},
     {"failures of an earlier night", test_old_failures},
+    {"a clone that fails again after the trial", test_failure_after_trial},
     {"an untried service does not hide the kernel", test_service_does_not_hide_kernel},
 };
 
