@@ -22,7 +22,8 @@ struct month {
     uint32_t faults_before, down_before;
     const struct scenario_fault *added; /* a resource that was added during the run */
     uint32_t failures;                  /* that the run's updates have caused */
-    sim_nsec repeated_at;               /* the second of them */
+    uint32_t chance_failures;           /* failed monitors that no update has caused */
+    sim_nsec repeated_at;               /* the second of `failures` */
     uint8_t status, why, cause;
     uint8_t blame; /* the reason of a new mark */
     bool running, ended;
@@ -41,6 +42,8 @@ struct year {
     uint32_t blamed_late; /* a bit for each node whose mark is about the update of an unfinished
                              earlier run */
     uint32_t quiet_in_a_row;
+    uint8_t last_obstacle; /* why the run before needed a person, if it did */
+    bool blamed_by_chance; /* faults have imitated a bad update, and marks have remained since */
 };
 
 static bool *tried_on(const struct year *year, uint32_t update)
@@ -99,19 +102,42 @@ static uint32_t count_down(const struct sim_world *world)
     return count;
 }
 
-/* Has a bad update broken a service on every node, so that no drain has a place for it? */
+static bool may_host(const struct scenario *scenario, uint32_t service, uint32_t node)
+{
+    for (uint32_t i = 0; i < scenario->services[service].role_count; i++) {
+        const struct scenario_role *role = &scenario->roles[scenario->services[service].roles[i]];
+
+        if (!role->promotable || role->node == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Has a bad update left a service no place to go in a drain? Either it harms all of the service's
+ * nodes, or all but one, and no run has marked those. */
 static bool is_broken_everywhere(const struct sim_world *world)
 {
     const struct scenario *scenario = sim_world_scenario(world);
 
     for (uint32_t i = 0; i < scenario->update_count; i++) {
-        bool everywhere =
-            scenario->updates[i].break_count + scenario->updates[i].destabilize_count > 0;
+        const struct scenario_update *update = &scenario->updates[i];
+        uint32_t healthy = 0, marked = 0;
 
-        for (uint32_t node = 0; everywhere && node < scenario->node_count; node++) {
-            everywhere = sim_world_update_harms(world, node, i);
+        if (update->break_count + update->destabilize_count == 0) {
+            continue;
         }
-        if (everywhere) {
+        uint32_t service = update->break_count > 0 ? update->breaks[0] : update->destabilizes[0];
+
+        for (uint32_t node = 0; node < scenario->node_count; node++) {
+            if (may_host(scenario, service, node)) {
+                bool harmed = sim_world_update_harms(world, node, i);
+
+                healthy += !harmed;
+                marked += harmed && node_of(world, node).mark != CAU_WHY_NONE;
+            }
+        }
+        if (healthy == 0 || (healthy == 1 && marked == 0)) {
             return true;
         }
     }
@@ -139,6 +165,22 @@ static bool awaits_switchover(const struct sim_world *world)
     return false;
 }
 
+/* Is a node marked for a service that the administrator has banned from it? */
+static bool is_trial_banned(const struct sim_world *world)
+{
+    const struct scenario *scenario = sim_world_scenario(world);
+
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        for (uint32_t node = 0; node < scenario->node_count; node++) {
+            if (node_of(world, node).mark_service == scenario->services[i].id &&
+                sim_world_is_banned(world, i, node)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* Is the reported reason true of the cluster, and beyond what a run may change? */
 static bool needs_person(const struct year *year, const struct sim_world *world, uint8_t reason)
 {
@@ -149,11 +191,14 @@ static bool needs_person(const struct year *year, const struct sim_world *world,
         return year->month.had_excluded_service || has_excluded_service(year, world) ||
                count_down(world) > 0;
     case CAU_WHY_SUSPECT_UPDATE:
-        return year->month.awaited_switchover || awaits_switchover(world) || year->blamed_late != 0;
+        return year->month.awaited_switchover || awaits_switchover(world) ||
+               is_trial_banned(world) || year->blamed_late != 0 || year->blamed_by_chance;
     case CAU_WHY_REPAIR_UNPROVEN:
     case CAU_WHY_STILL_BROKEN:
-        return year->blamed_late != 0;
+        return year->blamed_late != 0 || year->blamed_by_chance;
     case CAU_WHY_DRAIN_LOST_SERVICE:
+    case CAU_WHY_SERVICE_NEEDS_NODE:
+    case CAU_WHY_NOT_IDLE:
         return is_broken_everywhere(world);
     case CAU_WHY_OFFLINE_AT_START:
     case CAU_WHY_QUORUM_WOULD_BE_LOST:
@@ -195,6 +240,7 @@ static void note_failure(struct year *year, const struct sim_world *world,
                          const struct sim_event *event)
 {
     const struct scenario *scenario = year->scenario;
+    bool by_chance = true;
 
     if (was_added_in_run(year, event->value)) {
         return;
@@ -202,13 +248,17 @@ static void note_failure(struct year *year, const struct sim_world *world,
     for (uint32_t i = 0; i < scenario->update_count; i++) {
         const struct scenario_update *update = &scenario->updates[i];
 
-        if (update->destabilize_count > 0 &&
-            update->destabilizes[0] == scenario->roles[event->value].service &&
-            tried_on(year, i)[event->node] && sim_world_update_harms(world, event->node, i) &&
-            ++year->month.failures == 2) {
+        if (update->destabilize_count == 0 ||
+            update->destabilizes[0] != scenario->roles[event->value].service ||
+            !sim_world_update_harms(world, event->node, i)) {
+            continue;
+        }
+        by_chance = false;
+        if (tried_on(year, i)[event->node] && ++year->month.failures == 2) {
             year->month.repeated_at = event->at;
         }
     }
+    year->month.chance_failures += by_chance;
 }
 
 /* The mark Unchecked only makes the next run finish that node first. */
@@ -253,6 +303,24 @@ static bool has_earlier_cause(const struct year *year, const struct sim_world *w
     return false;
 }
 
+/* Has the run made the good successor of a bad update suspect on this node? */
+static bool has_blamed_fix(const struct year *year, const struct sim_world *world, uint32_t node)
+{
+    const struct scenario_update *updates = year->scenario->updates;
+
+    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
+        for (uint32_t k = 0; k < updates[i].replace_count; k++) {
+            if (tried_on(year, i)[node] && sim_world_is_suspect(world, node, i) &&
+                !scenario_update_is_bad(&updates[i]) &&
+                scenario_update_is_bad(&updates[updates[i].replaces[k]]) &&
+                is_blame(year->marks[node])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void begin_run(struct year *year, const struct sim_world *world)
 {
     year->month.running = true;
@@ -267,6 +335,7 @@ static void begin_run(struct year *year, const struct sim_world *world)
 static void end_run(struct year *year, const struct sim_world *world)
 {
     struct month *month = &year->month;
+    bool any_marked = false;
 
     month->running = false;
     month->ended = true;
@@ -277,6 +346,8 @@ static void end_run(struct year *year, const struct sim_world *world)
     for (uint32_t i = 0; i < year->scenario->node_count; i++) {
         uint8_t mark = node_of(world, i).mark;
 
+        any_marked |= mark != CAU_WHY_NONE;
+        year->blamed_by_chance |= month->had_fault && has_blamed_fix(year, world, i);
         if (is_blame(mark) && !is_blame(year->marks[i])) {
             month->blame = mark;
             month->lost_first |= !node_of(world, i).running && was_first(year, world, i);
@@ -286,6 +357,11 @@ static void end_run(struct year *year, const struct sim_world *world)
             year->blamed_late &= ~(1u << i);
         }
     }
+    /* Once such an update is rolled back, no later run can see that it was good. */
+    year->blamed_by_chance |=
+        month->blame == CAU_WHY_SERVICE_FAILED && month->chance_failures >= 2 &&
+        year->scenario->coordinators[month->coordinator].options.policy.auto_rollback;
+    year->blamed_by_chance &= any_marked;
 }
 
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
@@ -387,14 +463,14 @@ static void count_spread(struct year *year)
     }
 }
 
-static void report(struct year *year, enum year_finding finding)
+static void report(struct year *year, enum year_finding finding, uint8_t reason)
 {
     struct year_verdict *verdict = year->verdict;
 
     if (finding > verdict->finding) {
         verdict->finding = (uint8_t)finding;
         verdict->month = year->month.coordinator + 1;
-        verdict->reason = year->month.cause;
+        verdict->reason = reason;
     }
 }
 
@@ -420,9 +496,17 @@ static void judge_month(struct year *year, const struct sim_world *world, bool b
     }
     year->quiet_in_a_row = quiet ? year->quiet_in_a_row + 1 : 0;
     if (year->quiet_in_a_row >= 2 && behind) {
-        report(year, month->needs_person ? YEAR_NEEDS_PERSON : YEAR_BEHIND);
+        uint8_t obstacle = month->needs_person ? month->cause : year->last_obstacle;
+        bool blocked = obstacle != CAU_WHY_NONE;
+
+        report(year, blocked ? YEAR_NEEDS_PERSON : YEAR_BEHIND, blocked ? obstacle : month->cause);
     }
-    report(year, !month->ended ? YEAR_ENDLESS : month->missed ? YEAR_MISSED : YEAR_FINE);
+    year->last_obstacle = month->needs_person ? month->cause : CAU_WHY_NONE;
+    report(year,
+           !month->ended   ? YEAR_ENDLESS
+           : month->missed ? YEAR_MISSED
+                           : YEAR_FINE,
+           month->cause);
 }
 
 /* Is the latest version of a package bad? */
