@@ -85,7 +85,7 @@ static void count_failure(struct cau_core *core, struct cau_node *node, struct c
     seen->failed_at = node->facts.monitor_failed_at;
     if (cau_node_was_updated(core, node)) {
         compare_with_others(core, node);
-        if (node->state == CAU_NODE_WAITING && !node->epoch.in_turn &&
+        if (node->state == CAU_NODE_WAITING && !node->epoch.in_turn && !node->epoch.to_recover &&
             node->stored.watch == CAU_WATCH_OFF) {
             node->stored.watch = CAU_WATCH_AWAY; /* a retry that was put off has ended its watch */
             cau_touch(core, node);
