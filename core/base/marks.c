@@ -64,6 +64,7 @@ void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_
     bool is_blamed =
         !core->plan.policy.rollback && (old.why == CAU_WHY_NONE || cau_mark_names_cause(mark.why));
     mark.doubtful = is_blamed ? is_doubtful(core, node) : old.doubtful;
+    mark.undo_refused = old.undo_refused;
     /* The rollback has ended the first cause, so later updates need no evidence about it. */
     if (!node->mark.changed && node->facts.suspects == CAU_SUSPECTS_UNDONE &&
         node->facts.evidence != CAU_EVIDENCE_FAILED && !(old.checks & CAU_CHECK_AFTER_UNDO) &&

@@ -180,6 +180,7 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
         return;
     }
     if (may_get_released_updates(core, node)) {
+        node->attempts--; /* it uses up no retry */
         node->epoch.scanned = false;
         core->lock.tell = true;
         cau_node_requeue(core, node, CAU_WHY_NONE, ret);

@@ -5,7 +5,8 @@
 
 static bool has_bad_update(const struct cau_core *core, const struct cau_node *node)
 {
-    if (!cau_mark_names_cause(cau_mark_of(node).why)) {
+    /* After a refusal, a rollback would only undo the innocent updates of later runs. */
+    if (!cau_mark_names_cause(cau_mark_of(node).why) || cau_mark_of(node).undo_refused) {
         return false;
     }
     /* The facts show the suspects of a mark only after it has been stored. */

@@ -278,11 +278,24 @@ void check_trial_move(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
+/* May a mark have ended after the node's last scan, with no chance to repeat it? [SPEC 10.2] */
+static bool may_be_released_late(const struct sim_checker *c, const struct sim_world *world)
+{
+    const struct cau_options *options = run_options(c);
+    bool ended = false;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        ended |= c->nodes[n].was_marked && actual_node(world, n).mark == CAU_WHY_NONE;
+    }
+    bool limited = options->window_count > 0 || options->policy.begin_until_ms != CAU_NEVER ||
+                   options->policy.stop_after_ms != CAU_NEVER || c->scenario->request_count > 0;
+    return (ended && limited) || c->run.lockings > 1;
+}
+
 bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32_t node,
                     uint32_t update)
 {
     const struct claim *claim = &c->turns[node].claim;
-    bool marked = false, suspect = false;
+    bool marked = c->any_marked && c->run.lockings > 1, suspect = false;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         marked |= c->nodes[n].was_marked || actual_node(world, n).mark != CAU_WHY_NONE;
         suspect |= sim_world_is_suspect(world, n, update);
@@ -290,7 +303,7 @@ bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32
     if (!marked || policy_of(c, claim->coordinator)->retry_suspects) {
         return false;
     }
-    if (violates(c, RULE_S75, !suspect)) {
+    if (violates(c, RULE_S75, !suspect && !may_be_released_late(c, world))) {
         checker_violation(c, claim->at, "S75: %s has succeeded but lacks %s, which is no suspect",
                           node_name(c, node), c->scenario->updates[update].id);
     }

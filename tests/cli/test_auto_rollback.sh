@@ -69,7 +69,7 @@ want "there must be one rollback" [ "$(grep -c 'has started the automatic rollba
 
 echo "the next run does not wait for that rollback"
 release tls 9
-automatic 1 --keep-old-packages=false
-want "n1 must get other updates again: $(cat "$paper/updated")" grep -q '^n1:tls=9' "$paper/updated"
+automatic 1
+want "n1 must get and keep the other update: $(cat "$paper/updated")" [ "$(xargs <"$paper/updated")" = n1:tls=9 ]
 
 finish "$checks checks"

@@ -80,6 +80,17 @@ static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
     return series(ENGINE_HEAP, strtoull(hash, NULL, 16), clusters, runs);
 }
 
+/* Clusters that once broke L9 or L10. A stored scenario is not checked for these. */
+static uint64_t repeat_findings(void)
+{
+    static const uint64_t clusters[] = {81006342, 82002506, 83002207};
+    uint64_t broken = 0;
+    for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
+        broken += series(ENGINE_HEAP, clusters[i], 1, LONG_RUNS);
+    }
+    return broken;
+}
+
 static int print_seed(uint64_t cluster, uint32_t run)
 {
     char finding[SWARM_FINDING_MAX], *text = swarm_scenario(cluster, run, NULL);
@@ -134,6 +145,7 @@ int main(int argc, char **argv)
     uint64_t broken =
         is_long ? series(ENGINE_HEAP, 0, 10000, LONG_RUNS) : series(ENGINE_HEAP, 0, 480, 10);
     unsigned gaps = promises_check(&options);
+    broken += repeat_findings();
     broken += is_long ? series_of_commit(300, LONG_RUNS) : 0;
 #if CAUCUS_WITH_SIMGRID
     sim_simgrid_preload();

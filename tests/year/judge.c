@@ -22,7 +22,7 @@ struct month {
     uint32_t faults_before, down_before;
     const struct scenario_fault *added; /* a resource that was added during the run */
     uint32_t failures;                  /* that the run's updates have caused */
-    uint32_t chance_failures;           /* failed monitors that no update has caused */
+    uint32_t failed_once, failed_twice; /* a bit for each service whose monitor failed by chance */
     sim_nsec repeated_at;               /* the second of `failures` */
     uint8_t status, why, cause;
     uint8_t blame; /* the reason of a new mark */
@@ -122,7 +122,7 @@ static bool is_broken_everywhere(const struct sim_world *world)
 
     for (uint32_t i = 0; i < scenario->update_count; i++) {
         const struct scenario_update *update = &scenario->updates[i];
-        uint32_t healthy = 0, marked = 0;
+        uint32_t hosts = 0, healthy = 0, marked = 0;
 
         if (update->break_count + update->destabilize_count == 0) {
             continue;
@@ -133,11 +133,12 @@ static bool is_broken_everywhere(const struct sim_world *world)
             if (may_host(scenario, service, node)) {
                 bool harmed = sim_world_update_harms(world, node, i);
 
+                hosts++;
                 healthy += !harmed;
                 marked += harmed && node_of(world, node).mark != CAU_WHY_NONE;
             }
         }
-        if (healthy == 0 || (healthy == 1 && marked == 0)) {
+        if (healthy == 0 || (healthy == 1 && hosts > 1 && marked == 0)) {
             return true;
         }
     }
@@ -258,7 +259,10 @@ static void note_failure(struct year *year, const struct sim_world *world,
             year->month.repeated_at = event->at;
         }
     }
-    year->month.chance_failures += by_chance;
+    uint32_t service = (uint32_t)by_chance << scenario->roles[event->value].service;
+
+    year->month.failed_twice |= year->month.failed_once & service;
+    year->month.failed_once |= service;
 }
 
 /* The mark Unchecked only makes the next run finish that node first. */
@@ -321,6 +325,22 @@ static bool has_blamed_fix(const struct year *year, const struct sim_world *worl
     return false;
 }
 
+/* Is the node marked for two failures that no update has caused? After the rollback, no run can see
+ * that its updates were good. */
+static bool is_rolled_back_by_chance(const struct year *year, const struct sim_world *world,
+                                     uint32_t node)
+{
+    const struct scenario *scenario = year->scenario;
+
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if ((year->month.failed_twice >> i & 1) &&
+            node_of(world, node).mark_service == scenario->services[i].id) {
+            return scenario->coordinators[year->month.coordinator].options.policy.auto_rollback;
+        }
+    }
+    return false;
+}
+
 static void begin_run(struct year *year, const struct sim_world *world)
 {
     year->month.running = true;
@@ -347,7 +367,8 @@ static void end_run(struct year *year, const struct sim_world *world)
         uint8_t mark = node_of(world, i).mark;
 
         any_marked |= mark != CAU_WHY_NONE;
-        year->blamed_by_chance |= month->had_fault && has_blamed_fix(year, world, i);
+        year->blamed_by_chance |= (month->failed_once != 0 && has_blamed_fix(year, world, i)) ||
+                                  is_rolled_back_by_chance(year, world, i);
         if (is_blame(mark) && !is_blame(year->marks[i])) {
             month->blame = mark;
             month->lost_first |= !node_of(world, i).running && was_first(year, world, i);
@@ -357,10 +378,6 @@ static void end_run(struct year *year, const struct sim_world *world)
             year->blamed_late &= ~(1u << i);
         }
     }
-    /* Once such an update is rolled back, no later run can see that it was good. */
-    year->blamed_by_chance |=
-        month->blame == CAU_WHY_SERVICE_FAILED && month->chance_failures >= 2 &&
-        year->scenario->coordinators[month->coordinator].options.policy.auto_rollback;
     year->blamed_by_chance &= any_marked;
 }
 

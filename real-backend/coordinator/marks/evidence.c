@@ -31,6 +31,17 @@ static void add_service(const struct guard *guard, const struct mark *mark, uint
     cau_evidence_add_service(facts, &guard->rows[index], &seen);
 }
 
+/* The rollback of such suspects is refused before it takes the lock, so it stores no refusal. */
+static bool lacks_way_back(const struct marks *marks, const struct mark *mark)
+{
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && plugin_can_undo(marks->updates[i].plugin)) {
+            return false;
+        }
+    }
+    return !mark->unknown && mark_count_suspects(mark) > 0;
+}
+
 void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
                       enum cau_fact runs_newest, cau_msec now, struct cau_node_facts *facts)
 {
@@ -46,7 +57,7 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
     facts->fix_installed = mark_has_fix(guard->rules->marks, mark);
     facts->mark_by_monitor = mark->by_monitor;
     facts->mark_doubtful = mark->doubtful;
-    facts->mark_undo_refused = mark->undo_refused;
+    facts->mark_undo_refused = mark->undo_refused || lacks_way_back(guard->rules->marks, mark);
     cau_evidence_begin(facts);
     for (uint32_t i = 0; i < services->count; i++) {
         if (!services->list[i].orphan) {

@@ -374,3 +374,8 @@ void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
     ret->marked_at = ret->suspect || ret->undone ? since : 0;
     ret->replaces_suspect = !is_known && replaces_suspect(marks, own, update);
 }
+
+bool plugin_can_undo(const char *plugin)
+{
+    return streq(plugin, "apt") || streq(plugin, "dnf") || streq(plugin, "zypper");
+}

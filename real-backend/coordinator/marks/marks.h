@@ -97,6 +97,8 @@ enum cau_suspects mark_summarize(const struct mark *mark);
 /* Returns cau_node_facts.fix_installed. */
 bool mark_has_fix(const struct marks *marks, const struct mark *mark);
 
+bool plugin_can_undo(const char *plugin);
+
 /* Adds a suspect, or confirms one. `added`: the node had no version of the package before. */
 void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugin,
                        const struct wire_update *update, enum wire_suspect state, bool added);

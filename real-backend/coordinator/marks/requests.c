@@ -38,6 +38,7 @@ static void apply_change(struct real_backend *backend, const struct cau_mark_cha
     }
     if (change->acquits) {
         if (mark != NULL) {
+            mark->doubtful = change->doubtful;
             mark_acquit_installed(mark);
         }
         return;

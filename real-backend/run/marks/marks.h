@@ -56,8 +56,6 @@ int run_apply_marks(struct run *run, const struct real_answer *answer);
     "the cluster property caucus-marks is damaged or from a later version, so every update is "    \
     "suspect; `caucus run --retry-suspects` discards it"
 
-bool plugin_can_undo(const char *plugin);
-
 /* Is nothing known to be broken on the node? */
 bool mark_is_only_unchecked(const struct mark *mark);
 

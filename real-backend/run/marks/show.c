@@ -5,11 +5,6 @@
 
 #define SUSPECTS_LISTED 5u
 
-bool plugin_can_undo(const char *plugin)
-{
-    return streq(plugin, "apt") || streq(plugin, "dnf") || streq(plugin, "zypper");
-}
-
 static bool is_undone(const struct mark *mark)
 {
     return mark_summarize(mark) == CAU_SUSPECTS_UNDONE;

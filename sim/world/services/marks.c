@@ -157,14 +157,16 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
         sim_touch(w, node);
     }
     w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
-    mark.by_monitor = has_failed_monitor(w, node, mark);
+    mark.by_monitor = mark.amends ? n->mark.by_monitor : has_failed_monitor(w, node, mark);
     mark.since = was_marked ? n->mark.since : w->now;
     mark.run = mark.acquits || mark.amends ? n->mark.run : mark.run;
     n->mark = mark;
     if (marked != was_marked) {
         list_unscored(w, marked ? coordinator : NONE, node);
     }
-    list_other_failures(w, coordinator, node, mark);
+    if (!mark.amends) {
+        list_other_failures(w, coordinator, node, mark);
+    }
 }
 
 void sim_marks_apply(struct sim_world *w, uint32_t coordinator)
