@@ -130,8 +130,8 @@ judge_result() { # CASE
     elif [ "$code" = 0 ]; then
         for node in "${members[@]}"; do check_installed "$node" app; done
     elif [[ $1 =~ backlog|blocked && $on_fault = may-stop ]] && recorded "$name" ServiceFailed; then
-        jq -e --arg updated "$(installing)" '[.ClusterResult.NodeResults[] |
-            select(.ErrorRecordData.FullyQualifiedErrorId == "ServiceFailed").Node] == [$updated]' \
+        jq -e --arg updated "$(installing)" '.ClusterResult.FirstCause |
+            .FullyQualifiedErrorId == "ServiceFailed" and .Node == $updated' \
             "$work/$name/run/report.json" >/dev/null || problem="it stopped too late"
         outside crm_resource --cleanup >/dev/null
     else
