@@ -46,16 +46,20 @@ foresee() { # SCENARIO RUN-DIRECTORY FOLDER
             }'
 }
 
-# Looks on until the run is over: the last look at a node that is up in standby is what its drain came to.
-watch_drains() { # FOLDER
-    local node
+# Each node records the cluster's state when its installation begins, which is what its drain came to.
+record_drains() {
+    for node in "${nodes[@]}"; do
+        on "$node" sh -c 'cat >/etc/apt/apt.conf.d/drained' <<'END'
+DPkg::Pre-Invoke {"crm_resource --wait --timeout 120; crm_mon -1 --output-as=xml >/var/tmp/drained";};
+END
+    done
+}
+collect_drains() { # FOLDER
     mkdir -p "$1"
-    while alive "$pid"; do
-        on "$(speaker)" crm_mon -1 --output-as=xml >"$work/view" 2>/dev/null || continue
-        for node in "${nodes[@]}"; do
-            ! grep -q "<node name=\"$node\" .*online=\"true\" standby=\"true\" .*resources_running=\"0\"" "$work/view" ||
-                places_in "$work/view" >"$1/$node"
-        done
+    for node in "${nodes[@]}"; do
+        on "$node" sh -c 'cat /var/tmp/drained && rm /var/tmp/drained' >"$work/view"
+        ! grep -q "<node name=\"$node\" .*online=\"true\" standby=\"true\" .*resources_running=\"0\"" "$work/view" ||
+            places_in "$work/view" >"$1/$node"
     done
 }
 
@@ -79,6 +83,7 @@ for tool in crm_simulate cibadmin crm_mon; do
 done
 bed_up "$real/moves/nodes.json" --bare
 remember_packages
+record_drains
 drains=0 equal=0
 for cluster in "${clusters[@]}"; do
     load "$cluster"
@@ -91,9 +96,8 @@ for cluster in "${clusters[@]}"; do
         fail "$cluster: the simulated run ended with $?"
     foresee "$work/$cluster.json" "$work/$cluster.sim" "$work/$cluster.foreseen"
     run_start "$cluster" "${options[@]}"
-    watch_drains "$work/$cluster.seen"
-    run_wait "$pid"
-    [ "$code" = 0 ] || { show_run "$cluster"; fail "$cluster: the run ended with $code"; }
+    check_exit "$cluster" 0
+    collect_drains "$work/$cluster.seen"
     for node in "${nodes[@]}"; do
         drains=$((drains + 1))
         if [ ! -s "$work/$cluster.seen/$node" ]; then
