@@ -1,0 +1,19 @@
+#!/bin/sh
+# `caucus compare` gives the first differing step and the order in JSON, and explains the steps that hold a primary.
+. tests/lib/checks.sh
+scenario=scenarios/testbed/real-23-replica-catches-up.json
+ends 0 simulate $scenario --engine heap --out "$tmp/a"
+
+compare_with() { # SED-SCRIPT OPTION...: compares the run with a copy whose journal has that change
+    cp -R "$tmp/a/." "$tmp/b"
+    sed -i "$1" "$tmp/b/journal.ndjson"
+    shift
+    ends 1 compare "$tmp/a" "$tmp/b" "$@"
+}
+compare_with '0,/"state":"Scanning"/s//"state":"Waiting"/' --format json
+is '[.SameOrder, .A.Nodes[].DiffersAtStep]' '[true,1,null,null]'
+compare_with 's/"kind":"Install"/"kind":"Scan"/' --format json
+is .SameOrder false
+compare_with '/"hold":/s/"kind":"Resume"/"kind":"Scan"/'
+expect_no_match "$tmp/out" -E ' (hold|release)$'
+finish "compare names the steps that differ"
