@@ -358,9 +358,8 @@ static void test_scripts(void)
     close(fd);
     /* canceled while the lock is read: nothing has happened, and the cluster is not to blame */
     put("bin/cibadmin", "#!/bin/sh\necho >$CAUCUS_NODE_ROOT/fifo; exec tail -f /dev/null\n", 0700);
-    n = send_request(
-        &talk,
-        (struct wire_request){.verb = WIRE_SCRIPT, .key = KEY_2, .name = "pre", .text = "true"});
+    n = send_request(&talk, (struct wire_request){
+                                .verb = WIRE_SCRIPT, .key = KEY_2, .name = "pre", .text = "true"});
     fd = open(fifo, O_RDONLY | O_CLOEXEC);
     CU_ASSERT_EQUAL(read(fd, &byte, 1), 1);
     send_request(&talk, (struct wire_request){.verb = WIRE_CANCEL, .target = n});
