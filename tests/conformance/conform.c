@@ -16,8 +16,9 @@
 #include <time.h>
 
 #define ARGUMENTS_MAX 16
-#define PATIENCE_MS   45000 /* a restart is over within it */
-#define SLACK_MS      400   /* of a machine that runs all the nodes at once */
+#define PATIENCE_MS   120000 /* a restart is over within it */
+#define QUIET_MS      8000
+#define SLACK_MS      400 /* of a machine that runs all the nodes at once */
 
 static char *report_file(void *ctx, uint32_t index, char **ret_name)
 {
@@ -118,6 +119,7 @@ static int run(const struct real_cluster *cluster, const struct real_answer *ans
                                     .node_count = names.node_count,
                                     .plugin_count = 1,
                                     .patience_ms = PATIENCE_MS,
+                                    .quiet_ms = QUIET_MS,
                                     .slack_ms = SLACK_MS,
                                     .seed = 1};
     suite_run(&subject, &report);

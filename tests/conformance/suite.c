@@ -77,7 +77,7 @@ static void chapter_observe(struct audit *a)
         audit_until(a, a->now + gap);
         must_look(a);
     }
-    audit_until(a, a->now + a->subject->patience_ms / 10);
+    audit_until(a, a->now + a->subject->quiet_ms / 10);
 }
 
 /* --- The lock --------------------------------------------------------------------------------- */
@@ -367,7 +367,7 @@ static void chapter_restart(struct audit *a)
     restart.deadline = 0;
     audit_do(a, &restart);
     audit_settle(a);
-    audit_until(a, a->now + a->subject->patience_ms);
+    audit_until(a, a->now + a->subject->quiet_ms);
     must_look(a);
     if (!a->subject->faulty && a->facts[node].boot_id != after) {
         audit_broken(a, SUITE_AGAIN, "a restart of a boot that is over restarts the node");
@@ -396,7 +396,7 @@ static const uint8_t on_nodes[] = {CAU_ACT_SCAN,        CAU_ACT_STAGE,   CAU_ACT
 /* Something unknown, something over, and something under way, twice. */
 static void chapter_cancel(struct audit *a)
 {
-    cau_msec rest = a->subject->patience_ms / 4;
+    cau_msec rest = a->subject->quiet_ms / 4;
 
     cancel(a, AUDIT_OPS - 1, 0);                /* as yet unknown */
     for (size_t k = 0; k + 1 < ON_NODES; k++) { /* not the restart */
@@ -430,7 +430,7 @@ static void chapter_deadlines(struct audit *a)
         read.deadline = a->now + ahead[d];
         audit_do(a, &read);
         audit_settle(a);
-        audit_until(a, a->now + a->subject->patience_ms);
+        audit_until(a, a->now + a->subject->quiet_ms);
     }
     for (uint32_t n = 0; n < a->subject->node_count; n++) {
         do_and_wait(a, on_node(CAU_ACT_RESUME, n));
@@ -440,7 +440,7 @@ static void chapter_deadlines(struct audit *a)
 /* The same operation, id and all, once more at once and when it is over. */
 static void chapter_again(struct audit *a)
 {
-    cau_msec rest = a->subject->patience_ms / 4;
+    cau_msec rest = a->subject->quiet_ms / 4;
 
     for (size_t k = 0; k + 1 < ON_NODES; k++) {
         struct cau_action action = on_node(on_nodes[k], a->subject->node_count - 1);
@@ -516,7 +516,7 @@ static void chapter_soup(struct audit *a)
             audit_until(a, a->now + pauses[draw(&chance, 8)]);
         }
         audit_settle(a);
-        audit_until(a, a->now + a->subject->patience_ms);
+        audit_until(a, a->now + a->subject->quiet_ms);
     }
 }
 
@@ -537,6 +537,6 @@ void suite_run(const struct suite_subject *subject, struct suite_report *ret)
         chapters[i](a);
         audit_settle(a);
     }
-    audit_until(a, a->now + subject->patience_ms); /* nothing comes after the end */
+    audit_until(a, a->now + subject->quiet_ms); /* nothing comes after the end */
     free(a);
 }

@@ -34,6 +34,7 @@ struct suite_subject {
     struct cau_guid owner; /* an orchestrator that nobody else is; the lock must be free */
     uint32_t node_count, plugin_count;
     cau_msec patience_ms; /* deadline of ordinary operations; a restart is over within it */
+    cau_msec quiet_ms;    /* pause for stray events; later chapters still notice later ones */
     cau_msec slack_ms;    /* how late a clock may notice something; 0 in simulation */
     bool faulty;          /* things go wrong meanwhile: what an operation does cannot be foretold */
     uint32_t soup;        /* how many operations to throw in by chance at the end */

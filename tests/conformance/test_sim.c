@@ -125,6 +125,7 @@ static void run_suite(const struct weather *weather, uint64_t seed, enum engine_
                                     .node_count = s->node_count,
                                     .plugin_count = s->plugin_count,
                                     .patience_ms = 300000,
+                                    .quiet_ms = 300000,
                                     .faulty = weather->faulty,
                                     .soup = kind == NULL ? 600 : 48,
                                     .seed = seed,
