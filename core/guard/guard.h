@@ -75,6 +75,10 @@ bool cau_withholds_own_suspect(const struct cau_core *core, const struct cau_nod
 bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *node);
 /* Is it still broken after a rollback, with no fix on offer? Updates would only become suspects. */
 bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node);
+/* If no suspect of the node has a fix, the cause may be an older suspect of another node that is
+ * marked for the same service. Returns such a node to which a fix was offered, or NULL. */
+const struct cau_node *cau_trial_peer_with_fix(const struct cau_core *core,
+                                               const struct cau_node *node);
 /* Returns a service that a mark is about, and that fails on this marked node; or 0. */
 uint32_t cau_trial_failing_service(const struct cau_core *core, const struct cau_node *node);
 /* Does the returned node miss only an instance of a marked node whose turn is ahead? [SPEC 10.3] */

@@ -46,19 +46,18 @@ static bool are_proven_elsewhere(const struct cau_core *core, const struct cau_n
     return false;
 }
 
-/* The service has failed even without this node's suspects. Is a fix for it on offer elsewhere? */
-static bool has_fix_elsewhere(const struct cau_core *core, const struct cau_node *node)
+const struct cau_node *cau_trial_peer_with_fix(const struct cau_core *core,
+                                               const struct cau_node *node)
 {
-    const struct cau_node_facts *facts = &node->facts;
-    for (uint32_t i = 0; (facts->mark_checks & CAU_CHECK_AFTER_UNDO) && i < core->trial_count;
-         i++) {
+    uint32_t service = node->facts.mark_service;
+    for (uint32_t i = 0; service != 0 && !node->local.fix_offered && i < core->trial_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
         if (other->local.fix_offered && !other->facts.mark_doubtful &&
-            other->facts.mark_service == facts->mark_service) {
-            return facts->mark_by_monitor;
+            other->facts.mark_service == service) {
+            return other;
         }
     }
-    return false;
+    return NULL;
 }
 
 uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node *node)
@@ -72,10 +71,11 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
     /* The scans of a dry run do not know which marks it would clear. */
     bool cleared = core->plan.mode == CAU_MODE_WHAT_IF && core->mark_cleared &&
                    !other_is_marked(core, node, CAU_WHY_NONE);
+    const struct cau_node *peer = cau_trial_peer_with_fix(core, node);
     /* A failure would be rolled back, so the fix is tried with the other suspects [SPEC 10.7]. */
     bool retries = core->plan.policy.auto_rollback &&
                    (node->local.fix_offered || are_proven_elsewhere(core, node) ||
-                    has_fix_elsewhere(core, node));
+                    (peer != NULL && peer->status == CAU_STATUS_SUCCEEDED));
     return (interrupted || cleared ? CAU_ALLOW_OTHERS : 0) | (retries ? CAU_ALLOW_OWN : 0);
 }
 

@@ -8,6 +8,7 @@ enum rank {
     RANK_NO_UPDATES,
     RANK_FAILING,
     RANK_UPDATES,
+    RANK_AFTER_FIX,
     RANK_UNCHECKED,
     RANK_SUSPECTS,
     RANK_UNMARKED
@@ -26,6 +27,9 @@ static enum rank turn_rank(const struct cau_core *core, const struct cau_node *n
     }
     if (cau_work_none(core, node)) {
         return RANK_NO_UPDATES;
+    }
+    if (cau_trial_peer_with_fix(core, node) != NULL) {
+        return RANK_AFTER_FIX;
     }
     /* The others may be unable to leave until this one can run the service again. */
     if (cau_trial_failing_service(core, node) != 0) {

@@ -158,6 +158,19 @@ static enum sim_exemption exempt_if_earlier(const struct sim_checker *c, uint32_
                      EXEMPT_EARLIER_CAUSE);
 }
 
+static bool is_suspect_for_same_cause(const struct sim_checker *c, const struct sim_world *world,
+                                      uint32_t node, uint32_t update)
+{
+    uint32_t service = actual_node(world, node).mark_service;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        bool same = n == node || (service != 0 && actual_node(world, n).mark_service == service);
+        if (same && sim_world_is_suspect(world, n, update)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* With auto_rollback, a marked node tries its suspects again once one has a later version. */
 static bool has_second_try(const struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *event)
@@ -169,7 +182,8 @@ static bool has_second_try(const struct sim_checker *c, const struct sim_world *
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         const struct scenario_update *fix = &c->scenario->updates[u];
         for (uint32_t i = 0; fix->appears <= event->at && i < fix->replace_count; i++) {
-            if (sim_world_is_suspect(world, event->node, fix->replaces[i]) && !c->harms[u].undone) {
+            if (is_suspect_for_same_cause(c, world, event->node, fix->replaces[i]) &&
+                !c->harms[u].undone) {
                 return true;
             }
         }

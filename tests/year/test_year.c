@@ -216,6 +216,8 @@ static bool run_rare_years(void)
         {YEAR_ROLLBACK, 50780}, /* the service fails even after the rollback of its node */
         {YEAR_BAD, 60382},      /* the marked node needs the drain of the failing one */
         {YEAR_BAD, 60901},      /* the same between two unchecked nodes */
+        {YEAR_BAD, 81776},      /* a node is marked a month after it got the suspect of another */
+        {YEAR_ROLLBACK, 81536}, /* the same, and its innocent update is rolled back */
     };
     bool passed = true;
 
