@@ -14,6 +14,20 @@ static void cancel_node(struct cau_core *core, struct cau_node *node, enum cau_r
     cau_recount(core, node);
 }
 
+/* Is another node still out because its installer has outlasted its attempt? Its wait has a limit.
+ */
+static bool awaits_installer(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; !cau_is_suspended(node) && i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other->state == CAU_NODE_WAITING && cau_is_suspended(other) &&
+            other->why == CAU_WHY_NODE_BUSY) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Begins the node if the guard allows it. Returns whether those behind it may be tried: a node held
  * up by a fault of its own is passed over for the time being; what holds up the cluster holds up
  * all. */
@@ -43,7 +57,8 @@ static bool offer_turn(struct cau_core *core, struct cau_node *node, bool taken_
         return true;
     }
     bool may_pass = why == CAU_WHY_CONFLICT || why == CAU_WHY_QUORUM_WOULD_BE_LOST;
-    if (why == CAU_WHY_PARALLEL_LIMIT || (may_pass && core->turn_count > 0) ||
+    if (why == CAU_WHY_PARALLEL_LIMIT ||
+        (may_pass && (core->turn_count > 0 || awaits_installer(core, node))) ||
         (taken_out && cau_canary_blocks(core, node))) {
         /* our own nodes are in the way, and they come back: that costs no patience */
         node->step.blocked_since = CAU_NEVER;

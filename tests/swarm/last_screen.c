@@ -47,6 +47,7 @@ void screen_judge_record(struct screen_judge *judge, uint32_t coordinator,
     if (record->type == CAU_REC_NODE_STATUS && record->conditions != 0) {
         judge->facts[coordinator][record->node].conditions = record->conditions;
     }
+    judge->had_lock[coordinator] |= record->type == CAU_REC_ACTIVITY_ID_MAP;
     if (record->type != CAU_REC_CLUSTER_RESULT) {
         return;
     }
@@ -147,7 +148,7 @@ void screen_judge_read(const struct screen_judge *judge, const struct sim_outcom
     const struct cau_options *options = &scenario->coordinators[principal].options;
     const struct sim_outcome_coordinator *run = &outcome->coordinators[principal];
     if (!run->ended || !judge->has_result[closing] || !run->status.touched ||
-        options->force_recovery) {
+        !judge->had_lock[principal] || options->force_recovery) {
         return; /* such a run gives no account of its own */
     }
     CAU_OWNED char *why = NULL;

@@ -14,6 +14,7 @@ struct screen_judge {
     struct sim_history history;
     const struct sim_world *world;
     bool has_result[SWARM_COORDINATORS_MAX];
+    bool had_lock[SWARM_COORDINATORS_MAX]; /* else it repeats the account of a predecessor */
     struct screen_facts {
         uint32_t conditions; /* enum cau_condition */
         bool behind;

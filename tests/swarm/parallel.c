@@ -87,11 +87,23 @@ static bool ignores_scores(const struct scenario *scenario)
             options->policy.recover_limit_ms == 0);
 }
 
+/* With separate_reboots, the last node with the old feature set may have to restart before it gets
+ * the new one, which is refused [SPEC 5.8]. Failed installations decide which node is last. */
+static bool has_race_for_feature_set(const struct scenario *scenario)
+{
+    bool changes_set = false, fails = false;
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        changes_set |= scenario->updates[i].feature_set != 0;
+        fails |= scenario->updates[i].failures > 0;
+    }
+    return changes_set && fails && scenario->coordinators[0].options.policy.separate_reboots;
+}
+
 bool parallel_check(const struct scenario *scenario, const struct cau_decider_ops *decider,
                     char *finding, size_t size)
 {
     if (scenario->node_count < 2 || has_impairing_update(scenario) || ignores_scores(scenario) ||
-        !run_with(scenario, decider, 1).succeeded) {
+        has_race_for_feature_set(scenario) || !run_with(scenario, decider, 1).succeeded) {
         return false;
     }
     uint32_t count = scenario->coordinators[0].options.policy.max_parallel_nodes;

@@ -80,10 +80,11 @@ static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
     return series(ENGINE_HEAP, strtoull(hash, NULL, 16), clusters, runs);
 }
 
-/* Clusters that once broke L9 or L10. A stored scenario is not checked for these. */
+/* Clusters that once broke L9, L10 or the last screen. A stored scenario is not checked for these.
+ */
 static uint64_t repeat_findings(void)
 {
-    static const uint64_t clusters[] = {81006342, 82002506, 83002207};
+    static const uint64_t clusters[] = {81006342, 82002506, 83002207, 87000632, 87001785};
     uint64_t broken = 0;
     for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
         broken += series(ENGINE_HEAP, clusters[i], 1, LONG_RUNS);
