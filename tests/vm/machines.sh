@@ -1,6 +1,6 @@
 #!/bin/bash
 # machines.sh [SHOW]... - whole runs on three real machines (lib.sh): with a kernel, an initrd, a boot loader and
-# systemd of their own, as slow as machines under load. All shows unless some are named:
+# systemd of their own, as slow as machines under load. The shows are:
 #
 #   plain     every update is installed, every machine restarts, and the run succeeds
 #   busy      the same while a process of each machine takes all the time that it can get
@@ -11,10 +11,13 @@
 #   kernel    a new kernel that GRUB cannot load, then one that panics: the old one comes back, and the run stops.
 #             Then one that boots, and stays
 #
-# Takes three hours on two processors. Exit 77 and a sentence where it cannot run.
+# Shows that are joined by + share one run, except kernel. The default is ordinary+soft+storage busy+frozen kernel.
+# Exit 77 and a sentence where it cannot run.
 set -euo pipefail
 # shellcheck source=tests/vm/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+
+cluster=cluster # the name of the cluster file
 
 places() { on n1 crm_mon -1 | awk '/Dummy/ { print $2, $NF }'; }
 offer() { for m in "${machines[@]}"; do on "$m" vm-offer >/dev/null; done; }
@@ -26,7 +29,7 @@ run_start() {
     places >"$work/places"
     rm -rf "${work:?}/$name"
     boots >"$work/boots"
-    ip netns exec vms env XDG_STATE_HOME="$work/home" "$CAUCUS" run "$work/${cluster-cluster}.json" --force --format json \
+    ip netns exec vms env XDG_STATE_HOME="$work/home" "$CAUCUS" run "$work/$cluster.json" --force --format json \
         --reboot-timeout-minutes 20 --out "$work/$name" "$@" >"$work/$name.records" 2>"$work/$name.talk" </dev/null &
     pid=$!
     started+=("$pid")
@@ -76,13 +79,21 @@ resources() {
     until_true "the resources do not run" counts 4 '<resource .* role="Started"'
 }
 
-plain() {
+# A show has a function before_SHOW, which may change `options` and `cluster`, and optionally during_SHOW and after_SHOW.
+run_shows() { # SHOW[+SHOW]...
+    local name=$1 options=() cluster=cluster show
     offer
-    run_start plain
-    run_end plain
+    for show in ${name//+/ }; do "before_$show"; done
+    run_start "$name" --node-order n1,n2,n3 "${options[@]}"
+    for show in ${name//+/ }; do call_if_defined "during_$show"; done
+    run_end "$name"
+    for show in ${name//+/ }; do call_if_defined "after_$show"; done
 }
+call_if_defined() { if declare -F "$1" >/dev/null; then "$1"; fi; }
 
-ordinary() {
+before_plain() { :; }
+
+before_ordinary() {
     for m in "${machines[@]}"; do
         on "$m" "id caucus >/dev/null 2>&1 || useradd --create-home --password '*' caucus
             install -D -m 644 /root/.ssh/authorized_keys /home/caucus/.ssh/authorized_keys
@@ -90,16 +101,12 @@ ordinary() {
             echo $(base64 -w 0 "$vm/../../real-backend/dist/sudoers") | base64 -d >/etc/sudoers.d/caucus"
     done
     sed s/root@/caucus@/g "$work/cluster.json" >"$work/ordinary.json"
-    offer
-    cluster=ordinary run_start ordinary
-    run_end ordinary
+    cluster=ordinary
 }
 
-soft() {
-    offer
-    run_start soft --attempt-soft-reboot
-    run_end soft
-    reports soft 'all(.NodeResults[]; .NodeRebootResult.BootType | test("Soft"))'
+before_soft() { options+=(--attempt-soft-reboot); }
+after_soft() {
+    reports "$name" 'all(.NodeResults[]; .NodeRebootResult.BootType | test("Soft"))'
     for m in "${machines[@]}"; do # 13 is kexec's number in the boot protocol
         [ "$(on "$m" cat /proc/sys/kernel/bootloader_type)" = $((13 * 16)) ] || fail "soft: $m went through GRUB"
     done
@@ -131,27 +138,24 @@ kernel() {
     say "kernel: a good one stays"
 }
 
-busy() {
-    offer
+before_busy() { # a restart ends it
     for m in "${machines[@]}"; do on "$m" systemd-run --quiet --unit busy sh -c "'while :; do :; done'"; done
-    run_start busy
-    run_end busy
-    for m in "${machines[@]}"; do on "$m" systemctl stop busy 2>/dev/null || true; done # a restart ended it
 }
 
-frozen() {
-    offer
-    on n2 "echo 20 >/etc/vm-install-takes"
-    run_start frozen
-    until_true "n2 does not install" has_state frozen n2 Installing
-    sleep 5
+# The installation waits until the machine is reset, which empties /run.
+before_frozen() {
+    on n2 "touch /run/hold && echo 'while [ -e /run/hold ]; do sync; touch /run/held; sleep 5; done' >/etc/vm-install-does"
+}
+during_frozen() {
+    patience=3600 until_true "n2 does not install" has_state "$name" n2 Installing
+    until_true "n2 does not run the package's script" on n2 test -e /run/held
     monitor n2 stop
     say "frozen: n2 stands still"
-    run_end frozen
+}
+after_frozen() {
     grep -q 'reboot n2' "$work/power.log" || fail "frozen: n2 was not fenced"
-    sed -n '/^n2: /,/^$/p' "$work/frozen.txt" | grep -q 'the cluster fenced the node' ||
-        fail "frozen: the report does not say that n2 was fenced"
-    on n2 rm /etc/vm-install-takes
+    reports "$name" '.NodeResults[] | select(.Node == "n2") | any(..; . == "Fenced")'
+    on n2 rm /etc/vm-install-does
 }
 
 # Is a resync under way, by DRBD's own word? An answer of one side is enough: the other one may be restarting.
@@ -189,8 +193,8 @@ END
             printf "[Service]\nExecStart=/bin/sh /usr/sbin/vm-write\n[Install]\nWantedBy=multi-user.target\n" >/etc/systemd/system/vm-write.service
             drbdadm create-md --force data
             systemctl unmask drbd
-            systemctl enable drbd vm-write
-            systemctl start --no-block drbd vm-write' >"$work/drbd.log" 2>&1 ||
+            systemctl enable drbd
+            systemctl start --no-block drbd' >"$work/drbd.log" 2>&1 ||
             { cat "$work/drbd.log" >&2; fail "storage: $m has no DRBD"; }
     done
     until_true "storage: the two do not find each other" connected
@@ -198,16 +202,17 @@ END
     until_true "storage: the mirror is not whole" in_sync
 }
 
-suspended() { awk '$3 == "->" && $4 == "Suspend" { print $2 }' "$work/storage/trace.txt" | uniq | xargs; }
+suspended() { awk '$3 == "->" && $4 == "Suspend" { print $2 }' "$work/$name/trace.txt" | uniq | xargs; }
 # Each machine meets a resync: n1 one from before the run, n2 and n3 the one after the last restart.
-storage() {
-    local machine drained=()
+before_storage() {
     connected 2>/dev/null || mirror
-    offer
+    for m in n1 n2; do on $m systemctl --quiet enable --now vm-write; done
     on n2 drbdadm invalidate data
-    run_start storage --node-order n1,n2,n3
+}
+during_storage() {
+    local machine drained=()
     for machine in "${machines[@]}"; do
-        until_true "storage: $machine does not wait" has_state storage "$machine" WaitingForStorage
+        until_true "storage: $machine does not wait" has_state "$name" "$machine" WaitingForStorage
         sleep 20
         until_true "storage: $machine waits, but there is no resync" resyncs
         [ "$(suspended)" = "${drained[*]}" ] || fail "storage: $machine was drained while DRBD resynced"
@@ -217,13 +222,17 @@ storage() {
         for m in n1 n2; do on $m drbdadm adjust data; done
         drained+=("$machine")
     done
-    run_end storage
+}
+after_storage() { # or each later restart would cost a slow resync
+    for m in n1 n2; do on $m systemctl --quiet disable --now vm-write; done
 }
 
-[ $# -gt 0 ] || set -- plain ordinary soft busy frozen storage kernel
+[ $# -gt 0 ] || set -- ordinary+soft+storage busy+frozen kernel
 up true
 resources
 until_true "caucus does not reach the cluster" knows # the first time it copies its helper
 say "caucus reaches them"
-for show in "$@"; do "$show"; done
+for shows; do
+    if [ "$shows" = kernel ]; then kernel; else run_shows "$shows"; fi
+done
 say "all well"

@@ -15,7 +15,6 @@ END
 cat >pack/DEBIAN/postinst <<'END'
 #!/bin/sh
 [ -n "$2" ] || exit 0
-sleep "$(cat /etc/vm-install-takes 2>/dev/null || echo 0)"
 [ ! -e /etc/vm-install-does ] || sh -e /etc/vm-install-does
 echo vm-restart >>/run/reboot-required.pkgs
 touch /run/reboot-required

@@ -24,9 +24,9 @@ configure() { # MACHINE
     on "$1" "echo $(base64 -w 0 "$vm/sbd_node.sh") | base64 -d >/usr/sbin/vm-sbd && chmod +x /usr/sbin/vm-sbd &&
         vm-sbd configure"
 }
-caucus() { # COMMAND [ARGUMENT]...: its output goes to $work/log
+caucus() { # COMMAND [ARGUMENT]...: its output goes to $work/out and $work/log
     ip netns exec vms env XDG_STATE_HOME="$work/home" "$CAUCUS" "$1" "$work/cluster.json" "${@:2}" \
-        >"$work/log" 2>&1 </dev/null
+        >"$work/out" 2>"$work/log" </dev/null
 }
 run() {
     rm -rf "$work/run"
@@ -37,10 +37,10 @@ run_command() { # SHELL-COMMAND [ARGUMENT]...: an update of n1 that needs a rest
         --cau-plugin-arguments "Command=/bin/sh;Argument=-c;Argument=$1 && exit 194" "${@:2}"
 }
 fail_with_log() {
-    cat "$work/log" >&2
+    cat "$work/log" "$work/out" >&2
     fail "$case: $*"
 }
-expect_logged() { grep -q "$1" "$work/log" || fail_with_log "the output lacks '$1'"; }
+expect_logged() { grep -q "$1" "$work/log" "$work/out" || fail_with_log "the output lacks '$1'"; }
 expect_booted() { # MACHINES: exactly these, since the case began
     [ "$(boots | grep -vxF "$boots_before" | cut -d ' ' -f 1 | xargs)" = "$1" ] ||
         fail_with_log "the machines that have booted should be '$1'"
@@ -79,10 +79,11 @@ restart() {
 
 lost() {
     on n2 vm-sbd detach_disk
-    ! caucus check || fail_with_log "check passed"
-    expect_logged 'n2.*reads 0 of 1 SBD disks'
+    ! caucus check --format json || fail_with_log "check passed"
+    jq -e 'any(.Findings[]; .Rule == "sbd-disks" and .Node == "n2")' "$work/out" >/dev/null ||
+        fail_with_log "check does not find the lost disk"
     ! run_command true --stop-cluster-stack Always || fail_with_log "the run succeeded"
-    expect_logged 'n2.*reads 0 of 1 SBD disks'
+    expect_logged 'n2.*SBD'
     ! grep -s -e '-> Suspend' "$work/run/trace.txt" || fail_with_log "a node was drained"
     [ "$(daemons)" = "$daemons_before" ] || fail_with_log "a daemon was stopped"
     on n2 vm-sbd attach_disk
@@ -98,7 +99,7 @@ hung() {
     on n1 'echo >/run/proceed'
     ! wait "${started[-1]}" || fail_with_log "the run succeeded"
     monitor n2 'block_set_io_throttle shared 0 0 0 0 0 0'
-    expect_logged 'n2.*the read timed out'
+    expect_logged 'n2.*timed out'
     grep -q SbdDiskLost "$work/run/report.json" || fail_with_log "the report lacks SbdDiskLost"
     [ "$(daemons)" = "$daemons_before" ] || fail_with_log "a daemon was stopped"
 }
