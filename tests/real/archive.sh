@@ -1,10 +1,12 @@
 #!/bin/bash
-# archive.sh [ARCHIVE] - the archive works in a minimal Debian 11 to which only ssh was added: it plans an example, and
-# checks and updates a testbed, whose nodes then update themselves with it.
+# archive.sh [ARCHIVE] - the archive works in a minimal Debian 11 to which only ssh was added: it simulates and plans
+# an example, and checks, plans and updates a testbed, whose nodes then update themselves with it.
 # Without ARCHIVE, real-backend/dist/archive.sh builds one first.
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=tests/real/calls.sh
+. "$real/calls.sh"
 [ "$(id -u)" = 0 ] || skip "needs root"
 
 archive=${1:-$("$real/../../real-backend/dist/archive.sh" "$work/build" | tail -n 1)}
@@ -37,25 +39,28 @@ inside() { # USER:GROUP COMMAND...
 bed_up "$real/three.json"
 remember_packages
 
-say "an ordinary user plans an example, with a window in a named time zone"
+say "an ordinary user simulates an example, and plans one with a window in a named time zone"
+inside 1234:1234 "$caucus" simulate two-sites --out /out/simulated || fail "simulate ended with $?"
+check_json "$root/out/simulated/report.json" '.ClusterResult.Status == "Succeeded"'
 inside 1234:1234 "$caucus" plan shop --window 'Sat 22:00-04:00 Asia/Kolkata' --out /out/plan >"$work/plan" ||
     fail "plan ended with $?: $(cat "$work/plan")"
 grep -q '22:00 IST' "$work/plan" || fail "the time zone was not read: $(cat "$work/plan")"
 
-say "root checks and updates the testbed"
+say "root checks, plans and updates the testbed"
 # As on Red Hat, the first source of accounts is a module. Debian 11 has this one, for its own C library.
 sed -i -E 's/^(passwd|group):.*/\1: compat/' "$root/etc/nsswitch.conf"
 sed -i 's/^root:/admin:/' "$root/etc/passwd"
 mark
 inside 0:0 "$caucus" check "$work/bed/cluster.json" || fail "check ended with $?"
-inside 0:0 "$caucus" run "$work/bed/cluster.json" --profile "$work/bed/profile.json" --force --out /out/run \
-    --notify 'command=cat >>/out/notices' || fail "run ended with $?"
-grep -q 'admin@desk has started' "$root/out/notices" || fail "the user or host is not named: $(cat "$root/out/notices")"
+inside 0:0 "$caucus" plan "$work/bed/cluster.json" --profile "$work/bed/profile.json" --out /out/tonight \
+    --notify 'command=cat >>/out/notices' || fail "plan ended with $?"
+inside 0:0 "$caucus" run --plan /out/tonight --force --out /out/run || fail "run ended with $?"
+grep -q admin@desk "$root/out/notices" || fail "the user or host is not named: $(cat "$root/out/notices")"
 check_report "$root/out/run/report.json"
 check_installed_once
 check_booted 1
 check_at_rest
-inside 0:0 "$caucus" report /out/run --format text | grep -q Succeeded || fail "the report does not open"
+inside 0:0 "$caucus" report /out/run --format text | grep Succeeded >/dev/null || fail "the report does not open"
 say "the nodes update themselves with the archive"
 forget_updates
 for node in "${nodes[@]}"; do
@@ -63,13 +68,7 @@ for node in "${nodes[@]}"; do
 done
 mark
 inside 0:0 "$caucus" role add "$work/bed/cluster.json" --schedule "$(($(date +%Y) + 2))-01-01 03:00 Europe/Berlin"
-inside 0:0 "$caucus" role run-now "$work/bed/cluster.json"
-role_has_ended() {
-    sleep 5
-    "$caucus" role show testbed --format json >"$work/role" 2>/dev/null && grep -q '"LastExitCode": *[0-9]' "$work/role"
-}
-until_true 600 "the role's run must end" role_has_ended
-jq -e '.LastExitCode == 0' "$work/role" >/dev/null || fail "the role's run failed: $(cat "$work/role")"
+run_role 0
 check_installed_once
 check_booted 1
 say "passed"

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Each way of real-backend/manual/INSTALL.md to install Caucus, from the last commit: built in one minimal Debian 12, then
-# installed, used and removed in another. Prints a transcript of the tutorial's first section.
+# installed, used and removed in another. The installation from a clone and the Debian package each follow the tutorial's
+# first section, which plans and updates a testbed. Prints a transcript of that.
 # With Debian packages as arguments, it only installs, uses and removes those.
 # Needs root, mmdebstrap, Debian's mirror (or CAUCUS_TESTBED_MIRROR), and 3 GB under $TMPDIR.
 # shellcheck disable=SC2016 # the shell inside expands these
@@ -12,15 +13,15 @@ hash mmdebstrap git 2>/dev/null || skip "needs mmdebstrap and git"
 unshare --mount --pid --fork true || skip "needs namespaces"
 git -C "$top" rev-parse HEAD >/dev/null || skip "needs a git checkout"
 
-# inside ROOT FUNCTION: mounts and processes end with it. Both roots see the same /mnt.
+# inside ROOT FUNCTION: mounts and processes end with it. Both roots see the same /mnt, which keeps the testbed's image.
 inside() {
     local script
-    script="$(declare -f install_packages use nothing_left "$2"); cd; $2"
+    script="$(declare -f install_packages use tutorial nothing_left "$2"); cd; $2"
     unshare --mount --pid --fork --kill-child sh -ec '
         mount --bind "$0" "$0" && cd "$0"
         mount -t proc proc proc && mount --rbind /dev dev && mount --rbind /sys sys && mount --bind ../shared mnt
         pivot_root . media && umount -l /media && exec "$@"' "$work/$1" \
-        env -i HOME=/root PATH=/usr/local/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
+        env -i HOME=/root XDG_CACHE_HOME=/mnt PATH=/usr/local/bin:/usr/sbin:/usr/bin DEBIAN_FRONTEND=noninteractive \
         http_proxy="${http_proxy-}" CAUCUS_TESTBED_MIRROR="$mirror" \
         CMAKE_BUILD_PARALLEL_LEVEL="${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" \
         bash -xeu -o pipefail -c "$script" >"$work/log" 2>&1 </dev/null || fail "$2: $(tail -n 40 "$work/log")"
@@ -32,6 +33,7 @@ inside() {
 install_packages() { apt-get -q -y --no-install-recommends install "$@"; }
 
 use() { # PREFIX
+    "$1/bin/caucus" simulate two-sites
     "$1/bin/caucus" forecast "$1/share/caucus/scenarios/shop.json"
     "$1/bin/caucus" plan shop --out /root/demo
     "$1/bin/caucus" campaign check "$1/share/caucus/scenarios/campaigns/demo.json"
@@ -41,6 +43,16 @@ use() { # PREFIX
     rm /root/updated
     ls "$1"/share/{man/man1/caucus-run.1.gz,bash-completion/completions/caucus} \
         "$1/lib/systemd/system/caucus-resume.service"
+}
+
+tutorial() {
+    while read -r line; do
+        echo "\$ $line"
+        sh -c "$line" 2>&1 </dev/null
+    done </mnt/commands | tee /mnt/transcript
+    ls tonight/report.html tonight/timeline.svg
+    [ -s report.html ]
+    grep -q '"UpdateResultCode":[[:space:]]*"Succeeded"' tonight/report.json
 }
 
 nothing_left() { [ -z "$(find /usr /etc -path '*caucus*' "$@")" ]; } # [CONDITION OF FIND]...
@@ -54,6 +66,7 @@ from_git() {
     cmake --install caucus/build
     mv caucus away
     use /usr/local
+    tutorial
     mv away caucus
     xargs -d '\n' rm <caucus/build/install_manifest.txt
     nothing_left ! -type d
@@ -77,27 +90,17 @@ build_rpm() { # rpm does not know what dpkg has installed, hence --nodeps
 }
 
 use_deb() {
-    local scenario=/usr/share/caucus/scenarios/cases/nothing-to-do.json
+    local code=0 scenario=/usr/share/caucus/scenarios/cases/nothing-to-do.json
     install_packages /mnt/caucus_*.deb
     use /usr
     cp -r /usr/share/doc/caucus /mnt/manual
     [ -z "$(find /usr/lib -name 'libsimgrid*')" ]
     caucus simulate $scenario
-    [[ $(caucus simulate $scenario --engine simgrid 2>&1) = *'without simgrid'* ]]
+    caucus simulate $scenario --engine simgrid || code=$?
+    [ "$code" = 65 ]
+    tutorial
     install_packages /mnt/caucus-simgrid_*.deb
     caucus simulate $scenario --engine simgrid
-    apt-get -y purge caucus
-    nothing_left
-}
-
-first_minutes() {
-    install_packages /mnt/caucus_*.deb
-    while read -r line; do
-        echo "\$ $line"
-        sh -c "$line" 2>&1 </dev/null
-    done </mnt/commands | tee /mnt/transcript
-    ls tonight/report.html tonight/timeline.svg
-    [ -s report.html ]
     apt-get -y purge caucus
     nothing_left
 }
@@ -131,6 +134,5 @@ fi
 inside user use_deb
 python3 -B "$top/tests/manual/pages.py" links --top "$work/shared/manual" || fail "the installed manual has dead links"
 python3 -B "$top/tests/manual/pages.py" site --top "$work/shared/manual/html" || fail "the installed site has dead links"
-[ $# = 0 ] || exit 0
-for step in first_minutes use_rpm; do inside user $step; done
+[ $# != 0 ] || inside user use_rpm
 cat "$work/shared/transcript"
