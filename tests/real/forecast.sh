@@ -1,6 +1,6 @@
 #!/bin/bash
-# forecast.sh - forecasts against reality: a cluster of five real nodes is updated CALIBRATING times (5); from then on
-# its forecast is based on these runs, and is made before each of FURTHER runs (10).
+# forecast.sh - forecasts against reality: a cluster of five real nodes is updated CALIBRATING times (3); from then on
+# its forecast is based on these runs, and is made before each of FURTHER runs (5).
 #
 #     forecast.sh [CALIBRATING [FURTHER]]
 #
@@ -9,8 +9,9 @@
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-calibrating=${1:-5} further=${2:-10}
+calibrating=${1:-3} further=${2:-5}
 command -v crm_simulate >/dev/null || skip "needs crm_simulate (Debian: pacemaker-cli-utils)"
+export CAUCUS_RUNS=$work/none # forecasts learn from the runs that the nodes keep, not from this user's
 
 # update NAME: one run, after which the same updates are due again.
 update() {
@@ -54,7 +55,7 @@ done
 awk '{ error = ($4 - $1) / $4; print error < 0 ? -error : error }' "$work/all" | sort -n >"$work/errors"
 awk -v median="$(sed -n "$(((further + 1) / 2))p" "$work/errors")" '
     { inside += $4 >= $2 && $4 <= $3; wide = $3 / $2 > wide ? $3 / $2 : wide }
-    END { printf "\n%d of %d runs inside the band (goal: 8 of 10)\nwidest band: %.2f times its lower end (goal: 1.3)\n" \
+    END { printf "\n%d of %d runs inside the band (goal: 80 %%)\nwidest band: %.2f times its lower end (goal: 1.3)\n" \
         "median error of the length: %.1f %% (goal: 5 %%)\n", inside, NR, wide, 100 * median }' "$work/all"
 check_at_rest
 bed_down

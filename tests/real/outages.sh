@@ -78,16 +78,12 @@ predict() { # NAME UPDATED STATE AFTER KIND TARGET LENGTH
         "$work/$1.sim/services.ndjson"
 }
 
-# The lowest limit, in whole seconds, that `verify` does not refute.
+# The longest outage that `verify` finds, in seconds.
 worst_case() { # UPDATED
-    local low=0 high=256 limit
-    while ((limit = (low + high) / 2, high - low > 1)); do
-        "$caucus" verify "$work/captured.json" --nodes "$1" --faults 1 --fault-kinds crash,hang,isolate \
-            --require "down:ip<=${limit}s" >"$work/verdict" 2>&1 || [ $? = 1 ] || fail "verify: $(cat "$work/verdict")"
-        if grep -q FAIL "$work/verdict"; then low=$limit; else high=$limit; fi
-    done
-    [ $high -lt 256 ] || fail "the worst case bounds nothing: $(cat "$work/verdict")"
-    echo $high
+    "$caucus" verify "$work/captured.json" --nodes "$1" --faults 1 --fault-kinds crash,hang,isolate \
+        --require 'down:ip<=255s' --format json >"$work/verdict" || [ $? = 1 ] || fail "verify has failed"
+    jq -e '.Requirements[0] | select(.Verdict != "FAIL").WorstSeconds' "$work/verdict" ||
+        fail "the worst case bounds nothing: $(jq -c .Requirements "$work/verdict")"
 }
 
 has_entered() { # NAME NODE STATE
