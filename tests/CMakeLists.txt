@@ -230,7 +230,7 @@ set_tests_properties(real.cluster real.ordinary PROPERTIES RUN_SERIAL ON)
 
 # Tests that read the sources, each with a bad sample that it must refuse.
 set(tidy "${CMAKE_CURRENT_SOURCE_DIR}/tidy/check.sh")
-foreach(what IN ITEMS arrows headers switches lengths folders format words calls reasons digests spec)
+foreach(what IN ITEMS arrows headers switches lengths folders format words calls reasons digests functions spec)
     add_test(NAME tidy.${what} COMMAND sh "${tidy}" ${what} "${CMAKE_SOURCE_DIR}")
     add_test(NAME tidy.${what}.bad COMMAND sh "${CMAKE_CURRENT_SOURCE_DIR}/tidy/bad.sh" ${what})
     caucus_test_properties(tidy.${what} tidy)

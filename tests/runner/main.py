@@ -2,7 +2,6 @@
 import argparse
 import fcntl
 import hashlib
-import os
 import subprocess
 import sys
 from pathlib import Path
@@ -31,11 +30,11 @@ def parse_arguments() -> argparse.Namespace:
     mode.add_argument("--older", action="store_true", help="also repeat tests that passed at an older commit")
     mode.add_argument("--again", action="store_true", help="repeat the tests whatever their last result")
     mode.add_argument("--table", action="store_true", help="only print the results")
-    parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)) + 1, metavar="N",
-                        help="tests at a time; default: processors + 1")
+    parser.add_argument("--jobs", type=int, metavar="N",
+                        help="tests at a time; default: processors + 1, but one testbed per processor")
     parser.add_argument("--build", type=Path, metavar="DIR", help="use this build as it is, instead of making build-ci")
     arguments = parser.parse_intermixed_args()
-    if arguments.jobs < 1:
+    if arguments.jobs is not None and arguments.jobs < 1:
         parser.error(f"--jobs must be at least 1, not {arguments.jobs}")
     return arguments
 

@@ -72,8 +72,11 @@ class Job:
 
 
 class Schedule:
-    def __init__(self, tests: list[Test], history: History, commit: str, jobs: int) -> None:
-        self.history, self.commit, self.jobs = history, commit, jobs
+    def __init__(self, tests: list[Test], history: History, commit: str, jobs: Optional[int]) -> None:
+        self.history, self.commit = history, commit
+        processors = len(os.sched_getaffinity(0))
+        # A testbed uses more than half a processor, and fences nodes that answer late.
+        self.jobs = {part: jobs or (processors if part == "real" else processors + 1) for part in PARTS}
         self.waiting = sorted(tests, key=self.position)
         self.running: list[Job] = []
         self.interrupted = False
@@ -84,7 +87,7 @@ class Schedule:
         return PARTS.index(test.part), test.alone, seconds if test.alone else -seconds
 
     def can_start(self, test: Test) -> bool:
-        return len(self.running) < self.jobs and not any(
+        return len(self.running) < self.jobs[test.part] and not any(
             test.alone or job.test.alone or job.test.part != test.part for job in self.running)
 
     def seconds_left(self) -> float:
@@ -93,7 +96,7 @@ class Schedule:
         total: float = sum(seconds for test, seconds in left if test.alone)
         for part in PARTS:
             parallel = [seconds for test, seconds in left if test.part == part and not test.alone]
-            total += max([sum(parallel) / self.jobs, *parallel])
+            total += max([sum(parallel) / self.jobs[part], *parallel])
         return total
 
     def log_progress(self, message: str) -> None:
