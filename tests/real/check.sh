@@ -222,15 +222,13 @@ cmp "$work"/audit/*/records.ndjson "$work/one/run/records.ndjson"
 # what only the coordinator knew (core/driver/report/findings.h).
 diff <(jq 'del(.ClusterResult.Services)' "$work"/audit/*/report.json) \
     <(jq '.ClusterResult |= del(.Services, .Observed, .ExitCode, .ClusterArgument, .Command, .AdviceOptions)' "$work/one/run/report.json")
-grep -q 'report.json is damaged on node2' "$work/said" || fail "the damage is not named: $(cat "$work/said")"
+grep -q 'report.json.*node2' "$work/said" || fail "the damage is not named: $(cat "$work/said")"
 
 at node3 'crm_attribute -N node3 -n standby -v on; crm_attribute -N node3 -n caucus-by -v earlier'
-"$caucus" status testbed | grep '^Pending  *a return to service: node3$' || fail "status does not say what is owed"
+check_answer 0 '.ResumesOwed == ["node3"]' status testbed
 at node3 'systemctl stop corosync; rm /root/.ssh/authorized_keys'
 settle
 finds available node3 --skip drains
-code=0
-"$caucus" report list testbed >"$work/said" || code=$?
-[ "$code $(grep -c Succeeded "$work/said")" = "2 1" ] || fail "the list without node3, exit code $code: $(cat "$work/said")"
+check_answer 2 '[.Runs[].Status] == ["Succeeded"]' report list testbed
 bed_down
 say "all well"

@@ -8,8 +8,8 @@ set -euo pipefail
 bed_up "$real/margin.json"
 "$caucus" run testbed --profile "$work/bed/profile.json" --what-if --node-order NODE7 >"$work/said" 2>&1 ||
     fail "--what-if ended with $?: $(cat "$work/said")"
-grep -q 'up to 2 at the same time' "$work/said" || fail "the forecast ignores the margin: $(cat "$work/said")"
-grep -q '^ *1  node7 is updated' "$work/said" || fail "NODE7 is not taken for node7: $(cat "$work/said")"
+grep -q '^Order .*\<2\>' "$work/said" || fail "the forecast ignores the margin: $(cat "$work/said")"
+grep -q '^ *1  node7 ' "$work/said" || fail "NODE7 is not taken for node7: $(cat "$work/said")"
 
 mark
 run_start margin

@@ -5,6 +5,8 @@
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
+# shellcheck source=tests/real/calls.sh
+. "$real/calls.sh"
 # shellcheck source=tests/real/unpack.sh
 . "$real/unpack.sh"
 
@@ -41,8 +43,11 @@ update() {
         --max-retries-per-node 0 --drain-limit 60s "$@"
     run_wait "$pid"
     [ "$code" = "$want" ] || { show_run "$name"; fail "$tool: $name ended with $code, not $want"; }
-    "$caucus" check testbed >"$work/check" 2>&1 || true
-    ! grep '\[duplicates\]' "$work/check" || fail "$tool: $name has left duplicates"
+    "$caucus" check testbed --format json >"$work/check" || true
+    check_json "$work/check" 'all(.Findings[]; .Rule != "duplicates")'
+}
+node_error() { # NODE CONDITION: on its error in the last run
+    check_json "$work/run$runs/run/report.json" "any(.ClusterResult.NodeResults[]; .Node == \"$1\" and (.ErrorRecordData | $2))"
 }
 out_and_back() { # NODE standby|maintenance online|ready
     act "$2" "$1"
@@ -71,8 +76,8 @@ try_standby() {
 try_maintenance() {
     act maintenance node2
     update 1 --nodes node2 --reboot-timeout-minutes 5s # it also bounds the wait for a node that is not fit
-    grep -q 'node2 is in maintenance mode' "$work/run$runs/talk" || fail "$tool: the run does not name the maintenance"
-    grep -q 'node2: is in maintenance mode' "$work/check" || fail "$tool: check does not name it: $(cat "$work/check")"
+    node_error node2 '.FullyQualifiedErrorId == "NodeMaintenance"'
+    check_json "$work/check" 'any(.Findings[]; .Rule == "available" and .Node == "node2")'
     state_is node2 maintenance true
     act ready node2
     update 0 --nodes node2 --force-pause-no-drain
@@ -98,11 +103,11 @@ try_constraints() {
     move_and_ban
     update 0
     placed
-    grep -q 'keeps mail off node2' "$work/check" || fail "$tool: check does not name the ban: $(cat "$work/check")"
+    check_json "$work/check" 'any(.Findings[]; .Rule == "bans" and (.Remedy | contains("--resource mail --node node2")))'
     act ban web node1
     act ban web node2
     update 1 --nodes node3 --quorum-wait-minutes 5s --suspend-retries-per-node 0
-    grep -q 'web' "$work/run$runs/talk" || fail "$tool: the run does not name the role that has no other place"
+    node_error node3 '.FullyQualifiedErrorId == "ServiceWouldStop" and (.Message | contains("web"))'
     placed
     clear_both
     update 0 --nodes node3

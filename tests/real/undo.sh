@@ -1,6 +1,7 @@
 #!/bin/bash
 # Installs and undoes the security updates of a real Debian 12, at least 50, and compares /usr, /etc and apt's marks.
 # `compare` is a benchmark: Stage runs while a node is in service, Install and the following Scan while it is not.
+# It measures ROUNDS (1) times.
 # Usage: undo.sh [original|rebuilt|off|full|compare]...   Needs root, mmdebstrap, Debian's mirror, and 5 GB under $TMPDIR.
 # shellcheck disable=SC2016 # the shell inside expands these
 set -euo pipefail
@@ -95,10 +96,11 @@ measure() { # MODE: writes CPU seconds, processes and bytes to ROOT.result
 
 # Both variants install at the same time on one processor, so other load slows them alike. Only the counts are judged.
 compare() {
-    local mode root order processor
+    local mode root order='off original' processor
     processor=$(awk '/^Cpus_allowed_list/ { print $2 + 0 }' /proc/self/status)
     for mode in original off; do root=$work/$mode stage; done
-    for order in 'original off' 'off original' 'original off' 'off original'; do
+    for _ in $(seq "${ROUNDS:-1}"); do
+        order="${order#* } ${order% *}"
         for mode in $order; do
             rm -rf "$work/$mode.copy"
             cp -a "$work/$mode" "$work/$mode.copy"

@@ -3,18 +3,17 @@
 # the plug-in release-upgrade. The nodes have no way out, so Debian's packages are downloaded here and copied to them.
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=tests/real/calls.sh
+. "$real/calls.sh"
+# shellcheck source=tests/real/unpack.sh
+. "$real/unpack.sh"
 command -v apt-ftparchive >/dev/null || skip "needs apt-ftparchive (Debian: apt-utils)"
 bed_up "$real/three.json" --suite bookworm
 
 mirror=$work/mirror
-mkdir -p "$mirror/trixie/partial" "$work/lists/partial"
-on node1 cat /var/lib/dpkg/status >"$work/status"
-echo "deb ${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian} trixie main" >"$work/sources.list"
-for verb in update dist-upgrade; do
-    apt-get -qqy --download-only -o APT::Install-Recommends=false -o APT::Sandbox::User=root \
-        -o Dir::Etc::SourceList="$work/sources.list" -o Dir::Etc::SourceParts=- -o Dir::State="$work" \
-        -o Dir::State::status="$work/status" -o Dir::Cache="$work" -o Dir::Cache::Archives="$mirror/trixie" $verb
-done
+download_packages node1 trixie dist-upgrade
+mkdir "$mirror"
+mv "$work/apt/archives" "$mirror/trixie"
 (cd "$mirror" && apt-ftparchive packages trixie >trixie/Packages)
 for node in "${nodes[@]}"; do
     tar -C "$work" -c mirror | on "$node" tar -C /var/tmp -x
@@ -32,9 +31,9 @@ on node2 sh -c 'cat >/etc/apt/apt.conf.d/restart' <<<'DPkg::Post-Invoke {"system
 
 places | grep -v romoted >"$work/places"
 mark
-CAUCUS_RUNS=$work/runs "$caucus" run testbed --force --out "$work/run" --os-rolling-upgrade \
+expect_exit 0 run testbed --force --out "$work/run" --os-rolling-upgrade \
     --update-cluster-functional-level --max-failed-nodes 0 --max-retries-per-node 0 --cau-plugin-name release-upgrade \
-    --cau-plugin-arguments 'Release=trixie;AllowRemove=true' >"$work/talk" 2>&1 || fail "the run: $(tail -n 30 "$work/talk")"
+    --cau-plugin-arguments 'Release=trixie;AllowRemove=true'
 for node in "${nodes[@]}"; do
     on "$node" grep -qx VERSION_CODENAME=trixie /etc/os-release || fail "$node does not run Debian 13"
 done
