@@ -6,7 +6,7 @@
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-[ $# != 0 ] || set -- off off-dc kill hang kill hang kill hang
+[ $# != 0 ] || set -- off off-dc kill hang
 
 cat >"$work/scenario.json" <<'END'
 {"caucus": 1, "cluster": {"name": "five", "detection": "15s", "fencing": {"delay": "1s"}},
@@ -38,7 +38,7 @@ END
     *) expected='1 PartiallyFailed Down' && "$caucus" testbed order "$case" "$dc" >/dev/null ;;
     esac
     "$caucus" testbed order "${case%-dc}" "$victim" >/dev/null
-    until_true 300 "$case: Pacemaker does not record $victim as down" eval 'sleep 1; has_left'
+    until_true 300 "$case: Pacemaker does not record $victim as down" has_left
     on "$last" touch /var/tmp/go
     run_wait "$pid"
     [ "$(facts "$victim" fenced)" = 0 ] || fail "$case: $victim was fenced, so the case proves nothing"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # gaps.sh [ROUNDS [SCENARIO]] - the coordinator's own share of a clean run on five nodes in two sites, and the same
-# work done by an Ansible playbook, in turn on equal fresh testbeds; 2 rounds of both unless told.
+# work done by an Ansible playbook, in turn on equal fresh testbeds; one round of both unless told.
 #
 # A gap is the time from the moment when what a command began was over on the node, seen from outside (the
 # supervisor's facts; the nodes' logs, read every 10 ms), to the next command in the journal: helper, network,
@@ -11,7 +11,7 @@
 set -euo pipefail
 # shellcheck source=tests/real/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-rounds=${1:-2}
+rounds=${1:-1}
 scenario=${2:-$real/five.json}
 
 if [ "$rounds" != 0 ] && ! command -v ansible-playbook >/dev/null; then

@@ -42,6 +42,7 @@ is_known_difference() { # NAME
         # a3 sees the fencing in progress, and the roles of site b stay where they prefer to run
         real-07-*) steps='{"a3": 13, "b1": 20, "b2": 20}' ;;
         real-22-*) steps='{"node1": 10}' ;; # whether the drain is over, or must be canceled, when a poll shows the loss
+        real-29-*) steps='{"node1": 20}' ;; # whether a poll falls into the second before the fencing
         back) steps='{"node1": 20}' ;; # whether the failback answers before it is canceled
         real-20-*) # two drains that begin together may end in either order
             [ "$(drain_order "$work/$1.sim")" != "$(drain_order "$work/$1.real/c1")" ] || any_order=true ;;

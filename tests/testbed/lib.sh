@@ -36,12 +36,11 @@ step() { # NAME: seconds since the last step
     printf '  %-44s %6.2f s\n' "$1" "$(((${now/./} - ${last/./}) / 10000))e-2"
     last=$now
 }
-until_true() { # SECONDS COMMAND...
-    local limit=$((SECONDS + $1))
-    shift
+until_true() { # COMMAND...: within two minutes
+    local limit=$((SECONDS + 120))
     until "$@"; do
         [ $SECONDS -lt $limit ] || fail "not within the time: $*"
-        sleep 0.05
+        sleep 0.2
     done
 }
 boot_id() { tb shell "$1" cat /proc/sys/kernel/random/boot_id; }
@@ -72,14 +71,12 @@ refused() { # WORD...: an order that must be refused
 # What is on this machine that a testbed makes: the same before and after.
 machine() {
     ls /sys/class/net
-    cut -d ' ' -f 5 /proc/self/mountinfo | sort
+    cut -d ' ' -f 5 /proc/self/mountinfo | grep -v '/caucus-[a-z_]*\.' | sort # without those of other tests
 }
 # Processes and mounts that still name the state directory, and the directory itself.
 leftovers() {
-    grep -l -s -F "$work/" /proc/[0-9]*/mountinfo 2>/dev/null || true
-    for cwd in /proc/[0-9]*/cwd; do
-        case $(readlink "$cwd" 2>/dev/null) in "$work"/*) echo "$cwd" ;; esac
-    done
+    grep -l -s -F "${work##* }/" /proc/[0-9]*/mountinfo 2>/dev/null || true # that file escapes spaces
+    find /proc/[0-9]*/cwd -maxdepth 0 -lname "$work/*" 2>/dev/null || true
     ls -d "$bed" 2>/dev/null || true
 }
 nothing_left() { [ -z "$(leftovers)" ]; }
