@@ -131,8 +131,8 @@ static void check_none_in_doubt(struct sim_checker *c, const struct sim_event *e
                        judge_is_known(c, judged->run.crashed_at, event->sent_at);
         /* The replay of a journal may have given the node its failure. */
         bool replayed = is_down && c->scenario->coordinators[c->run.holder].resumes &&
-                        judged->run.crashed_at < c->coordinators[c->run.holder].launched_at &&
-                        judged->fenced_at < c->coordinators[c->run.holder].launched_at;
+                        judged->run.crashed_at < c->coordinators[c->run.holder].started_at &&
+                        judged->fenced_at < c->coordinators[c->run.holder].started_at;
         if (violates_unless(c, RULE_S68, is_down || is_degraded(c, n, event->sent_at),
                             exempt_if(replayed, EXEMPT_JOURNAL_REPLAY))) {
             checker_violation(c, event->at, "S68: %s starts while the updated %s is %s",
