@@ -364,7 +364,9 @@ static void feature_sets(void)
         {5, NEW OLD(0) OFFERED, "0:renewed", BARRED "!"},
         {5, NEW OLD(0) OLD(1), DOWN(1), BARRED "!"},
         {5, NEW OLD(0) OLD(1), DOWN(1) AWAY, BARRED},
-        {5, NEW OLD(0) OLD(1), "1:unsure", BARRED},
+        {5, NEW OLD(0) OLD(1), "1:unsure", YES}, /* no update can have changed its set */
+        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:unsure", BARRED},
+        {5, NEW OLD(0) OLD(1), "1:unsure 1:inherited", BARRED},
         {5, NEW OLD(0) OLD(1), "1:stack_stopped 1:renewed", BARRED},
         {5, NEW OLD(0) OLD(1), "1:installing", YES},
         {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:installing", BARRED},
@@ -375,8 +377,9 @@ static void feature_sets(void)
         {5, NEW OLD(0) OFFERED "stop_stack=Always", "", BARRED "!"},
         {5, NEW OLD(0) "stop_stack=Always", "0:restart_owed 0:about_to_install",
          "- - FeatureSetDoor! FeatureSetDoor!"},
-        {3, NEW "max_parallel_nodes=3", "1:unsure 2:unsure", YES},
-        {3, NEW "max_parallel_nodes=3", "1:unsure 2:unsure run:announced", BARRED},
+        {3, NEW "max_parallel_nodes=3", "1:unsure 1:inherited 2:unsure 2:inherited", YES},
+        {3, NEW "max_parallel_nodes=3", "1:unsure 1:inherited 2:unsure 2:inherited run:announced",
+         BARRED},
         /* does one of ours need it to be let in? */
         {5, NEW OLD(0) OLD(1), "0:renewed " AWAY DOWN(1), BARRED},
         {5, NEW OLD(0) OLD(1), "0:renewed 1:turn 1:stack_stopped" DOWN(1), BARRED},
