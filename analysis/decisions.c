@@ -126,7 +126,8 @@ static bool counts(const struct decisions_of_node *node, const char *place, cons
     bool well = starts_with(line, "<-") && ends_with(line, " OK");
     return strcmp(node->name, place) == 0 && !is_last && !well &&
            !ends_with(line, " why=NotIdle") && !ends_with(line, " why=Unsettled") &&
-           !is_service_wait(node, line) && !is_rejoining(node, line) &&
+           !is_state(line, "Resuming", "NodeBusy") && !is_service_wait(node, line) &&
+           !is_rejoining(node, line) &&
            (strcmp(place, CLUSTER) != 0 || starts_with(line, "result"));
 }
 

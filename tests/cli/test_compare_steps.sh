@@ -16,4 +16,12 @@ compare_with 's/"kind":"Install"/"kind":"Scan"/' --format json
 is .SameOrder false
 compare_with '/"hold":/s/"kind":"Resume"/"kind":"Scan"/'
 expect_no_match "$tmp/out" -E ' (hold|release)$'
+
+# Whether a poll still shows an installer that has just failed is no decision.
+ends 1 simulate scenarios/testbed/real-08-too-many-failures.json --engine heap --out "$tmp/busy"
+expect_match "$tmp/busy/journal.ndjson" NodeBusy
+cp -R "$tmp/busy" "$tmp/not-busy"
+sed -i 's/,"why":"NodeBusy"//' "$tmp/not-busy/journal.ndjson"
+expect_no_match "$tmp/not-busy/journal.ndjson" NodeBusy
+ends 0 compare "$tmp/busy" "$tmp/not-busy"
 finish "compare names the steps that differ"

@@ -14,7 +14,13 @@ seed=${1:-1}
 fencing_delay_ms=15000
 
 settle() {
-    "$caucus" testbed wait 300 >"$work/wait" 2>&1 || fail "the cluster did not settle: $(cat "$work/wait")"
+    local node
+    "$caucus" testbed wait 300 >"$work/wait" 2>&1 && return
+    on node1 crm_mon -1 >&2 || true
+    for node in "${nodes[@]}"; do
+        on "$node" sh -c 'uname -n; tail -n 4 /var/log/tb-init.log; grep crit: /var/log/pacemaker/pacemaker.log' >&2 || true
+    done
+    fail "the cluster did not settle: $(cat "$work/wait")"
 }
 
 # Prints the time of each answer, until /run/client is removed.
