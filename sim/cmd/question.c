@@ -191,6 +191,13 @@ static void note_inputs(const struct question *question)
         !streq(question->command, "verify")) {
         strv_add(&notes, "fault searches use the heap engine, which " SIM_WITHOUT_PLATFORM);
     }
+    if (sim_has_later_update(question->scenario) && !streq(question->command, "simulate") &&
+        !streq(question->command, "verify")) {
+        strv_add(
+            &notes,
+            "the scenario has several runs; durations and downtime span them all, but the outcome "
+            "and the failed nodes are those of the last one. `caucus simulate` shows each run");
+    }
     for (uint32_t i = 0; i < notes.count; i++) {
         cau_say(question->command, "note: %s", notes.list[i]);
     }

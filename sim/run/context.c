@@ -202,6 +202,8 @@ static void record_marks(struct sim_history *history, const struct sim_world *wo
         for (uint32_t u = 0; undone && u < scenario->update_count; u++) {
             if (sim_world_is_suspect(world, n, u)) {
                 record_copies(history, world, u);
+                history->undid_restart |=
+                    scenario->updates[u].restart && scenario->updates[u].fate != FATE_FALLS_BACK;
             }
         }
     }
@@ -455,11 +457,17 @@ cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcom
     if (history->marks != NULL) {
         json_set(context, "Marks", cJSON_Duplicate(history->marks, true));
     }
+    cJSON *warnings = json_set(context, "Warnings", cJSON_CreateArray());
     if (history->unmarked_copies.count > 0) {
         CAU_OWNED char *nodes = cau_join_nodes(&history->unmarked_copies, context);
         CAU_OWNED char *warning =
             xasprintf("%s: not rolled back, a suspect is still installed", nodes);
-        json_set_string(context, "Warnings", warning);
+        json_append(warnings, cJSON_CreateString(warning));
+    }
+    if (history->undid_restart) {
+        json_append(warnings,
+                    cJSON_CreateString(
+                        "unlike this rollback, a real one refuses to remove a running kernel"));
     }
     cJSON *simulation = json_set(context, "Simulation", cJSON_CreateObject());
     put_faults(json_set(simulation, "Faults", cJSON_CreateArray()), history, scenario, context);

@@ -22,6 +22,7 @@ struct sim_history {
     struct cau_groups failed_installations; /* of updates that can also succeed */
     struct strv unmarked_copies; /* nodes without a mark that keep a suspect which was undone */
     cJSON *marks;                /* when a coordinator last ended */
+    bool undid_restart; /* an update with a restart was undone; it may stand for a kernel */
     bool is_over;
 };
 

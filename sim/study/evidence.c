@@ -37,6 +37,19 @@ bool sim_has_later_rollback(const struct scenario *scenario)
     return false;
 }
 
+bool sim_has_later_update(const struct scenario *scenario)
+{
+    for (uint32_t i = 1; i < scenario->coordinator_count; i++) {
+        const struct scenario_coordinator *later = &scenario->coordinators[i];
+        bool continues = later->resumes || later->takeover != CAU_TAKEOVER_REFUSE ||
+                         later->options.force_recovery;
+        if (!continues && !later->automatic && !later->options.policy.rollback) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_evidence evidence)
 {
     if (!evidence.took_node_out) {
@@ -44,6 +57,9 @@ enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_ev
     }
     if (sim_has_later_rollback(scenario)) {
         return SIM_MISSING_UPDATE;
+    }
+    if (evidence.about_outcome && sim_has_later_update(scenario)) {
+        return SIM_MISSING_OUTCOMES;
     }
     if (evidence.needs_rates && sim_lacks_rates(scenario)) {
         return SIM_MISSING_RATES;
@@ -199,6 +215,10 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
     case SIM_MISSING_UPDATE:
         what = xstrdup("the outcome of the update, because a rollback follows it. Remove that "
                        "coordinator from the scenario");
+        break;
+    case SIM_MISSING_OUTCOMES:
+        what = xstrdup("the outcomes of the scenario's earlier runs, because only the last one is "
+                       "counted. Keep one run in `coordinators`");
         break;
     case SIM_MISSING_SUCCESSOR:
         what = xstrdup("what the scenario's other coordinators do when the first dies with its "

@@ -9,6 +9,7 @@ enum sim_missing {
     SIM_MISSING_NOTHING,
     SIM_MISSING_RUN,        /* no node was taken out of service */
     SIM_MISSING_UPDATE,     /* see sim_has_later_rollback */
+    SIM_MISSING_OUTCOMES,   /* see sim_has_later_update */
     SIM_MISSING_SUCCESSOR,  /* the verdict depends on a coordinator that the search leaves out */
     SIM_MISSING_RATES,      /* see sim_lacks_rates */
     SIM_MISSING_PLACEMENTS, /* see scenario_placement_is_unasked */
@@ -33,10 +34,13 @@ bool sim_lacks_rates(const struct scenario *scenario);
 /* A study reports the outcome of the last run. Does a rollback hide that of the first? */
 bool sim_has_later_rollback(const struct scenario *scenario);
 
+/* Does another update hide it? A coordinator that continues or recovers the first run does not. */
+bool sim_has_later_update(const struct scenario *scenario);
+
 /* What the simulations behind one verdict have seen, and what that verdict depends on. */
 struct sim_evidence {
     bool took_node_out, guessed_placements, fails_at_timeouts;
-    bool about_quorum, needs_rates, needs_fencing;
+    bool about_quorum, about_outcome, needs_rates, needs_fencing;
 };
 
 /* Returns the first thing that a PASS would lack. */

@@ -511,11 +511,8 @@ static void add_notes(struct builder *b, const struct cau_report *report)
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         JSON_FOR_EACH (error, node->transient_errors) {
-            const char *remark = cau_report_remark(error);
-            bool is_outdated = node->service_failure != NULL &&
-                               reason_of(json_get_string(error, "FullyQualifiedErrorId", "")) ==
-                                   CAU_WHY_MONITOR_FAILED;
-            if (remark != NULL && !is_outdated) {
+            const char *remark = cau_report_remark(node, error);
+            if (remark != NULL) {
                 cau_groups_add(&remarks, node->name, remark);
             }
         }

@@ -39,10 +39,13 @@ static uint32_t count_of(const cJSON *result, const char *key)
     return count > 0 && count < UINT32_MAX ? (uint32_t)count : 0;
 }
 
-const char *cau_report_remark(const cJSON *error)
+const char *cau_report_remark(const struct cau_node_result *node, const cJSON *error)
 {
     int why =
         cau_word_value(&cau_words_reason, json_get_string(error, "FullyQualifiedErrorId", ""));
+    if (why == CAU_WHY_MONITOR_FAILED && node->service_failure != NULL) {
+        return NULL; /* it was not the only failure */
+    }
     return cau_reason_has(why, CAU_REASON_REMARK) ? json_get_string(error, "Message", NULL) : NULL;
 }
 

@@ -59,7 +59,7 @@ struct cau_report {
 
 /* Returns the message of a transient error that has failed nothing, such as MonitorFailed. NULL for
  * any other. */
-const char *cau_report_remark(const cJSON *error);
+const char *cau_report_remark(const struct cau_node_result *node, const cJSON *error);
 
 /* A report that is freed at the end of its block. */
 #define CAU_REPORT CAU_AT_END(cau_report_clear) struct cau_report

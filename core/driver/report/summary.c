@@ -129,7 +129,7 @@ static void add_remarks(struct cau_groups *details, const struct cau_node_result
         }
     }
     JSON_FOR_EACH (error, node->transient_errors) {
-        const char *message = cau_report_remark(error);
+        const char *message = cau_report_remark(node, error);
         if (message != NULL) {
             cau_groups_add(details, node->name, message);
         }

@@ -168,7 +168,9 @@ static void withhold_passes(struct plan *plan)
     CAU_OWNED char *command =
         xasprintf("%s --full-search", plan->answer.options.subject.command_line);
     CAU_OWNED char *detail =
-        xasprintf("none of %" PRIu64 " faults violates it", plan->faults_tried);
+        plan->faults_tried == 0
+            ? xstrdup("no fault was tried")
+            : xasprintf("none of %" PRIu64 " faults violates it", plan->faults_tried);
     for (uint32_t i = 0; i < plan->required.worst_count; i++) {
         struct sim_judgement *judgement =
             &plan->answer.assessment.judgements[plan->required.worst[i].index];

@@ -167,7 +167,7 @@ void plan_output_undo(struct output *out, const struct plan *plan)
                      limits);
     } else if (lasting.count > 0) {
         output_field(out, "Going back",
-                     "do not count on it: %s cannot be undone, so a rollback has to exclude them%s",
+                     "do not count on it: a rollback has to exclude %s, which cannot be undone%s",
                      names.data, limits);
     } else {
         output_field(out, "Going back",

@@ -377,7 +377,8 @@ void note_unused_faults(const struct added_faults *faults, const struct scenario
         uint32_t index = faults->indexes[i];
         if (index < outcome->fault_count && outcome->faults[index] == 0) {
             cau_say(COMMAND,
-                    "note: --fault %s had no effect; its moment may not be part of the run",
+                    "note: --fault %s had no effect; its moment may not be part of the run, or its "
+                    "target may not be running then",
                     faults->texts.list[i]);
         }
     }

@@ -1,8 +1,10 @@
 /* See aftermath.h. */
 #include "sim/cmd/simulate/aftermath.h"
 
+#include "core/driver/report/downtime_summary.h"
 #include "core/util/strv.h"
 #include "core/util/text.h"
+#include "sim/study/evidence.h"
 
 #include <inttypes.h>
 
@@ -52,4 +54,25 @@ char *aftermath_describe(const struct sim_measurement *run)
     append_item(&text, "", &lost, " goes down and stays down", " go down and stay down");
     append_item(&text, "", &back, " comes back", " come back");
     return text.size > 0 ? xasprintf("after the run has ended, %s", text.data) : NULL;
+}
+
+char *aftermath_total_downtime(const struct sim_measurement *run)
+{
+    const struct scenario *scenario = run->scenario;
+    const struct service_downtime *services = run->meter.services;
+    uint32_t worst = 0;
+    char down[CAU_DOWN_MAX];
+    if (scenario->service_count == 0 ||
+        !(sim_has_later_update(scenario) || sim_has_later_rollback(scenario))) {
+        return NULL;
+    }
+    for (uint32_t i = 1; i < scenario->service_count; i++) {
+        worst = services[i].total > services[worst].total ? i : worst;
+    }
+    if (services[worst].total == 0) {
+        return NULL;
+    }
+    return xasprintf(
+        "longest downtime in and between all runs: %s %s", scenario->services[worst].name,
+        cau_downtime_format(services[worst].total / 1000000, services[worst].down, down));
 }

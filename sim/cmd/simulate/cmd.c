@@ -365,6 +365,11 @@ static cJSON *make_context(const struct sim_measurement *run, const struct sim_h
     cJSON *simulation = cJSON_GetObjectItemCaseSensitive(context, "Simulation");
     CAU_OWNED char *later = aftermath_describe(run);
     CAU_OWNED char *assumed = scenario_assumptions(run->scenario);
+    CAU_OWNED char *downtime = aftermath_total_downtime(run);
+    if (downtime != NULL) {
+        json_append(cJSON_GetObjectItemCaseSensitive(context, "Warnings"),
+                    cJSON_CreateString(downtime));
+    }
     json_set_string(simulation, "Later", later);
     json_set_string(simulation, "Assumed", assumed);
     json_set(simulation, "Experiments", experiments_suggest(&run->outcome, context, report));
@@ -380,6 +385,11 @@ static void print_long_summary(const struct sim_measurement *run, const char *re
     if (result->rollback != NULL) {
         puts("\nThe automatic rollback:\n");
         cau_print_run_summary(result->rollback, NULL);
+    }
+    STRV warnings = cau_context_lines(result->context, "Warnings");
+    for (uint32_t i = 0; i < warnings.count; i++) {
+        printf("\n%-10s", "Warning");
+        cau_wrap(stdout, warnings.list[i], 10, 10);
     }
     for (size_t i = 0; i < ARRAY_SIZE(labels); i++) {
         const char *text =

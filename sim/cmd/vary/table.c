@@ -202,7 +202,9 @@ static void append_indifference(struct cau_text *text, const struct vary_table *
                     vary->axis_count > 1 ? vary->axes[1].option->name : "",
                     vary->axis_count > 1 ? " make" : "");
     cau_text_printf(text, "%sthe rows tie, because they differ by too little to show%s.",
-                    sampled && !any_failure ? "no node fails in any run, and " : "",
+                    sampled && !any_failure && !sim_has_later_update(table->rows[0].scenario)
+                        ? "no node fails in any run, and "
+                        : "",
                     sampled ? ", or by chance" : "");
     const struct sim_variant *chosen = &table->rows[table->choice];
     if (!choice_append_worst_case(text, &table->rule) && chosen->assessment.verdict == SIM_PASS) {

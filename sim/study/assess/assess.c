@@ -175,6 +175,8 @@ static struct sim_evidence evidence_of(const struct sim_estimate_options *option
         .took_node_out = estimate->took_node_out,
         .needs_rates = true,
         .about_quorum = requirement->event == CAMPAIGN_QUORUM_LOST,
+        .about_outcome =
+            requirement->event < CAMPAIGN_EVENTS && requirement->event != CAMPAIGN_QUORUM_LOST,
         .needs_fencing = requirement->event == SIM_EVENT_DOWN,
         .guessed_placements =
             estimate->unasked_out > 0 &&

@@ -1,0 +1,34 @@
+#!/bin/sh
+# A later run must not hide the harm of an earlier one, in a summary or in a verdict.
+. tests/lib/checks.sh
+cat >"$tmp/nights.json" <<'END'
+{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "roles": [{"name": "web", "node": "node1"}],
+ "updates": [{"id": "app", "destabilizes": ["web"], "failure_interval": "30s"},
+             {"id": "fix", "replaces": ["app"], "appears": "7h"}],
+ "coordinators": [{"name": "first"}, {"name": "second", "start": "8h"}]}
+END
+
+# web is down for 5 of every 35 seconds until the fix arrives.
+ends 0 simulate "$tmp/nights.json" --engine heap
+expect_wording "$tmp/out" '^Warning .*web 1h'
+
+verdict_is() { # VERDICT REQUIREMENT
+    "$CAUCUS" forecast "$tmp/nights.json" --runs 10 --require "$2" --format json >"$tmp/out" 2>"$tmp/err" || :
+    is '.Requirements[0].Verdict' "\"$1\""
+}
+verdict_is INCONCLUSIVE 'P(failed)<50%'
+verdict_is INCONCLUSIVE 'P(node_failed)<50%'
+verdict_is PASS 'P(quorum_lost)<50%'
+expect_wording "$tmp/err" 'caucus simulate'
+
+# The second node has the update before the failure on the first one repeats.
+jq 'del(.coordinators) | .roles = [{count: 3, name: "web%", service: "web", node: "node%", clone: true}]' \
+    "$tmp/nights.json" >"$tmp/clone.json"
+ends 1 simulate "$tmp/clone.json" --engine heap --auto-rollback
+expect_wording "$tmp/out" '^Warning  *node2: '
+expect_no_match "$tmp/out" -e '^node1: .*monitor' -e kernel
+
+jq '.updates[0].restart = true' "$tmp/clone.json" >"$tmp/restart.json"
+ends 1 simulate "$tmp/restart.json" --engine heap --auto-rollback
+expect_wording "$tmp/out" '^Warning .*kernel'
+finish "several runs: $checks checks"
