@@ -278,7 +278,8 @@ void cau_help_options(FILE *file)
           "value applies and a note is printed.\n\n"
           "MINUTES is a number of minutes or a duration: 90s, 1h30m, \"30 min\", 01:30:00 or\n"
           "PT30M. Names of nodes, sites and services are not case-sensitive. PowerShell's\n"
-          "spellings are accepted too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n",
+          "spellings are accepted too: -MaxFailedNodes:1, '-RequireAllNodesOnline:$true'.\n"
+          "To turn off a switch that a file has set, write --auto-rollback=false.\n",
           file);
     for (size_t t = 0; t < ARRAY_SIZE(topics); t++) {
         const struct cau_option *option;
