@@ -95,7 +95,11 @@ static bool is_state(const char *line, const char *state, const char *why)
  * the plain "Resuming" that ends such a wait, which is the one after the node's return. */
 static bool is_service_wait(const struct decisions_of_node *node, const char *line)
 {
-    const char *last = node->count > 0 ? node->lines[node->count - 1] : "";
+    size_t count = node->count;
+    if (count > 0 && starts_with(node->lines[count - 1], "<- Suspend")) {
+        count--; /* a canceled drain may answer after the return has begun */
+    }
+    const char *last = count > 0 ? node->lines[count - 1] : "";
     if (is_state(line, "Resuming", NULL)) {
         return starts_with(last, "-> Resume failback=Later") ||
                is_state(last, "Resuming", "ServiceFailed");
@@ -126,7 +130,7 @@ static bool counts(const struct decisions_of_node *node, const char *place, cons
     bool well = starts_with(line, "<-") && ends_with(line, " OK");
     return strcmp(node->name, place) == 0 && !is_last && !well &&
            !ends_with(line, " why=NotIdle") && !ends_with(line, " why=Unsettled") &&
-           !is_state(line, "Resuming", "NodeBusy") && !is_service_wait(node, line) &&
+           !ends_with(line, " why=NodeBusy") && !is_service_wait(node, line) &&
            !is_rejoining(node, line) &&
            (strcmp(place, CLUSTER) != 0 || starts_with(line, "result"));
 }

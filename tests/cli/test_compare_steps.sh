@@ -24,4 +24,11 @@ cp -R "$tmp/busy" "$tmp/not-busy"
 sed -i 's/,"why":"NodeBusy"//' "$tmp/not-busy/journal.ndjson"
 expect_no_match "$tmp/not-busy/journal.ndjson" NodeBusy
 ends 0 compare "$tmp/busy" "$tmp/not-busy"
+
+# Nor is the wait for a service after a canceled drain.
+ends 1 simulate scenarios/testbed/real-22-bad-update-primitive.json --engine heap --out "$tmp/waits"
+cp -R "$tmp/waits" "$tmp/no-wait"
+sed -i '/"kind":"Cancel"/,$ { /"kind":"Resume"/,$ { /"why"/! s/"state":"Resuming"/&,"why":"NotIdle"/ } }' "$tmp/no-wait/journal.ndjson"
+expect_match "$tmp/no-wait/journal.ndjson" '"Resuming","why":"NotIdle"'
+ends 0 compare "$tmp/waits" "$tmp/no-wait"
 finish "compare names the steps that differ"
