@@ -13,15 +13,19 @@ command -v crm_simulate >/dev/null || skip "needs crm_simulate (Debian: pacemake
 seed=${1:-1}
 fencing_delay_ms=15000
 
-settle() {
+# Pacemaker stops for good on a fenced node that is back before its fencing is confirmed. An administrator would start it.
+is_settled() {
     local node
-    "$caucus" testbed wait 300 >"$work/wait" 2>&1 && return
-    on node1 crm_mon -1 >&2 || true
+    "$caucus" testbed wait 30 >"$work/wait" 2>&1 && return
     for node in "${nodes[@]}"; do
-        on "$node" sh -c 'uname -n; tail -n 4 /var/log/tb-init.log; grep crit: /var/log/pacemaker/pacemaker.log' >&2 || true
+        if [[ $(on "$node" tail -n 1 /var/log/tb-init.log 2>/dev/null) = *'pacemaker ended: 100' ]]; then
+            say "$node has learned of its own fencing; starting Pacemaker again"
+            on "$node" systemctl start pacemaker
+        fi
     done
-    fail "the cluster did not settle: $(cat "$work/wait")"
+    return 1
 }
+settle() { until_true 300 "the cluster settles" is_settled; }
 
 # Prints the time of each answer, until /run/client is removed.
 start_client() { # FILE
