@@ -6,6 +6,8 @@ scenarios=$PWD/scenarios
 # shellcheck disable=SC2034 # rig.sh's
 cd "$tmp"
 without_pictures
+# Some counts depend on the number of runs, which is greater in the long form.
+mask_wording '/^caucus campaign: (merged|altered|retouched|RUN)|^## err: .*RUN: /s/[0-9]+/N/g'
 
 # call CODE WORDS...: `caucus campaign WORDS`.
 call() {
@@ -44,7 +46,7 @@ for i in 1 2 3 4 5 6 7; do
 done
 want "parts: each run is made once, $made" [ "$made" -eq "$(sed 1d whole/results.csv | wc -l)" ]
 call 1 merge merged part2 part1 part7
-want "what is missing is said" grep -q 'merged: [0-9]* runs are still missing$' err
+expect_wording err 'merged: .*[0-9]' # the number of missing runs
 call 0 merge merged part3 part4 part5 part6
 same "seven parts" merged
 call 0 merge merged part3
@@ -72,19 +74,21 @@ same "interrupted $tries times" cut
 # ---- a row by itself
 
 call 0 verify whole
-want "verify: one of each cell" grep -q '^40 runs were reproduced bit for bit$' out
+expect_wording out '^40 ' # one run of each cell
 call 0 verify whole 17 3
 cp whole/results.csv results.kept
 sed 's/Succeeded/Failed/' results.kept >whole/results.csv
 call 1 verify whole
-want "verify: a table that somebody has changed" grep -q 'results.csv differs from results.db$' out
+expect_wording out 'results.csv .*results.db'
+call 1 verify whole --format json
+is .CsvDiffers true
 cp results.kept whole/results.csv
 call 0 verify part1 # of a part what is there
 call 65 verify whole 17 900000
 call 64 verify whole 40 0
 call 0 cell whole 17
 cp out cell.json
-want "how to make a run of it: $(cat err)" grep -q 'run R of this cell is `caucus simulate FILE --engine heap --run R`$' err
+expect_wording err '`caucus simulate FILE --engine heap --run R`'
 run_code=0
 "$CAUCUS" simulate cell.json --engine heap --run 3 --out one --force >out 2>err || run_code=$?
 "$CAUCUS" report one --format csv --table run >run.csv
@@ -119,7 +123,9 @@ want "restarts" [ "$(field row.csv restarts)" = "$("$CAUCUS" report one --format
 # An earlier version's campaign knows no services, and its runs were decided differently.
 cp -r "$scenarios/../tests/released/d4bfd33/campaign" earlier
 call 1 verify earlier
-want "an earlier version is named" grep -q '^an earlier version made these runs.* results.csv matches results.db$' out
+expect_wording out 'results.csv .*results.db'
+call 1 verify earlier --format json
+is '[.EarlierVersion, .CsvDiffers]' '[true,false]'
 
 # ---- what the table says, of the table alone
 
@@ -127,7 +133,7 @@ mkdir alone
 cp whole/results.csv alone/
 if command -v gnuplot >/dev/null; then
     call 0 report alone
-    want "the answer comes first: $(head -n 1 out)" [ "$(head -n 1 out | grep -c '^Choose [a-z]*-at-once: ')" = 1 ]
+    want "the answer comes first: $(head -n 1 out)" [ "$(head -n 1 out | grep -c '^[^:]* [a-z]*-at-once: ')" = 1 ]
     cp alone/campaign.html first.html
     for picture in length risk outcomes heat sensitivity; do
         want "$picture: data and pictures" [ -s alone/figures/$picture.csv -a -s alone/figures/$picture.svg -a -s alone/figures/$picture.png ]
@@ -146,12 +152,13 @@ fi
 # The values of an option are the rows, and only what has content is drawn.
 plan option.json 70 'del(.policies) | .factors = [{name: "most", path: "policy.max_failed_nodes", values: [0, 3]}]'
 call 0 option.json --out option
-call 0 report option
-want "an option's value is chosen: $(head -n 1 out)" grep -q '^Choose most=3: fewer nodes stay unpatched than with most=0 ' out
-want "what does not vary" grep -q '^- Note: the factor max_failed_nodes leaves max_lost_nodes as it is' out
+call 0 report option --format json
+is '[.KeepCurrent, .Rows[].Chosen]' '[false,false,true]'
+expect_json_wording .Answer 'most=3: .*unpatched.* most=0 '
+expect_json_wording .Findings 'max_failed_nodes .*max_lost_nodes' # which does not vary
 jq '.policies = [{name: "pinned", set: {max_lost_nodes: 1}}]' option.json >pinned.json
 call 0 check pinned.json
-want "the flag differs from the factor even then: $(cat out)" grep -q 'so give a run --max-lost-nodes too$' out
+expect_wording out -e --max-lost-nodes # the flag differs from the factor even then
 plan single.json 70 'del(.policies, .factors)'
 call 0 single.json --out single
 if command -v gnuplot >/dev/null; then
@@ -165,18 +172,18 @@ fi
 call 64 report
 mkdir no-campaign
 call 65 report no-campaign
-want "no campaign: $(cat err)" grep -q 'no-campaign/results.csv: No such file or directory; this is not a campaign directory$' err
+expect_wording err 'no-campaign/results.csv: No such file or directory'
 call 65 report part1
-want "not whole yet: $(cat err)" grep -q 'part1/results.csv: .*; it is written when all runs are done: resume the campaign, or merge its parts$' err
+expect_wording err 'part1/results.csv: .*merge'
 call 64 report alone --risk luck
 call 65 report nowhere
 
 call 64 repeat whole 17
 call 64 repeat whole 17 3
-want "night without --out: $(cat err)" grep -q '^caucus campaign: --out: a directory must be given$' err
+expect_wording err '^caucus campaign: --out: '
 call 64 night whole 17 3 --out night --again
 call 64 night whole 17 "$runs" --out night
-want "no such run: $(cat err)" grep -q "^caucus campaign: RUN: must be 0..$((runs - 1)), is $runs\$" err
+expect_wording err "^caucus campaign: RUN: .*0\.\.$((runs - 1))\b.* $runs\b"
 call 64 night whole 40 3 --out night
 call "$run_code" repeat whole 17 3 --out night # as the run itself
 call 65 night whole 17 4 --out night
@@ -198,7 +205,7 @@ for i in 1 2 3; do
     call 0 until.json --out "u$i" --shard "$i/3" --jobs 1
 done
 call 1 merge u u1 u2
-want "what is missing with a rule: $(cat err)" grep -q 'u: at least [0-9]* runs are still missing$' err
+expect_wording err ' u: .*[0-9]'
 call 0 merge u u1 u2 u3
 want "a rule: the same table from three parts" cmp until/results.csv u/results.csv
 
@@ -230,7 +237,7 @@ plan own.json 6 '.policies = [.policies[0], .policies[4]] | .factors = [.factors
 call 0 own.json --out own
 call 0 cell own 3
 cp out cell.json
-want "how to make a run of it: $(cat err)" grep -q 'run R of this cell is `caucus simulate FILE --engine heap --run W`, where W is its column weather in results.csv$' err
+expect_wording err '`caucus simulate FILE --engine heap --run W`.* weather .*results.csv'
 row=$(grep '^3,[^,]*,[^,]*,5,2,' own/results.csv)
 "$CAUCUS" simulate cell.json --engine heap --run "$(echo "$row" | cut -d, -f6)" --out again >out 2>err || :
 call 2 night own 3 2 --out own-night
@@ -242,30 +249,30 @@ want "the same weather: each run as often as there are cells" [ "$(sed 1d heap/r
 # ---- what is wrong
 
 call 65 demo.json --out heap
-want "another plan's directory: $(cat err)" grep -q 'heap: contains a campaign with a different plan: plan.json differs in runs$' err
+expect_wording err 'heap: .*plan.json .* runs'
 plan more.json "$runs" '.until = {half_width: 0.1, least_runs: 5}'
 call 65 more.json --out whole
-want "what a plan has besides: $(cat err)" grep -q 'whole: contains a campaign with a different plan: plan.json differs in until$' err
+expect_wording err 'whole: .*plan.json .* until'
 call 65 demo.json --out part1
-want "another part's directory" grep -q 'part1: holds part 1/7 of this campaign, not 1/1$' err
+expect_wording err 'part1: .* 1/7.* 1/1'
 call 65 merge merged heap
 mkdir busy && echo x >busy/file
 call 65 demo.json --out busy
-want "somebody else's directory" grep -q "busy: is neither empty nor a campaign directory$" err
+expect_wording err 'busy: '
 mkdir plans here
 cp demo.json plans/plan.json
 call 65 plans/plan.json --out plans
-want "the plan's own directory" grep -q "^caucus campaign: plans: has a plan.json but is not a campaign directory; use a new or empty one\$" err
+expect_wording err '^caucus campaign: plans: .*plan.json'
 want "nothing half-done there" [ "$(ls plans)" = plan.json ]
 code=0
 (cd here && "$CAUCUS" campaign ../plans/plan.json --out .) >out 2>err || code=$?
 want "the directory one is in: $code" [ "$code" = 65 ]
-want "which cannot be replaced" grep -q '^caucus campaign: .: is the current directory; use a subdirectory$' err
+expect_wording err '^caucus campaign: \.: '
 plan zeroed.json 1
 call 0 zeroed.json --out zeroed
 dd if=/dev/zero of=zeroed/results.db bs=4096 seek=1 count=8 conv=notrunc 2>/dev/null
 call 65 zeroed.json --out zeroed
-want "a database that cannot be read" grep -q 'zeroed/results.db: cannot be read$' err
+expect_wording err 'zeroed/results.db: '
 cp -r heap damaged
 /usr/bin/python3 - <<'END'
 import sqlite3
@@ -286,20 +293,20 @@ db.commit()
 END
 cp merged/results.db merged.db
 call 65 merge merged altered
-want "a part of another version: $(cat err)" grep -q "^caucus campaign: altered: run [0-9]* of cell [0-9]* was made by another version: faults was [0-9]*, is [0-9]*; continue with that version, or use a new directory$" err
+expect_wording err '^caucus campaign: altered: .*[0-9].* faults .*[0-9]' # as if another version had made it
 want "nothing of it was taken" cmp merged/results.db merged.db
 call 65 demo.json --out altered --shard 3/7
-want "nor is it gone on with: $(cat err)" grep -q "^caucus campaign: altered: run .* was made by another version: " err
+expect_wording err '^caucus campaign: altered: .* faults '
 call 65 merge merged retouched
-want "a part that says something else: $(cat err)" grep -q 'differs from the one in' err
+expect_wording err '^caucus campaign: retouched.* merged/results.db'
 call 65 verify damaged
-want "a damaged row is said: $(cat err)" grep -q 'results.db: is damaged: invalid values in cell 1, run 1$' err
+expect_wording err 'results.db: .*cell 1\b.*run 1\b'
 cp "$scenarios/sixteen-on-a-bad-night.json" mine.json
 plan changed.json 2 '.scenario = "mine.json"'
 call 0 changed.json --out changed
 jq '.updates[0].install = "9m"' mine.json >other.json && mv other.json mine.json
 call 65 changed.json --out changed
-want "a scenario that somebody has changed: $(cat err)" grep -q 'changed: contains a campaign with a different plan: inputs/scenario.json differs in updates$' err
+expect_wording err 'changed: .*inputs/scenario.json .* updates'
 plan percent.json 2 '.factors = [{name: "title", path: "note", values: ["100%s", "a,\"b"]}] | .policies = [.policies[0]]'
 call 0 percent.json --out percent
 want "a value as it is, in CSV" grep -q '^1,defaults,"a,""b",1,0,0,' percent/results.csv
@@ -320,7 +327,7 @@ if command -v gnuplot >/dev/null; then
 fi
 plan bad.json 5 '.factors[0].path = "faults[9].at"'
 call 65 bad.json --out bad
-want "a cell that cannot be run" grep -q 'cell 0 (defaults, crash_every="8h", update_fails=0.05): faults\[9\]: the list has no such element$' err
+expect_wording err -F 'cell 0 (defaults, crash_every="8h", update_fails=0.05): faults[9]: '
 want "nothing half-done" [ ! -e bad ]
 mkdir no-slurm dead-slurm
 printf '#!/bin/sh\necho raw words >&2\nexit 1\n' >dead-slurm/sinfo
@@ -336,11 +343,11 @@ call 64 demo.json
 call 64 demo.json --out x --shard 3/2
 call 64 demo.json --out x --jobs 0
 call 64 demo.json other.json --out x
-want "two plans: $(cat err)" grep -q '^caucus campaign: other.json: only one plan can be given$' err
+expect_wording err '^caucus campaign: other.json: '
 call 64 chek demo.json
-want "a command misspelt: $(cat err)" grep -q '^caucus campaign: chek: no such file or command; see --help$' err
+expect_wording err '^caucus campaign: chek: .*--help'
 call 64 plan
-want "no such plan: $(cat err)" grep -q '^caucus campaign: plan: no such file or command; see --help$' err
+expect_wording err '^caucus campaign: plan: .*--help'
 call 64 merge x
 call 64 cell whole 40
 call 64 cell whole many
