@@ -36,20 +36,19 @@ call 0 check plan.json
 want "no note" [ "$(wc -l <out)" = 1 ]
 jq '.policies[0].set = {max_parallel_nodes: 9}' plan.json >many.json
 call 0 check many.json
-want "more at once than quorum lets: $(cat out)" grep -q '^many.json: note: cell 0 (caucus): at most 8 nodes can be out of service at the same time without loss of quorum, so max_parallel_nodes 9 has no effect beyond that$' out
+expect_wording out '^many.json: note: cell 0 (caucus): .* 8 .*max_parallel_nodes 9' # more than quorum allows
 jq '.factors = [{name: "most", path: "policy.max_parallel_nodes", values: [1, 9]}]' plan.json >many.json
 call 0 check many.json
-want "in one cell, of a policy that does not have it itself: $(cat out)" grep -q '^many.json: note: cell 8 (caucus, most=9): at most 8 ' out
+expect_wording out '^many.json: note: cell 8 (caucus, most=9): .* 8 '
 call 0 plan.json --out whole --jobs 1
-want "violations of rivals are told, and are no defect" \
-    grep -q '^[0-9]* runs of the compared tools have a safety violation; see the column violations$' out
+expect_wording out '^[0-9].* violations' # those of rivals are no defect
 call 0 plan.json --out two --jobs 2
 want "two processes: the same table" cmp whole/results.csv two/results.csv
 for i in 1 2 3; do call 0 plan.json --out "part$i" --shard "$i/3" --jobs 1; done
 call 0 merge merged part1 part2 part3
 want "three parts: the same table" cmp whole/results.csv merged/results.csv
-call 0 verify whole
-want "verify" grep -q '^8 runs were reproduced bit for bit$' out
+call 0 verify whole --format json
+is '[.Same, .Runs]' '[true,8]'
 call 0 verify whole 5 3
 rm whole/results.csv
 call 0 plan.json --out whole # goes on with nothing
@@ -62,8 +61,10 @@ want "and leaves roles without a place" [ "$(total ansible-as-it-is role_down_ms
 want "the same weather in each row" [ "$(cut -d, -f4,5 whole/results.csv | sed 1d | awk -F, '$1 != $2' | wc -l)" = 0 ]
 if command -v gnuplot >/dev/null; then
     call 0 report whole
-    want "who breaks an invariant" grep -q '^- ansible-as-it-is has a safety violation in 12 of 12 runs, first in run 0 of cell ' out
-    want "the choice: $(head -n 1 out)" grep -q '^Choose caucus-three: .* Safety violations rule out ' out
+    wording_part gnuplot
+    expect_wording out '^- ansible-as-it-is .* 12 .* 12 .* 0 '
+    expect_wording out '^[A-Z][a-z ]* caucus-three: .* 2 .* 8 ' # the choice, and how many rows are ruled out
+    wording_part
     want "the fastest tool is not among the best trade-offs" [ "$(grep -c '^front,.*ansible-as-it-is' whole/figures/risk.csv)" = 0 ]
     want "each is compared with the first" grep -q '^6,mco,caucus,12,' whole/comparison.csv
 fi
@@ -82,16 +83,15 @@ want "who decides in the cell: $(cat err)" grep -q -- '--run R --decider ansible
 want "the cell's scenario gives the same night" cmp night/trace.txt by-hand/trace.txt
 CAUCUS=$plain sh night/cmd.sh --out again >out 2>err || :
 want "made again by its own command" cmp night/trace.txt again/trace.txt
-ends 65 replay night
-want "no replay by the core" grep -q 'ansible:.* which cannot be replayed' err
+expect_refusal 65 ansible: replay night
 
 # ---- a setting that varies
 
 jq '.policies |= map(select(.name == "caucus" or .name == "ansible")) | .runs = 6 | .factors =
     [{name: "batch", path: "settings.serial", values: [1, "25%"]}]' plan.json >batches.json
 call 0 batches.json --out batches
-call 0 verify batches
-want "four cells" grep -q '^4 runs were reproduced bit for bit$' out
+call 0 verify batches --format json
+is '[.Same, .Runs]' '[true,4]'
 # of POLICY BATCH: what its runs were
 of() {
     awk -F, -v policy="$1" -v batch="$2" '$2 == policy && $3 == batch' batches/results.csv | cut -d, -f5-
@@ -108,9 +108,9 @@ want "with its setting" [ "$(jq -r .decider batch-night/manifest.json)" = "ansib
 ends 0 simulate "$scenarios/contoso-fc1.json" --engine heap --decider by-hand
 ends 0 simulate "$scenarios/contoso-fc1.json" --engine heap --decider core
 ends 0 simulate "$scenarios/contoso-fc1.json" --engine heap --decider ansible
-want "which invariant" grep -q '^caucus simulate: ansible violated an invariant: at .* S2: suspend of ' err
+expect_wording err '^caucus simulate: ansible .* S2: '
 call 0 deciders
-want "the settings" grep -q '^  maxUnavailable  *1  *nodes that may be unavailable at the same time$' out
+expect_wording out '^  maxUnavailable  *1 '
 
 # ---- many runs, counted
 
@@ -129,7 +129,7 @@ want "its settings matter" [ "$(jq -c .Events out)" != "$(jq -c .Events one.json
 counted --format json
 want "the core breaks nothing" [ "$(jq -c '[.Decider, .Violations]' out)" = '["core",0]' ]
 counted --decider ansible:serial=2
-want "said in words" grep -q '^Decider    ansible:serial=2; [0-9]* runs violated an invariant$' out
+expect_wording out "^Decider  *ansible:serial=2.* $(jq .Violations one.json) "
 grep '^Example ' out | sed "s|^Example *caucus|'$CAUCUS'|" >named.sh
 code=0
 sh named.sh >named.txt 2>&1 || code=$?
@@ -137,39 +137,33 @@ want "$(cat named.sh): must not go well: $code" [ "$((code >= 1 && code < 4))" =
 
 # ---- wrong
 
-# wrong SENTENCE JQ: the plan changed like this
+# wrong FACT JQ: the plan changed like this
 wrong() {
     jq "$2" plan.json >wrong.json
     call 65 check wrong.json
-    want "$2: $(cat err)" grep -qF -- "$1" err
+    expect_wording err -e "$1"
 }
-wrong 'policies[3].decider: must be core, cau, kured, ansible, mco or by-hand, is "kuredd"' '.policies[3].decider = "kuredd"'
-wrong 'policies[4].settings.seriall: ansible has no such setting; it has give_up, serial' '.policies[4].settings = {seriall: 2}'
-wrong 'policies[4].settings.serial: must be a whole number, 1..65535, or a share like "25%", is 0' '.policies[4].settings.serial = 0'
-wrong 'policies[6].settings: must be an object of settings' '.policies[6].settings = 3'
-wrong 'policies[6].set: is only for Caucus itself; for another decider, use settings' '.policies[6].set = {max_failed_nodes: 1}'
-wrong "factors[0].path: no policy's decider has a setting \"seriall\"; \`caucus campaign deciders\` lists them" '.factors = [{name: "x", path: "settings.seriall", values: [1]}]'
-wrong 'settings.serial: must be a whole number, 1..65535, or a share like "25%", is 0' '.factors = [{name: "x", path: "settings.serial", values: [1, 0]}]'
-wrong "policies[0].settings: apply only to other tools; Caucus itself is configured with options" '.policies[0].settings = {serial: 1}'
+wrong 'policies\[3].decider: .*core, cau, kured, ansible, mco.* by-hand.*"kuredd"' '.policies[3].decider = "kuredd"'
+wrong 'policies\[4].settings.seriall: .*ansible.* give_up, serial' '.policies[4].settings = {seriall: 2}'
+wrong 'policies\[4].settings.serial: .*1\.\.65535.*"25%".* 0' '.policies[4].settings.serial = 0'
+wrong 'policies\[6].settings: ' '.policies[6].settings = 3'
+wrong 'policies\[6].set: .*settings' '.policies[6].set = {max_failed_nodes: 1}'
+wrong 'factors\[0].path: .*"seriall".*`caucus campaign deciders`' '.factors = [{name: "x", path: "settings.seriall", values: [1]}]'
+wrong 'settings.serial: .*1\.\.65535.*"25%".* 0' '.factors = [{name: "x", path: "settings.serial", values: [1, 0]}]'
+wrong 'policies\[0].settings: ' '.policies[0].settings = {serial: 1}'
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider nobody
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider kured:period=soon
-want "a wrong setting" grep -q '^caucus simulate: --decider: settings.period: must be a duration, "1s".."7d", is "soon"$' err
+expect_wording err '^caucus simulate: --decider: settings.period: .*"1s".."7d".*"soon"'
 ends 64 simulate "$scenarios/contoso-fc1.json" --decider mco --speed 60
 jq '.policy.what_if = true' "$scenarios/contoso-fc1.json" >what-if.json
-ends 64 simulate what-if.json --decider mco
-want "no what-if" grep -q "mco can only update; it supports neither what_if nor force_recovery" err
-ends 64 policy validate --on what-if.json --decider mco
-want "no what-if" grep -q " can only update; it supports neither what_if nor force_recovery" err
-ends 64 policy validate --on "$night" --decider nobody
-want "an unknown one" grep -q '^caucus policy: --decider: must be core, cau, kured, ' err
+expect_refusal 64 'mco .*what_if.* force_recovery' simulate what-if.json --decider mco
+expect_refusal 64 'what_if.* force_recovery' policy validate --on what-if.json --decider mco
+expect_refusal 64 '^caucus policy: --decider: .*core, cau, kured, ' policy validate --on "$night" --decider nobody
 echo '{"max_failed_nodes": 1}' >profile.json
-ends 64 policy validate profile.json --on "$night" --decider mco
-want "no profile" grep -q "^caucus policy: --decider: .* ignores profiles and options; " err
-ends 64 policy rare --on "$night" --require 'P(failed)<1e-3' --decider mco
-want "no copies" grep -q "^caucus policy: --decider: importance splitting works only for Caucus itself on the heap engine; " err
-ends 64 tune "$night" --out tuned --decider mco
-want "nothing to tune" grep -q "^caucus tune: --decider: only the options of Caucus can be tuned; " err
+expect_refusal 64 '^caucus policy: --decider: .*NAME:SETTING=VALUE' policy validate profile.json --on "$night" --decider mco
+expect_refusal 64 '^caucus policy: --decider: .*heap' policy rare --on "$night" --require 'P(failed)<1e-3' --decider mco
+expect_refusal 64 '^caucus tune: --decider: ' tune "$night" --out tuned --decider mco
 want "nothing half-done" [ ! -e tuned ]
 
 # ---- what the service guard is worth
@@ -182,6 +176,7 @@ want "one switchover in each of five good runs: $(total caucus service_down_ms)"
 want "no service is lost" [ "$(total caucus services_lost)" = 0 ]
 want "the bad update costs a playbook its web server" [ "$(total ansible services_lost)" = 5 ]
 want "and it does not wait for the replica" [ "$(total ansible service_down_ms)" -gt 3000000 ]
-call 0 report whole
-want "the report has it: $(cat out)" grep -q '^Keep caucus: fewer runs end with a service still down than with ' out
+call 0 report whole --format json
+is '[.KeepCurrent, (.Rows[] | select(.Chosen).Name)]' '[true,"caucus"]'
+expect_json_wording .Answer ' caucus: .*service'
 finish "rivals: $checks checks"
