@@ -59,16 +59,19 @@ want "what was not measured is empty" [ "$(column old/summary.csv nodes_lost.res
 # Not the duration: without nodes_untried, a run that fails at its last node counts as aborted.
 want "the rest is the same" [ "$(column old/summary.csv restarts)" = "$(column new/summary.csv restarts)" ]
 
-want "the report says that harm may be missing" grep -q 'later harm is missing' out
+# Only the report of the earlier runs warns that harm may be missing.
+warning=$(grep '^- [^0-9]*$' out) || :
 campaign report new
-want "but not of today's runs" [ "$(grep -c 'later harm is missing' out)" = 0 ]
+echo "$warning" | grep -vxF -f out >only-earlier || :
+expect_wording only-earlier .
+need 2 "warnings, about uncounted nodes and later harm," "$(wc -l <only-earlier)"
 
 cp -r new resumed
 downgrade resumed 'run >= 30'
 campaign plan.json --out resumed --jobs 1
-want "all runs are made again: $(cat out)" grep -q ' 140 of them new$' out
+expect_wording out '^140 .* 140\b' # all runs are made again
 want "resumed: today's runs" cmp new/results.csv resumed/results.csv
-want "the note names the place of the others" grep -q 'kept in resumed/earlier' err
+expect_wording err resumed/earlier
 count() { /usr/bin/python3 -c "import sqlite3; print(*sqlite3.connect('$1').execute('select count(*) from runs').fetchone())"; }
 want "which are all kept" [ "$(count resumed/earlier/results.db)" = 60 ]
 campaign verify resumed
@@ -89,8 +92,7 @@ for i in 1 2; do
 done
 campaign merge earlier old1 old2
 want "earlier parts are merged: the same runs" [ "$(old_columns earlier)" = "$(cat expected.csv)" ]
-ends 65 campaign merge mixed old1 part2
-want "but not with today's: $(cat err)" grep -q 'would mix' err
+expect_refusal 65 ' mixed: ' campaign merge mixed old1 part2
 ends 65 campaign merge also-mixed part1 old2
 cp old/summary.csv old/campaign.html old1
 campaign plan.json --out old1 --shard 1/2 --jobs 1
@@ -114,12 +116,11 @@ for version in d4bfd33 1bbd10a 255a3ab3 01855ae4 a5afe180; do
     width=$(awk -F, '{ print NF; exit }' "$stored")
     want "$version: the merged runs are the stored ones" [ "$(cut -d, -f1-"$width" $version/results.csv)" = "$(cat "$stored")" ]
     want "$version: no run of today is added" [ ! -e $version/weighted.csv -a ! -e $version/tenth-of-rates ]
-    want "$version: the note says what was not checked" grep -q 'were not simulated again' err
+    expect_wording err 'note: ' # about what was not checked
 done
 cp -r a5afe180.1 fewer-columns
 downgrade fewer-columns 0
-ends 65 campaign merge two-versions a5afe180.0 fewer-columns
-want "parts of two earlier versions are refused: $(cat err)" grep -q 'two earlier versions' err
+expect_refusal 65 ' fewer-columns: ' campaign merge two-versions a5afe180.0 fewer-columns
 
 cp -r "$released/a5afe180/campaign" stored
 campaign verify stored --format json
