@@ -97,7 +97,7 @@ while read -r option scenario value; do
     case $scenario in
     none)
         ends 0 simulate plain.json --set "policy.$option=$value"
-        want "a simulation must say that $option has no effect" grep -q "note: $option: has no effect" err
+        expect_wording err "note: $option: "
         ;;
     refused) ends 65 simulate plain.json --set "policy.$option=$value" ;;
     *)
@@ -112,25 +112,27 @@ done <table
 
 jq '.coordinators[1].policy.cau_plugin_arguments = [{Query: "u"}]' scenarios/cases/rollback-in-service.json >selects.json
 ends 0 simulate selects.json
-want "a simulated rollback must say that it ignores a selection" grep -q 'cau_plugin_arguments: has no effect' err
+expect_wording err 'note: .*cau_plugin_arguments: ' # a simulated rollback ignores a selection
 ends 0 plan plain.json --reason because --notify journal
-want "a plan keeps its options for the real run" [ "$(grep -c 'has no effect' err)" = 0 ]
+expect_no_match err -E '(reason|notify): ' # a plan keeps its options for the real run
 
 # Real commands read their options before they find that the cluster's file is missing.
 classify() { # COMMAND...: writes the options that it does not refuse to the files `used` and `unused`
     : >used
     : >unused
+    : >notes
     while read -r option scenario value; do
         code=0
         [ "$option" = force ] && force= || force=--force
         [ "$1" != lock ] || force=
         "$CAUCUS" "$@" ${force:+"$force"} "--$(echo "$option" | tr _ -)=$value" >out 2>err </dev/null || code=$?
-        if grep -q "note: $option: has no effect" err; then
+        if grep "note: $option: " err >>notes; then
             echo "$option" >>unused
         elif [ $code != 64 ]; then
             echo "$option" >>used
         fi
     done <table
+    record_wording "caucus $*" <notes
 }
 lists() { # FILE OPTIONS
     want "$command: the $1 options must be: $2; are: $(xargs <"$1")" [ "$(xargs <"$1")" = "$2" ]
@@ -154,8 +156,7 @@ classify run ./missing.json --suspend-node node1
 lists unused "$no_run reason"
 lists used 'cluster_name credential force confirm suspend_node'
 ends 64 run ./missing.json --suspend-node node1 --confirm
-ends 65 run ./missing.json --resume-node node1 --out somewhere
-want "a flag of runs must get a note too" grep -q 'note: --out: has no effect' err
+expect_refusal 65 'note: --out: ' run ./missing.json --resume-node node1 --out somewhere
 
 command='lock show'
 classify lock show ./missing.json
