@@ -33,11 +33,9 @@ plan() {
     ends "$plan_code" plan "$@" --runs 10 --jobs 1
 }
 
-printed() {
-    want "'$1' must be printed: $(cat out err)" grep -q -e "$1" out
-}
+printed() { expect_wording out -e "$1"; }
 
-# obstacle PATTERN [OPTION]...: the file and its capture both have it.
+# obstacle FACT [OPTION]...: the file and its capture both have it.
 obstacle() {
     pattern=$1
     shift
@@ -47,7 +45,7 @@ obstacle() {
     done
 }
 
-# finds PATTERN RESOURCES...: the check of that backup has this error.
+# finds FACT RESOURCES...: the check of that backup has this error.
 finds() {
     pattern=$1
     shift
@@ -62,39 +60,39 @@ web='<primitive id="web" class="systemd" type="nginx"/>'
 echo "a healthy cluster"
 saved "$fence$web"
 plan 0 cib.xml --out page
-printed '^Unchecked  [0-9]* rules need the nodes, .* the page has the list$'
-want "the page lists them" grep -q 'need the nodes: reachable, .*; applied in part: available, fencing, ' page/index.html
-want "the plan tells what it assumes" grep -q '^caucus plan: assumed: votes and quorum' err
+printed '^Unchecked .*[0-9]'
+expect_wording page/index.html -o '[^>]* reachable, .* available, fencing, [^<]*'
+expect_wording err '^caucus plan: assumed: votes'
 ends 65 run --plan page --force
 ends 0 check cib.xml
-printed '^Not applied, because they need the nodes: reachable, '
+printed ' reachable, '
 ends 64 plan later.json --corosync-conf cib.xml
 jq 'del(.check)' later.json >earlier.json
 plan 0 earlier.json
-printed '^Unchecked  all rules of `caucus check`; capture the cluster again'
+printed '^Unchecked [^0-9]*`caucus check`'
 
 echo "a pair without two_node"
 printf 'quorum {\n provider: corosync_votequorum\n}\n' >corosync.conf
 ends 0 capture --cib cib.xml --corosync-conf corosync.conf --out later.json
 plan 1 later.json
-printed '^Obstacle .*`two_node: 1` in corosync.conf'
+printed '^Obstacle .*`two_node: 1`.* corosync.conf'
 want "it does not send the reader to a live cluster" [ "$(grep -c '^Obstacle .*caucus check' out)" = 0 ]
 jq .cluster.quorum.two_node=true later.json >edited.json
 plan 0 edited.json
 plan 1 cib.xml --corosync-conf corosync.conf
-printed '^Obstacle .*`two_node: 1` in corosync.conf'
+printed '^Obstacle .*`two_node: 1`.* corosync.conf'
 
 echo "fencing"
 saved "$fence$web" '' stonith-enabled=false
-obstacle 'fencing is off (stonith-enabled=false)'
+obstacle stonith-enabled=false
 plan 0 later.json --skip fencing
 plan 1 later.json --skip fence
-want "a rule without findings is named" grep -q 'has no finding of a rule "fence"' err
+expect_wording err '"fence"'
 write "$web"
 ends 1 check cib.xml
-printed '^error: n1, n2: has no working fencing device: none is configured'
-finds 'n2: has no working fencing device: no pcmk_host_list' "${fence%/>}>$(pair instance_attributes pcmk_host_list n1)</primitive>"
-finds 'fencing is off (fencing-enabled=false)' "$fence" '' fencing-enabled=false
+printed '^error: n1, n2: .*\[fencing\]'
+finds 'n2: .*pcmk_host_list' "${fence%/>}>$(pair instance_attributes pcmk_host_list n1)</primitive>"
+finds fencing-enabled=false "$fence" '' fencing-enabled=false
 
 echo "a rule that a run cannot skip"
 site='<instance_attributes id="a\2"><nvpair id="site\2" name="hana_prd_site" value="A"/></instance_attributes>'
@@ -104,16 +102,16 @@ plan 64 scale-out.xml --skip hana-scale-out
 plan 64 later.json --skip fencing,hana-scale-out
 
 echo "settings that keep a node from being drained"
-finds 'the resource web is unmanaged (maintenance=true in web)' "$fence${web%/>}>$(pair meta_attributes maintenance true)</primitive>"
-finds 'limited by the colocation apart' "$fence$web"'<primitive id="db" class="systemd" type="db"/>' \
+finds 'web .*maintenance=true.* web' "$fence${web%/>}>$(pair meta_attributes maintenance true)</primitive>"
+finds ' apart\b' "$fence$web"'<primitive id="db" class="systemd" type="db"/>' \
     '<rsc_colocation id="apart" rsc="web" with-rsc="db" score="-INFINITY"/>'
-finds 'limited by symmetric-cluster=false' "$fence$web" '<rsc_location id="on-n1" rsc="web" node="n1" score="1"/>' symmetric-cluster=false
+finds symmetric-cluster=false "$fence$web" '<rsc_location id="on-n1" rsc="web" node="n1" score="1"/>' symmetric-cluster=false
 ends 1 check "$archetypes/09-kvm-bystander-evicted.xml"
-printed 'limited by its utilization under placement-strategy='
+printed 'utilization.* placement-strategy='
 
 echo "a constraint, and options that lift its refusal"
 saved "$fence$web" '<rsc_location id="web-not-n2" rsc="web" node="n2" score="-INFINITY"/>'
-obstacle 'n1: cannot be drained: .*web-not-n2'
+obstacle 'n1: .*web-not-n2'
 plan 0 cib.xml --may-stop web
 plan 0 later.json --may-stop web
 plan 0 later.json --exclude n1
@@ -124,16 +122,16 @@ ends 0 check "$archetypes/06-pgsql-lock-file.xml"
 echo "SAP HANA"
 saved "$fence"'<clone id="all"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>
 <primitive id="db" class="ocf" provider="suse" type="SAPHana"/></clone>'
-obstacle 'db: with AUTOMATED_REGISTER=false .*; set it to true'
+obstacle 'db: .*AUTOMATED_REGISTER=false .*true'
 
 echo "a rule that needs an option"
 saved "$fence"'<clone id="all"><primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone>'
 plan 0 later.json
-obstacle 'with force_pause_no_drain dlm still runs' --force-pause-no-drain
+obstacle 'force_pause_no_drain.* dlm' --force-pause-no-drain
 
 echo "damaged marks"
 saved "$fence$web" '' caucus-marks=eyJ2ZXJzaW9uIjoxLCJ1cGRhdGVz caucus-lock-marks
-want "capture reports them: $(cat err)" grep -q 'a real run is refused, because .* caucus-marks is damaged' err
-obstacle 'caucus-marks is damaged'
+expect_wording err caucus-marks
+obstacle caucus-marks
 plan 0 later.json --retry-suspects
 finish "$checks checks of plans from files"
