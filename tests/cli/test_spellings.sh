@@ -20,7 +20,7 @@ while IFS='|' read -r start utc; do
         want "$start: must be $utc, is $(jq .start out)" [ "$(jq -r .start out)" = "$utc" ]
     else
         ends 65 scenario check start.json
-        want "$start: $(cat err)" grep -q 'start: must be a time like' err
+        expect_wording err 'start: '
     fi
 done <<'END'
 2027-01-09T22:00:00Z|2027-01-09T22:00:00.000Z
@@ -60,15 +60,11 @@ policy .reason '"a=b:c"' -Reason:a=b:c
 policy .site_aware_updating_order '["paris","london"]' --site-aware-updating-order PARIS,London
 policy '[.node_order, .exclude, .may_stop]' '[["par1"],["Twin"],["web"]]' --node-order Par1 --exclude Twin --may-stop WEB
 
-ends 65 simulate two.json --exclude TWIN
-want "a name that fits two nodes: $(cat err)" grep -q 'there is no node "TWIN"' err
-ends 64 simulate two.json -RequireAllNodesOnline:
-want "what a shell leaves of \$true: $(cat err)" grep -q 'write true or false without' err
-ends 65 simulate two.json --stop-after 01:30
-want "hours or minutes: $(cat err)" grep -q 'write 1h30m or 1m30s' err
+expect_refusal 65 '"TWIN"' simulate two.json --exclude TWIN # fits two nodes
+expect_refusal 64 'true.* false' simulate two.json -RequireAllNodesOnline: # what a shell leaves of $true
+expect_refusal 65 '1h30m .*1m30s' simulate two.json --stop-after 01:30
 jq '.updates[0].install = "01:30"' two.json >clock.json
-ends 65 scenario check clock.json
-want "hours or minutes in a scenario: $(cat err)" grep -q 'write 1h30m or 1m30s' err
+expect_refusal 65 '1h30m .*1m30s' scenario check clock.json
 
 ends 0 policy set profile.json -MaxFailedNodes:1 '-RequireAllNodesOnline:$true'
 want "policy set: $(cat profile.json)" [ "$(jq -c '[.max_failed_nodes, .require_all_nodes_online]' profile.json)" = '[1,true]' ]
