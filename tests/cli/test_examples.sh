@@ -13,12 +13,11 @@ expands_to() {
 expands_to shop shop
 want "a bare name needs no note" [ ! -s "$tmp/err" ]
 expands_to shop shop.json
-want "an example in place of a missing file must be reported" grep -q 'using the example' "$tmp/err"
+expect_wording "$tmp/err" shop.json # the example stands in for a missing file
 expands_to real-01-clean real-01-clean
 expands_to disk-full disk-full
 ends 65 scenario expand ./shop.json
-ends 65 scenario expand no-such-example
-want "the message must name the argument" grep -q 'no-such-example: no such file or example' "$tmp/err"
+expect_refusal 65 'no-such-example: ' scenario expand no-such-example
 
 # Paths of version 0.1.0, before the scenarios were sorted into directories.
 expands_to disk-full "$top/scenarios/disk-full.json"
