@@ -21,10 +21,8 @@ same crash:node=east1,at=5m 'crash: node=east1, at=5m' ' Crash : Node = EAST1 , 
 same site_power:site=west,at=5m site-power:site=west,at=5m SitePower:Site=West,At=5m 'SITE POWER:site=west,at=5m'
 same crash:when=east2:Restarting 'crash: when = East2 : restarting'
 
-ends 64 simulate s.json --fault site-powr:site=west
-want "the nearest kind must be suggested: $(cat err)" grep -q 'did you mean site_power' err
-ends 64 simulate s.json --fault 'crash node=east1'
-want "the missing colon must be named: $(cat err)" grep -q 'a colon must follow' err
+expect_refusal 64 'site-powr[^_]* site_power[^_]*$' simulate s.json --fault site-powr:site=west # only the nearest kind
+expect_refusal 64 crash:node=NAME simulate s.json --fault 'crash node=east1'
 ends 64 simulate s.json --fault crash:node=east1,at=1m,At=2m
 
 # A file has no shorthands, so the message gives the form that it needs.
