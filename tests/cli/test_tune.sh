@@ -18,9 +18,12 @@ cell() {
 print(next(r[sys.argv[2]] for r in csv.DictReader(open(sys.argv[1])) if re.search(sys.argv[3], r["settings"])))' \
         "$1/candidates.csv" "$2" "${3:-}"
 }
-stays() {
-    [ "$(head -n 1 out)" = "Keep the current policy: no other was shown to be faster within the limits." ]
+# answer FACT: the first line of the output.
+answer() {
+    head -n 1 out >first-line
+    expect_wording first-line -e "$1"
 }
+mask_wording '/^Faults/s/ [0-9]+ / N /g' # these counts change with the core
 
 # Three nodes go one at a time. The soak of 20 minutes is all that can be saved.
 cat >three.json <<'END'
@@ -34,19 +37,18 @@ soak="three.json --hold node_order --hold max_retries_per_node --hold max_failed
 # shellcheck disable=SC2086 # several words
 small 0 $soak --jobs 1 --require 'P(down:db>5m)<1%' --subject-to 'P(failed)<5%' --out a
 want "the report is kept" [ "$(sed '/^Page /d; /^Chart /d' out)" = "$(cat a/report.txt)" ]
-want "the first line is the answer, without needless settings: $(head -n 1 out)" \
-    grep -q '^Use --soak 30s: runs take [0-9]*m instead of 1h[0-9]*m (90th percentile), within all limits.$' out
-want "the reason" grep -q '^Reasons    without soak, runs take [0-9]* % longer$' out
-want "a short soak misses a late crash, and that is all it trades: $(grep ^Trade-off out)" [ "$(grep ^Trade-off out)" = \
-    'Trade-off  an update that crashes its node later can harm more nodes, as --max-harmed-nodes allows' ]
-want "every fault was tried" grep -q '; \([0-9]*\) of the \1 cases' out
-want "downtime can be required" grep -q '>P(down:db&gt;5m)&lt;1%<.*>PASS with 95 % confidence<' a/index.html
-want "other events have a limit" grep -q '>Quorum is lost<.*>PASS: no more often<' a/index.html
+answer '^[^-]*--soak 30s: .* [0-9]*m .* 1h[0-9]*m .*90' # without needless settings
+expect_wording out '^Reasons .* soak.* [0-9]* %'
+expect_wording out '^Trade-off .*crash.* --max-harmed-nodes'
+want "a short soak misses a late crash, and that is all it trades" [ "$(grep -c ^Trade-off out)" = 1 ]
+expect_wording out '^Faults .* \([0-9][0-9]*\) .* \1 ' # every fault was tried
+expect_wording a/index.html '>P(down:db&gt;5m)&lt;1%<.*>PASS[^<]* 95 %'
+expect_wording a/index.html '>Quorum[^<]*<.*>PASS: ' # other events have a limit
 want "unless one was given" [ "$(grep -c '^P(failed)[^:]*  ' out)" -eq 1 ]
 want "the best trade-offs" grep -q '^<tr class="choice">.*>soak=30s<' a/index.html
-want "the others have a reason" grep -q '>current<.*>not faster<' a/index.html
+expect_wording a/index.html -o '>current</td><td[^>]*>[^<][^<]*<' # the others have a reason
 want "what differs has a row, before the flags" [ "$(grep -Eo '^(Duration|Nodes lost|Quorum|Flags)' out | xargs)" = 'Duration Flags' ]
-want "a sentence has the rest" grep -q '^About equal: .*nodes lost (0.00), .*quorum lost (0 %)' out
+expect_wording out '(0\.00), .*quorum[^,]*(0 %)' # a sentence has the rest
 want "the profile is the whole policy: $(cat a/profile.json)" \
     [ "$(jq -cS . a/profile.json)" = '{"max_failed_nodes":2,"max_retries_per_node":1,"soak":"30s"}' ]
 want "overlapping events are counted once: $(cell a risk)" [ "$(cell a risk)" = "$(cell a 'P(node_failed)<=own')" ]
@@ -54,19 +56,23 @@ want "and they do overlap" [ "$(cell a 'P(partially_failed)<=own')" != 0 ]
 cp -r a first
 if command -v gnuplot >/dev/null; then
     ends 0 tune report a
-    want "the picture has a title" grep -q 'The recommended policy takes [0-9]*m instead of' a/front.svg
-    want "and names the objective" grep -q 'Run time, 90th percentile (minutes)' a/front.svg
+    wording_part gnuplot
+    chart_labels a/front.svg >labels
+    expect_wording labels '[0-9]m .* 1h' # the title
+    expect_wording labels '90th.*(minutes)'
     want "also as PNG" [ -s a/front.png ]
     mkdir no-cairo
     printf '#!/bin/sh\nsed -i s/pngcairo/missing/ terminal.gp\nexec "%s" "$@"\n' "$(command -v gnuplot)" >no-cairo/gnuplot
     chmod +x no-cairo/gnuplot
     cp -r a svg-only && rm svg-only/front.*
-    want "a gnuplot without cairo is reported" [ "$(PATH=$PWD/no-cairo:$PATH "$CAUCUS" tune report svg-only 2>&1 |
-        grep -c 'failed on front.png')" = 1 ]
+    PATH=$PWD/no-cairo:$PATH "$CAUCUS" tune report svg-only >out 2>&1 || :
+    want "a gnuplot without cairo is reported: $(cat out)" [ "$(grep -c '^caucus.* front\.png' out)" = 1 ]
     want "it still draws the SVG" cmp a/front.svg svg-only/front.svg
     cp -r "$released/d4bfd33/tuned" old
     ends 0 tune report old
-    want "an old table's risk is a sum" grep -q 'Failures in 100 runs' old/front.svg
+    chart_labels old/front.svg >labels
+    expect_wording labels ' 100 [^%]' # an old table's risk is a sum
+    wording_part
 fi
 # shellcheck disable=SC2086
 small 0 $soak --jobs 3 --require 'P(down:db>5m)<1%' --subject-to 'P(failed)<5%' --out a
@@ -74,39 +80,43 @@ want "the same files from three processes, and no stale picture" diff -r first a
 
 # shellcheck disable=SC2086
 small 1 $soak --require 'P(down:db>1s)<1%'
-want "a requirement that no policy meets" grep -q '^No recommendation: the current policy fails a requirement' out
-want "is named" grep -q '^Rejected .* because it fails the limit P(down:db>1s)<1% (100 % against 100 % now' out
+answer '^[^`]*$' # no policy meets the requirement, so it offers no flags
+expect_wording out '^Rejected .* P(down:db>1s)<1% .*100 %.* 100 %'
 # shellcheck disable=SC2086
 small 1 $soak --require 'P(canceled)<1e-6' --out unproven
-want "what is not shown is not recommended" grep -q 'inconclusive for the limit P(canceled)<1e-6 .* in 600 held-out runs' out
+expect_wording out 'P(canceled)<1e-6 .* 600 ' # what is not shown is not recommended
 want "the profile then holds the current policy" [ "$(jq -cS . unproven/profile.json)" = "$(jq -cS .policy three.json)" ]
 want "no candidate is marked" [ "$(cell unproven recommended soak=30s)" = 0 ]
 
 # A node whose update is not retried is soon done with: that gains minutes and costs nodes.
 small 1 three.json --soak 0s --vary max_retries_per_node=0..1 --hold max_failed_nodes --objective p50 --assume typical --out retries
-want "what fails nodes is not recommended" stays
-want "though it is faster" grep -q '^Rejected .* because it fails the limit P(partially_failed)<=own' out
+answer '^[^`]*$'
+expect_no_match out -E '^(Flags|Safer) '
+expect_wording out '^Rejected .* P(partially_failed)<=own'
 want "assumptions are named" grep -q '^Assumed    typical' out
 
 # Nothing ever fails in this scenario, so no number of runs shows a risk. But if nodes of both sites restart at once and
 # the sites lose each other, neither has quorum.
 jq 'del(.faults) | del(.updates[].failure) | del(.roles)' "$scenarios/six-nodes.json" >quiet.json
 small 1 quiet.json --vary max_parallel_nodes=1..2 --hold site_aware_updating_order --out quiet
-want "a single fault may not cost quorum" \
-    grep -q '^No policy was shown to be faster within the limits, but .--.* is safer at the same speed' out
-want "the report says what speed would cost" \
-    grep -q '^Rejected   a policy that saves [0-9]* %, because quorum is lost if site leeds is cut off .* and 1 more restart' out
+answer '`--.*`'
+expect_match out '^Safer  *--'
+expect_wording out '^Rejected .* [0-9]* %.* quorum .* leeds .* 1 '
 want "so does the table" [ "$(cell quiet rejected max_parallel_nodes=2)" = fault ]
 small 0 quiet.json --vary max_parallel_nodes=1..2 --out ordered
 want "an order of sites makes two at once safe: $(cat out)" grep -q 'site.aware.updating.order' out
 if command -v gnuplot >/dev/null; then
     ends 0 tune report quiet
-    want "no axis for a risk that is always 0" grep -q 'no run had a failure' quiet/front.svg
+    wording_part gnuplot
+    chart_labels quiet/front.svg >labels
+    expect_no_match labels -F '(%)' # no axis for a risk that is always 0
+    expect_wording labels -F '('
+    wording_part
 fi
 
 echo '{"max_parallel_nodes": 3}' >many.json
 small 1 three.json --profile many.json --hold node_order --hold max_failed_nodes --hold max_retries_per_node
-want "more at once than quorum allows" grep -q '^Note       at most 1 node.* max_parallel_nodes 3 has no effect' out
+expect_wording out '^Note .* 1 .* max_parallel_nodes 3' # more at once than quorum allows
 
 mkdir foreign alone
 echo candidate >foreign/candidates.csv
@@ -120,15 +130,13 @@ ends 64 tune report a b
 ends 0 tune report --help
 
 ends 64 tune
-ends 65 tune three.json --out .
-want "a directory with other files is not written into" grep -q 'must be new, empty, or contain earlier results' err
+expect_refusal 65 ' \.: ' tune three.json --out . # it has other files
 ends 64 tune three.json --out ""
 ends 64 tune three.json --out x --objective luck
 ends 64 tune three.json --out x --subject-to 'P(luck)<1%'
 ends 64 tune three.json --out x --require 'P(down:web>1m)<1%'
 ends 64 tune three.json --out x --vary luck=1..2
-ends 64 tune three.json --out x --vary max_failed_nodes=0..5
-want "more than the cluster has" grep -q '^caucus tune: --vary: policy.max_failed_nodes: must be 0..2 with 3 nodes, is 5$' err
+expect_refusal 64 '^caucus tune: --vary: policy.max_failed_nodes: .*0\.\.2 .* 3 .* 5' tune three.json --out x --vary max_failed_nodes=0..5
 ends 64 tune three.json --out x --hold luck
 ends 64 tune three.json --out x --runs 5
 ends 64 tune three.json --out x --luck 5
