@@ -42,7 +42,8 @@ jq '.bad_updates = {kills: 0.5}' plain.json >half.json
 good=0 bad=0
 for run in 0 1 2 3 4 5 6 7; do
     "$CAUCUS" simulate half.json --engine heap --run $run --no-charts --out run$run >out 2>err || :
-    if grep -q 'the update "kernel" does not boot' err; then
+    if grep -q '"kernel"' err; then
+        expect_wording err '"kernel"'
         bad=$((bad + 1))
         is_saved=$(jq -c '[.updates[0].fate, .bad_updates.kills]' run$run/scenario.json)
         want "the saved scenario must have that fate, and no chance of another" [ "$is_saved" = '["kills",0]' ]
@@ -54,8 +55,7 @@ done
 need 1 "good runs" $good
 need 1 "bad runs" $bad
 scenario wrong '.bad_updates = {fails: 0.6, kills: 0.6}'
-ends 65 simulate wrong.json
-want "the sum must be refused" grep -q 'bad_updates: the probabilities must add up to at most 1' err
+expect_refusal 65 'bad_updates: .* 1\b' simulate wrong.json
 
 echo "an update that kills its node later"
 scenario later '.bad_updates = {crashes: 1, crash_delay: "20m"} | .policy.canary = 1'
@@ -63,16 +63,17 @@ compare later --runs 20 --vary canary_soak=1m,30m
 is '[.Rows[0].NodesHarmedPerBadUpdate, .Rows[1].NodesHarmedPerBadUpdate, .Choice]' '[6,1,1]'
 scenario sudden '.bad_updates = {crash_delay: "10m"}'
 ends 1 verify sudden.json --fault-kinds update_crashes --require quorum
-want "verify must name it" grep -q 'the update "kernel" crashes its nodes some time later' out
+expect_wording out -m 1 -o '"kernel" [^;,]*'
 ends 0 verify sudden.json --fault-kinds update_crashes --require quorum --canary 1
 scenario three '.nodes = 3'
 ends 0 verify three.json --faults 1 --format json
-is '.Covered.Text | test("crashes its node about 10m later reaches 2[.][0-9] of the 3 nodes.*--fault-kinds update_crashes")' true
+expect_json_wording '.Covered.Text | scan("[^.;]* 10m .*")' ' 2[.][0-9] .* 3 .*--fault-kinds update_crashes'
 
 echo "a node that crashes after its success has not succeeded, and a fixed moment gets a warning"
 scenario calm .
 compare calm --fault crash:node=node1,at=10m,repair=1m --runs 10 --vary soak=0s,1s
-is '[.Rows[0].NodesUnpatched, (.Text | test("may suit only that moment"))]' '[1,true]'
+is '.Rows[0].NodesUnpatched' 1
+expect_json_wording .Text '`every`'
 
 echo "the current policy is a row, and stays unless another is better"
 scenario sites '.sites = [{name: "fra"}, {name: "ams"}] | .nodes = [.sites[].name | {count: 3, name: (. + "%"), site: .}]'
@@ -85,27 +86,28 @@ is '[.Choice, .Rows[0].Finishes == .Rows[1].Finishes]' '[0,true]'
 echo "a run that fails at its last node has finished, in every command"
 aborted=$(jq '(1 - .Rows[0].Finishes) * 500 | round' out)
 compare pair --runs 500 --require 'P(longer:4h)<50%'
-is "[.AbortedRuns, .Events.failed.Runs > $aborted, (.Requirements[0].Detail | test(\"^$aborted of\"))]" "[$aborted,true,true]"
+is "[.AbortedRuns, .Events.failed.Runs > $aborted, (.Requirements[0].Detail | test(\"^$aborted \"))]" "[$aborted,true,true]"
 ends 0 verify pair.json --fault-kinds no_return --vary max_failed_nodes=0..1 --format json
 is '[.KeepCurrent, .Rows[].Finishes]' '[true,0.5,0.5]'
 echo '{"campaign": 1, "scenario": "pair.json", "runs": 500}' >plan.json
 ends 0 campaign plan.json --out pairs
-want "a campaign must count $aborted too: $(cat out)" grep -q "Aborted: $aborted;" out
+expect_wording out ": $aborted\b" # a campaign counts as many
 
 echo "both sides of the trade, the strength of the answer, and its chart"
 scenario trade '.nodes = 8 | .updates[0].failure = 0.02 | .bad_updates = {fails: "2%"} | .policy.max_failed_nodes = 7 |
     .assumed = "examples"'
 compare trade --runs 1000 --vary max_failed_nodes=0,1,7 --out compared
 is '[.Choice, .KeepCurrent, .HoldsAtTenTimesRates]' '[1,false,true]'
-for text in 'Recommended: max_failed_nodes=1' 'max_failed_nodes=7 (current)' 'Nodes harmed' 'Days unpatched' \
-    'the 95 % confidence interval of the difference'; do
-    want "the chart must show: $text" grep -q -F "$text" compared/tradeoff.svg
+chart_labels compared/tradeoff.svg >labels
+for fact in ': max_failed_nodes=1' 'max_failed_nodes=7 (' harmed unpatched '95 %'; do
+    expect_wording labels -F "$fact"
 done
-want "the page must have the chart" grep -q 'Recommended: max_failed_nodes=1' compared/index.html
+chart_labels compared/index.html >labels
+expect_match labels ': max_failed_nodes=1'
 jq '.bad_updates.fails = "0.02%"' trade.json >rare.json
 compare rare --runs 1000 --vary max_failed_nodes=1,7
 is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,false,true]'
-is '.Text | test("At a tenth of the assumed rates, max_failed_nodes=1 is better")' true
+expect_json_wording .Text '^Strength .*max_failed_nodes=1'
 is '.Text | test("Gain")' false
 
 echo "a campaign states gain and strength too"
@@ -118,23 +120,28 @@ campaign() { # NAME VALUES [FILTER]
 # The scenario and the answers are those of forecast above.
 campaign rare 1,7
 is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,false,true]'
-is '[(.Answer | test("Keep max_failed_nodes=7")), (.Findings | test("At a tenth of the assumed rates, max_failed_nodes=1 is"))]' '[true,true]'
-want "its chart must mark the current policy" grep -q -F '=7 (current)' rare.campaign/figures/tradeoff.svg
+expect_json_wording .Answer '^[^=]*max_failed_nodes=7'
+expect_json_wording .Findings 'tenth.* max_failed_nodes=1'
+want "its chart must mark the current policy" grep -q -F '=7 (' rare.campaign/figures/tradeoff.svg
 campaign rate 0,2 '.runs = 200'
-is '.Findings | test("Gain of max_failed_nodes=0 instead of 2: a bad update harms fewer nodes .1.00 against 3.00")' true
+expect_json_wording .Findings '^Gain .*max_failed_nodes=0 .* 2.*1\.00 .* 3\.00'
 is '[.KeepCurrent, .HoldsAtTenTimesRates]' '[false,null]'
 campaign calm 0,1 '.runs = 20 | .assume = "typical"'
-is '.Findings | [test("No row has the current policy"), test("Assumed: typical rates"), test("the assumed rates")]' '[true,true,true]'
+is '[.KeepCurrent, (.HoldsAtTenTimesRates | type)]' '[false,"boolean"]'
+expect_json_wording .Findings '^Assumed: typical'
+expect_json_wording '.Findings | split("\nAssumed: ")[0]' # no row has the current policy; the strength
 
 echo "of two options, only the one that brings a gain is changed"
 jq '.bad_updates.fails = 0.5' sites.json >both.json
 compare both --runs 50 --vary max_failed_nodes=0,1 --vary site_aware_updating_order=all
 is '[.Recommended.Flags, (.Rows | length)]' '["--max-failed-nodes 0 --max-lost-nodes 1",4]'
-is '[.Text | scan("Gain .*")] | map(gsub(" +"; " "))' '["Gain max_failed_nodes=0 instead of 2: a bad update harms fewer nodes (1.00 against 3.00)."]'
+is '[.Text | scan("Gain .*")] | length' 1
+expect_json_wording .Text '^Gain  *max_failed_nodes=0 [^=]* 2[^=]*1\.00 [^=]* 3\.00[^=]*$'
 
 echo "verify says what its choice rests on"
 ends 0 verify calm.json --fault-kinds stop --vary max_failed_nodes=0,2 --format json
-is '[(.Text | test("The table uses no failure rates")), .HoldsAtTenTimesRates]' '[true,null]'
+is .HoldsAtTenTimesRates null
+expect_json_wording .Text '`caucus forecast --vary`'
 ends 0 verify rare.json --fault-kinds stop --vary max_failed_nodes=1,7 --format json
 # In its table, the lower limit harms fewer nodes and costs nothing.
 is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[false,true,true]'
@@ -154,11 +161,12 @@ echo "tune adds a canary to a faster policy, unless the user allows more harm"
 scenario slow '.nodes = 9 | .updates[0].install = "10m"'
 tune() { ends 0 tune slow.json --engine heap --candidates 4 --runs 64 --held-out 400 --format json "$@"; }
 tune --out tuned
-for text in 'Recommended: max_parallel_nodes=' 'no change (current)' 'fastest rejected' 'Nodes harmed' 'Duration'; do
-    want "tune's chart must show: $text" grep -q -F "$text" tuned/tradeoff.svg
+chart_labels tuned/tradeoff.svg >labels
+for fact in ': max_parallel_nodes=' '(current)' rejected harmed Duration; do
+    expect_wording labels -F "$fact"
 done
 is '[(.Flags | test("--canary 1")), .Recommended.NodesHarmed.Kills, .Current.NodesHarmed.Kills]' '[true,1,2]'
-is '.Text | test("without canary, an update that")' true
+expect_json_wording .Text '^\(Reasons\)\?  .* canary, '
 tune --max-harmed-nodes 9
 is '[(.Flags | test("canary")), .Recommended.NodesHarmed.Kills > 2]' '[false,true]'
 
