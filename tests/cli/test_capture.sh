@@ -7,21 +7,18 @@ corosync=$PWD/tests/cli/capture/corosync.conf
 scenarios=$PWD/scenarios
 without_pictures
 cd "$tmp"
+mask_wording '/circle.json/s/line [0-9]+/line N/' # depends on the answers of Pacemaker's scheduler
 
 ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 want "nothing is printed beside the file" [ ! -s out ]
-cat >want <<'END'
-caucus capture: assumed: status: all members are online, and each resource runs where Pacemaker would start it (the file has no status section)
-caucus capture: assumed: replicas: all are in sync, and any may be the primary
-caucus capture: assumed: updates: one for each node, which requires a restart
-caucus capture: assumed: resources: an operation without a recorded duration takes a few seconds, and at most its timeout
-caucus capture: assumed: fencing: a device takes 5s; use --fencing-time for the actual time
-END
-want "what is assumed is told" diff -u want err
+record_wording "what is assumed" <err
+want "five assumptions: $(cat err)" [ "$(cut -d : -f 3 err | xargs)" = 'status replicas updates resources fencing' ]
+expect_match err 'assumed: fencing: .* 5s.* --fencing-time'
 ends 0 scenario check shop.json
-want "Pacemaker's answers are in it" [ "$(cat out)" = "shop.json: valid" ]
+expect_wording out '^shop.json: '
+want "Pacemaker's answers are in it, so there is no note" [ "$(wc -l <out)" = 1 ]
 ends 0 scenario check "$scenarios/contoso-fc1.json"
-want "else it is told who moves roles" grep -q ': note: a role moves to the node with the fewest roles; ' out
+expect_wording out -o ': note: .*' # about who moves roles
 
 # Scores send "shop" to anna, then to bert; "licence" runs on cora alone; "pg" is promoted on one node.
 jq -r '.cluster.name, (.nodes[] | "\(.name) \(.site) \(.votes)"),
@@ -63,11 +60,12 @@ role_started app cora
 END
 want "the order of a drain is Pacemaker's" diff -u want now
 ends 0 forecast ordered.json --runs 10
-want "a clone that runs nowhere is down" grep -q '^Downtime   app unknown, at most .*; shop unknown, ' out
-want "the role that cannot move is named" grep -q '^Fails      cora: service licence would stop' out
+expect_wording out '^Downtime  *app .*; shop ' # a clone that runs nowhere is down
+expect_wording out '^Fails  *cora: .*licence'
+ends 0 forecast ordered.json --runs 10 --format json
+is '[.Services[] | select(.Name == "app" or .Group == "shop").Unknown]' '[true,true,true]'
 jq '.placement.order += [{first: "app", then: "shop"}]' ordered.json >circle.json
-ends 65 scenario check circle.json
-want "a circle is refused" grep -q 'placement.order: must not contain a cycle of roles that wait for each other' err
+expect_refusal 65 'placement.order: ' scenario check circle.json
 
 # A promotion takes as long as the last one, and a resync that is under way comes to an end.
 crm_simulate --simulate --quorum true --node-up anna --node-up bert --node-up cora --xml-file "$cluster" \
@@ -80,7 +78,7 @@ sed '/operation_key="pg_start_0"/s/exec-time="0"/exec-time="900"/
 want "times of starts and promotions" jq -e '[.roles[] | select(.clone) | [.start, .promote]] | unique ==
     [["900ms", "7000ms"]]' timed.json
 ends 0 forecast timed.json --runs 10
-want "the resync is an assumption" grep -q '^Based on .*, resync 5m)' out
+expect_wording out '^Based on .*resync 5m'
 want "and bars nobody" grep -q '^Order .*anna' out
 rm ordered.xml
 
@@ -140,28 +138,25 @@ for made in forecast.json shown/scenario.json shown/report.html shown/timeline.s
 done
 want "no parameter gets out" [ "$(grep -rl planted . | sort)" = ./broken.xml ]
 
-# wrong EXIT SENTENCE WORDS...
+# wrong CODE FACT ARGUMENT...
 wrong() {
-    wrong_code=$1
-    echo "caucus capture: $2" >want
+    wrong_code=$1 wrong_fact=$2
     shift 2
-    ends "$wrong_code" capture "$@"
-    want "the sentence about $*" diff -u want err
+    expect_refusal "$wrong_code" "^caucus capture: $wrong_fact" capture "$@"
+    want "$*: one line: $(cat err)" [ "$(wc -l <err)" = 1 ]
 }
 : >empty
 echo '<cib><configuration><nodes/></configuration></cib>' >nobody.xml
 echo '<pacemaker-result/>' >status.xml
 cp "$scenarios/shop.json" notes.txt
-wrong 64 'CLUSTER or --cib is required; see `caucus capture --help`'
-wrong 64 'CLUSTER and --cib cannot be used together' somewhere --cib "$cluster"
-wrong 64 '--corosync-conf requires --cib; a live cluster reports its own configuration' somewhere --corosync-conf "$corosync"
-wrong 64 '--site: must be NODE=SITE, is "cora"' --cib "$cluster" --site cora
-wrong 64 '--site dora=south: the cluster has no such node' --cib "$cluster" --site dora=south
+wrong 64 '.*CLUSTER .*--cib.*`caucus capture --help`'
+wrong 64 '.*CLUSTER .*--cib' somewhere --cib "$cluster"
+wrong 64 '--corosync-conf.* --cib' somewhere --corosync-conf "$corosync"
+wrong 64 '--site: .*NODE=SITE.*"cora"' --cib "$cluster" --site cora
+wrong 64 '--site dora=south: ' --cib "$cluster" --site dora=south
 wrong 65 'missing.xml: No such file or directory' --cib missing.xml
-wrong 65 'empty: is not XML (line 1: it is empty); save the configuration with `cibadmin --query` or `crm configure save xml`' \
-    --cib empty
-wrong 65 'nobody.xml: lists no nodes in <configuration><nodes>' --cib nobody.xml
-wrong 65 'status.xml: is not a CIB: expected <cib> with a <configuration>, as printed by `cibadmin --query`' --cib status.xml
-wrong 65 'notes.txt: is not a corosync.conf: it has no section totem, nodelist or quorum' \
-    --cib "$cluster" --corosync-conf notes.txt
+wrong 65 'empty: .*XML.* 1\b.*`cibadmin --query`.*`crm configure save xml`' --cib empty
+wrong 65 'nobody.xml: .*<configuration><nodes>' --cib nobody.xml
+wrong 65 'status.xml: .*<cib>.*<configuration>.*`cibadmin --query`' --cib status.xml
+wrong 65 'notes.txt: .*corosync.conf.* totem.* nodelist.* quorum' --cib "$cluster" --corosync-conf notes.txt
 finish "a saved configuration becomes a scenario"
