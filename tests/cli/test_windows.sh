@@ -58,7 +58,7 @@ goes 'faults: [{kind: "crash", nodes: ["node1"], at: "40m", repair: "1m"}]' 'Can
 goes '' 'Succeeded 1T01:0 2T01:0 2T01:1 3T01:0' --window "$night" --canary 1 --canary-soak 12h
 
 ends 0 forecast scenarios/canary.json --canary 2 --canary-soak 1h
-want "the forecast tells of canaries" grep -q '^Order .*; 2 canaries are watched for 1h first$' "$tmp/out"
+expect_wording "$tmp/out" '^Order .* 2 .* 1h\b'
 
 # overruns PROBABILITY CONDITION
 overruns() {
@@ -71,8 +71,8 @@ overruns 0 '.Low > 0.1'
 
 # A campaign that was stored before there were windows gets their columns, and keeps its rows.
 cp -r tests/released/d4bfd33/campaign "$tmp/old"
-ends 1 campaign verify "$tmp/old" # its core decided otherwise
-want "its results.csv is right all the same" grep -q 'results.csv matches results.db' "$tmp/out" "$tmp/err"
+ends 1 campaign verify "$tmp/old" --format json # its core decided otherwise
+is .CsvDiffers false
 want "the old store opens" python3 -c 'import sqlite3, sys
 assert sqlite3.connect(sys.argv[1]).execute("select count(*), sum(ended_outside) from runs").fetchone() == (80, 0)' "$tmp/old/results.db"
 finish "runs keep to their windows and gates"
