@@ -12,21 +12,22 @@ cat >real.json <<'END'
 END
 run a real.json --engine heap
 ends 0 calibrate a
-want "a simulated run is named as one" grep -q "warning: a is a simulated run" err
+expect_wording err 'warning: a ' # it is a simulated run
+record_wording "the table" <out
+cp out table
+awk '$NF == "-" { print $(NF - 4), $(NF - 3), $(NF - 2), $(NF - 1) }' out >figures
 cat >want <<'END'
-Duration                   Samples       5 %    Median      95 %  Log-normal fit
-scan for updates                 5        3s        3s        3s  -
-install one update              10       20s       20s       20s  -
-restart                          5     40.1s     40.1s     40.1s  -
-start up after a restart         5        7s        7s        7s  -
-drain a node                     5     100ms     100ms     100ms  -
-bring its roles back             5     100ms     100ms     100ms  -
-
-0 of 10 installations failed: too few for a failure rate, so the scenario's is kept
+5 3s 3s 3s
+10 20s 20s 20s
+5 40.1s 40.1s 40.1s
+5 7s 7s 7s
+5 100ms 100ms 100ms
+5 100ms 100ms 100ms
 END
-want "the table" diff -u want out
+want "samples and quantiles of scan, installation, restart, start-up, drain and failback" diff -u want figures
+expect_match out '^0 .* 10 ' # failed installations
 ends 0 calibrate a ./a/
-want "a run counts once" diff -u want out
+want "a run counts once" diff -u table out
 
 # The same cluster, described by somebody who knew no durations.
 jq 'del(.node_defaults) | .updates[].install = "1m" | .plugins = [{"name": "apt"}]' real.json >guess.json
@@ -104,7 +105,7 @@ want "the scenario draws from the fit, and from the values" jq -e '.nodes[0] |
 jq '.nodes = 4' real.json >few.json
 run few few.json --engine heap
 ends 0 calibrate few
-want "too few" grep -q "^restart  *4  too few: the scenario's value is kept$" out
+expect_wording out '^restart  *4  [^0-9]*$'
 
 ends 64 calibrate
 ends 64 calibrate a --on guess.json
