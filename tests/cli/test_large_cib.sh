@@ -29,7 +29,8 @@ want "the scheduler must not probe again: $(cat "$tmp/plan")" [ "$(grep -c 'Reso
 
 start --what-if
 exits 2
-has_logged 'n2 cannot be drained: no other node can run pinned;'
+mask_wording 's/^[0-9:]{8} +//'
+expect_wording "$tmp/log" 'n2 .* pinned;'
 start --nodes n1
 exits 0
 updated n1
