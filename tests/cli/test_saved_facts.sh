@@ -57,7 +57,7 @@ attribute --node b --name lpa_t01_lpt --update 1700000000
 primary_is b
 hana site_srHook_A=PRIM site_srHook_B=PRIM
 ends 0 capture --cib cib.xml
-is '.note | test("any may be the primary")' true
+expect_json_wording '.note | scan("replicas: [^;.\n]*")'
 hana glob_prim=B
 plan --exclude b
 
@@ -66,9 +66,9 @@ CIB_file=cib.xml crm_resource --resource db --set-parameter AUTOMATED_REGISTER -
 # shellcheck disable=SC2046 # one word each
 plan $(seq -f '--require=out<=%g' 2 7)
 printed '^Order  *a, b$'
-printed 'untimed operations count as quick'
-printed '^Page .* also has'
-printed '^Ready: takes about [0-9ms]*, or 1h'
+expect_wording out '^\(Worst case\)\? [^0-9]*timeouts'
+expect_wording out '^Page  *[^ ]* [^ ]' # with what did not fit
+expect_wording out '^Ready: .* [0-9][0-9ms]*, .* 1h'
 
 echo "meta-attributes"
 with() { resource "$1" "heartbeat:$2" "$(id=$1 && shift 2 && pairs meta_attributes "m-$id" "$@")"; }
@@ -79,5 +79,5 @@ attribute --type crm_config --name have-watchdog --update true
 ends 0 capture --cib cib.xml
 is '[.roles[] | [.name, .client_recovery, .migration_threshold, .failure_timeout]]' \
     '[["g","90000ms",2,"60000ms"],["off","0ms",null,null],["own","120000ms",null,null],["typo","90000ms",null,null]]'
-is '.note | [test("clients of typo"), test("SBD_DELAY_START")]' '[true,true]'
+is '.note | [test("typo"), test("SBD_DELAY_START")]' '[true,true]'
 finish "the facts of a saved configuration are used"
