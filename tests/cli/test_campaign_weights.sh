@@ -31,7 +31,7 @@ want "results.csv must stay a plain sample" [ "$(wc -l <whole/results.csv)" = 14
 want "without a bad update" [ "$(grep -c ',crashes,0,' whole/weighted.csv)" = 0 ]
 chooses_careful whole
 is '[.Rows[].QuorumLost]' '[0.001,0]'
-is '.Answer | test("may overlook")' false
+is '.Answer | test("`caucus forecast --vary`")' false
 jq '[.Rows[] | del(.Name, .Chosen, .FitsWindow)]' out >rows.json
 ends 0 forecast rare.json --runs 70 --engine heap --vary canary_soak=0s,45m --format json
 want "forecast must agree" [ "$(jq --slurpfile rows rows.json \
@@ -66,12 +66,12 @@ campaign 0 merge merged part1 part2 part3
 want "the parts must give the same table" cmp whole/weighted.csv merged/weighted.csv
 sql part1 'drop table added_runs'
 campaign 1 merge short part1 part2 part3
-want "added runs must be missed: $(cat err)" grep -q ' 16 runs are still missing' err
+expect_wording err 'short: .*\b16 ' # the added runs are missing
 cp -r whole continued
 sql continued 'drop table added_runs'
 rm continued/weighted.csv
 campaign 0 report continued --format json
-is '.Answer | test("A bad update occurs in only 0 of")' true
+expect_json_wording .Answer ' 0 .*`caucus forecast --vary`' # no run has a bad update
 campaign 0 plan.json --out continued
 want "a continued campaign must give the same table" cmp whole/weighted.csv continued/weighted.csv
 
