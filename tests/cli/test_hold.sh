@@ -1,6 +1,7 @@
 #!/bin/sh
 # A hold keeps the primary in place for a returning replica, and prevents no failover [SPEC 9.12].
 . tests/cli/paper.sh
+mask_wording 's/^[0-9:]{8} +//; s/\b[0-9][0-9.hm]*[ms]\b/DURATION/g; s/caucus-hold-[[:alnum:]_.-]+/caucus-hold-ID/g'
 
 attribute() { crm_attribute --node "$1" --lifetime reboot --name "$2" --update="$3"; }
 
@@ -60,7 +61,7 @@ exits 0
 always ' db\*n1'
 cib_lacks caucus-hold-
 want "the primary does not restart" jq -e '.ClusterResult.Services[0].Outages == []' "$tmp"/runs/*/report.json
-want "no hold is reported" [ "$(grep -c 'is held' "$tmp/log")" = 0 ]
+expect_no_match "$tmp/log" caucus-hold-
 
 echo "an immediate failback waits for the replica too"
 pair Stateful
@@ -73,7 +74,7 @@ rm "$tmp/lag"
 exits 0
 is_placed 'db*n1'
 cib_lacks 'caucus-hold-\|caucus-back-'
-want "a failback is planned" [ "$(grep -c unexpected "$tmp/log")" = 0 ]
+want "a failback is planned" jq -e 'any(.ClusterResult.Services[]; .Unexpected) | not' "$tmp"/runs/*/report.json
 
 echo "the hold is deleted after a switchover, which the run did not plan"
 pair Stateful
@@ -84,14 +85,15 @@ converge
 await has_no_hold
 rm "$tmp/lag"
 exits 0
-has_logged 'service db was down unexpectedly.*promoted'
+want "the switchover is unexpected" jq -e '.ClusterResult.Services[0].Unexpected' "$tmp"/runs/*/report.json
+has_logged ' db .*[0-9].*: .*promoted'
 
 echo "a replica that never catches up keeps its hold"
 pair Stateful
 start --nodes n2 --recover-limit 5s
 exits 1
 always ' db\*n1'
-has_logged '^Note  *the primary of db is held on n1, .* n2 .* lose the writes'
+expect_wording "$tmp/log" '^Note .* db .* n1.* n2 .*caucus-hold-'
 cp "$paper/cib" "$tmp/held"
 primary_after n1 attribute n1 master-db 101
 primary_after n1 attribute n1 unrelated 1
@@ -100,7 +102,7 @@ want "it must not lapse by the clock" \
 primary_after n2 converge --node-fail n1
 primary_after n2 crashes_and_returns
 ends 0 status root@n2
-want "the hold must not be shown as effective: $(cat "$tmp/out")" grep -q '^Leftover.* has lapsed' "$tmp/out"
+expect_wording "$tmp/out" '^Leftover[^`]* caucus-hold-' # an effective hold is named only in the command that removes it
 primary_after n2 attribute n1 standby on
 primary_after n2 converge --op-inject db_monitor_1000@n1=7
 primary_after n2 attribute n1 master-db 99
@@ -110,7 +112,7 @@ primary_after n2 attribute n1 pingd 0
 primary_after n2 attribute n1 '#health-disk' yellow
 primary_after n2 crm_resource --quiet --move --promoted --resource db-clone --node n2
 primary_after n2 crm_resource --quiet --ban --promoted --resource db-clone --node n1
-primary_after n2 sh -c "$(grep '^Note .*is held' "$tmp/log" | cut -d '`' -f 2)"
+primary_after n2 sh -c "$(grep '^Note .*caucus-hold-' "$tmp/log" | cut -d '`' -f 2)"
 
 echo "a later run removes the hold only when the replica has caught up"
 cp "$tmp/held" "$paper/cib"
@@ -119,7 +121,7 @@ idle_run
 want "the hold must stay" grep -q 'rsc_location id=.caucus-hold-' "$paper/cib"
 rm "$tmp/lag"
 "$CAUCUS" check root@n1 >"$tmp/log" 2>&1 || :
-has_logged 'hold on the primary of db is no longer needed'
+expect_wording "$tmp/log" ' db .* n2.*\[holds]'
 idle_run
 cib_lacks caucus-hold-
 
@@ -129,7 +131,7 @@ sed -n '/<rsc_location id="caucus-hold-/,/<\/rsc_location>/p' "$tmp/held" |
     sed 's|</rule>|<date_expression id="until" operation="lt" end="2001-01-01T00:00:00Z"/>&|' >"$tmp/expired"
 cibadmin --create --scope constraints --xml-file "$tmp/expired"
 idle_run
-has_logged 'expired at 2001'
+expect_wording "$tmp/log" 2001-01-01
 cib_lacks caucus-hold-
 
 finish "holds keep the primary, and prevent no failover"

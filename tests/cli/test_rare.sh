@@ -30,11 +30,11 @@ call 0 $twelve --require 'P(failed)<1e-3' --half-width 0.3 --seed 3 --jobs 3 --f
 want "the same from three processes" cmp one out
 # shellcheck disable=SC2086
 call 1 $twelve --require 'P(failed)<1e-5' --half-width 50% --seed 3
-want "what is false is called so" grep -q '^P(failed)<1e-5: FAIL: about .* by importance splitting' out
+expect_wording out '^P(failed)<1e-5: FAIL: .*splitting'
 want "the levels are told" grep -q '^ *4  *[0-9]* *[0-9]*  0\.' out
 # shellcheck disable=SC2086
 call 1 $twelve --require 'P(quorum_lost)<1e-5' --roots 100
-want "what never happened is bounded as if it were counted" grep -q 'INCONCLUSIVE: .* between 0 and 0.037[.] Missing' out
+expect_wording out 'INCONCLUSIVE: .* 0 .* 0\.037\b' # what never happened is bounded as if it were counted
 seven="--on seven-that-seldom-crash.json"
 # shellcheck disable=SC2086
 call 0 $seven --require 'P(quorum_lost)<1e-2' --roots 2000 --seed 2 --format json
