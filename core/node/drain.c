@@ -26,11 +26,12 @@ void cau_drain_await_storage(struct cau_core *core, struct cau_node *node, struc
 }
 
 /* Returns the node to WaitingForStorage if storage has degraded since it left or skipped that
- * state. A node that an earlier suspend may have reached stays. Returns whether it did. */
+ * state. A node that an earlier suspend has put into standby stays. Returns whether it did. */
 static bool return_to_storage_wait(struct cau_core *core, struct cau_node *node,
                                    struct cau_actions *ret)
 {
-    if (cau_is_suspended(node) || !awaits_repair(core, node)) {
+    if ((cau_is_suspended(node) && node->facts.standby == CAU_STANDBY_OURS) ||
+        !awaits_repair(core, node)) {
         return false;
     }
     cau_storage_set_obstacle(core, node, CAU_OBSTACLE_NONE);

@@ -161,20 +161,25 @@ static void watch_again(struct cau_core *core, struct cau_node *node)
     set_watch(core, node, CAU_WATCH_ON);
 }
 
+/* Was it started after a shutdown, without any view showing it back in service? */
+static bool was_started_again(const struct cau_node *node)
+{
+    return node->stored.watch == CAU_WATCH_AWAY && node->status == CAU_STATUS_SUCCEEDED &&
+           !node->facts.shut_down;
+}
+
 /* Draws the conclusions that need no waiting. */
 static void judge_presence(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     enum cau_watch watch = (enum cau_watch)node->stored.watch;
-    bool found_down = watch == CAU_WATCH_RESTED && node->epoch.doubt == CAU_DOUBT_DOWN;
+    bool found_down = (watch == CAU_WATCH_RESTED || was_started_again(node)) &&
+                      node->epoch.doubt == CAU_DOUBT_DOWN;
     bool booted = (watch == CAU_WATCH_ON || found_down) && has_booted(node);
     bool left = (watch == CAU_WATCH_ON || watch == CAU_WATCH_RESTED) && !is_in_cluster(node);
-    /* It was started after a shutdown, and no view has shown it as a member. */
-    bool lost_again =
-        watch == CAU_WATCH_AWAY && node->status == CAU_STATUS_SUCCEEDED && !node->facts.shut_down;
     if ((booted || left) && node->facts.shut_down) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_SHUT_DOWN, false);
         set_watch(core, node, CAU_WATCH_AWAY);
-    } else if (booted || ((left || lost_again) && was_fenced(core, node))) {
+    } else if (booted || ((left || was_started_again(node)) && was_fenced(core, node))) {
         fail_for_crash(core, node, ret);
     }
     if (node->stored.watch != CAU_WATCH_ON) {
@@ -196,8 +201,11 @@ static enum cau_doubt find_doubt(const struct cau_core *core, const struct cau_n
         return is_observed(core, node) ? CAU_DOUBT_OBSERVING : CAU_DOUBT_NONE;
     case CAU_WATCH_CRASHED:
         return cau_stopping(core) ? CAU_DOUBT_NONE : CAU_DOUBT_RETURN;
-    case CAU_WATCH_OFF:
     case CAU_WATCH_AWAY:
+        return was_started_again(node) && !is_in_cluster(node) && !node->facts.reachable
+                   ? CAU_DOUBT_DOWN
+                   : CAU_DOUBT_NONE;
+    case CAU_WATCH_OFF:
     case CAU_WATCH_LOST:
         break;
     }
