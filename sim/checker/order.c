@@ -221,13 +221,18 @@ static void check_node_order(struct sim_checker *c, uint32_t node)
 {
     struct turn_state *turn = &c->turns[node];
     struct run_state *run = &c->run;
+    uint64_t plain_rank = turn->rank;
     if (check_canary_choice(c, node)) {
         turn->rank = (turn->rank & ~(RANK_PROMOTED - 1)) | 1; /* its roles do not order it */
         turn->rank &= ~(run->primary_moved ? RANK_PROMOTED : 0);
     }
+    /* Once all canaries have begun, untried services give a node no claim to an earlier turn. */
+    bool is_past_canaries =
+        run_options(c)->policy.canary == CAU_CANARY_AUTO && run->first_turns > run->auto_canaries;
+    uint64_t claim = is_past_canaries ? plain_rank : turn->rank;
     bool comparable = run->ahead_rank != 0 && c->turns[run->ahead].site_rank == turn->site_rank;
     if (comparable && !run->roles_are_moving &&
-        violates_unless(c, RULE_S34, turn->rank < run->ahead_rank,
+        violates_unless(c, RULE_S34, claim < run->ahead_rank,
                         may_be_held_up(c, node, run->ahead) ? EXEMPT_NODE_HELD_UP
                                                             : exempt_if_fault_since(c, 0))) {
         checker_violation(c, c->now, "S34: %s began before %s", node_name(c, run->ahead),
