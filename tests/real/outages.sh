@@ -1,5 +1,5 @@
 #!/bin/bash
-# outages.sh [SEED] - a blind test of predicted outages against a client of real nodes, in about 40 minutes.
+# outages.sh [SEED] - a blind test of predicted outages against a client of real nodes, in about 25 minutes.
 #
 # A testbed is calibrated and captured. Twelve single faults are drawn from SEED, each during the update of one node,
 # and all predictions are printed before the first fault is injected. The client's outage must be within 5 s or 25 %
