@@ -262,7 +262,8 @@ static bool follows_shutdown(const char *history)
     for (size_t i = 0; i < count; i++) {
         char kind = history[i];
         records[i].ut_type = kind == 'l' ? USER_PROCESS : strchr("sr", kind) ? RUN_LVL : BOOT_TIME;
-        records[i].ut_tv.tv_sec = (int32_t)(boot_time() + (kind == 'B' ? 3 : -3600));
+        records[i].ut_tv.tv_sec =
+            (__typeof__(records[i].ut_tv.tv_sec))(boot_time() + (kind == 'B' ? 3 : -3600));
         memcpy(records[i].ut_user, kind == 'r' ? "runlevel" : "shutdown", 8);
     }
     CAU_OWNED char *path = node_path("/var/log/wtmp");
