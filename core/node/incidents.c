@@ -27,8 +27,8 @@ static bool is_new_failure(const struct cau_core *core, struct cau_node *node)
     if (!node->stored.begun) {
         seen->failed_at = cau_msec_max(seen->failed_at, at);
         /* A service that has reached its migration threshold everywhere cannot fail any more. */
-        if (node->facts.monitor_repeated &&
-            (at >= core->start - CAU_OBSERVATION_MS || node->facts.still_down)) {
+        if ((node->facts.monitor_repeated && at >= core->start - CAU_OBSERVATION_MS) ||
+            (node->facts.still_down && !node->facts.failed_at_start)) {
             seen->unstable_service = node->facts.monitor_failed;
         }
         if (node->facts.failed_at_start) {

@@ -128,11 +128,26 @@ static bool any_updated_well(const struct cau_core *core)
     return false;
 }
 
+static bool has_repeated_failure(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        const struct cau_node_mark *mark = &node->mark;
+        if (mark->changed && mark->why == CAU_WHY_SERVICE_FAILED && !mark->doubtful &&
+            node->epoch.failure_reported &&
+            (node->incidents.failed_service == mark->service || node->facts.mark_by_monitor)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What the end of the run says about its updates. */
 struct verdict {
     bool canary_failed;
     bool any_broke;
-    bool unproven; /* the run was stopped, or no node has passed its checks with the updates */
+    bool failed_late; /* a service had started on an updated node, and then kept failing */
+    bool unproven;    /* the run was stopped, or no node has passed its checks with the updates */
 };
 
 static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
@@ -144,7 +159,10 @@ static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
         return false; /* [SPEC 11.2] */
     }
     if (node->status == CAU_STATUS_SUCCEEDED) {
-        return verdict.canary_failed && cau_node_lost(core, node);
+        /* Its own failures may be moments away, and the rollback covers only marked nodes. */
+        bool unobserved = verdict.failed_late && core->plan.policy.auto_rollback &&
+                          core->now < cau_msec_add(node->since, cau_observation_ms(core));
+        return unobserved || (verdict.canary_failed && cau_node_lost(core, node));
     }
     /* A loss within the limits is an accident if other nodes have survived the update. */
     if (stored->crashed || !cau_is_up(node)) {
@@ -206,6 +224,7 @@ void cau_marks_at_end(struct cau_core *core)
                               .unproven = cau_stopping(core) || !any_updated_well(core)};
     verdict.any_broke = (core->notes & CAU_NOTE_SUSPECT) != 0 || verdict.canary_failed ||
                         core->stop_why == CAU_WHY_MAX_LOST_NODES_EXCEEDED;
+    verdict.failed_late = has_repeated_failure(core);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         if (needs_mark(core, node, verdict) && cau_node_was_updated(core, node)) {

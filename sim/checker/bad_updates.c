@@ -370,6 +370,55 @@ static bool any_mark_has_cause(const struct sim_checker *c, const struct sim_wor
     return false;
 }
 
+/* Could nothing but the update keep its rollback from starting? */
+static bool is_undisturbed(const struct sim_checker *c, uint32_t coordinator)
+{
+    const struct scenario *scenario = c->scenario;
+    const struct cau_options *options = &scenario->coordinators[coordinator].options;
+    return scenario->fault_count == 0 && scenario->request_count == 0 && !c->lossy && !c->saw_two &&
+           options->window_count == 0 && options->policy.stop_after_ms == CAU_NEVER &&
+           options->policy.begin_until_ms == CAU_NEVER;
+}
+
+/* Has the run blamed a node, without doubt, for a service that this update makes fail repeatedly?
+ */
+static bool is_found_unstable(const struct sim_checker *c, const struct sim_world *world,
+                              uint32_t index)
+{
+    const struct scenario_update *update = &c->scenario->updates[index];
+    for (uint32_t n = 0; update->destabilize_count > 0 && n < c->scenario->node_count; n++) {
+        struct sim_node_truth actual = actual_node(world, n);
+        uint32_t service = update->destabilizes[0];
+        if (!c->nodes[n].was_marked && actual.mark == CAU_WHY_SERVICE_FAILED &&
+            !actual.mark_doubtful && actual.mark_service == c->scenario->services[service].id &&
+            sim_world_fail_count(world, service, n) < SCENARIO_INFINITY &&
+            sim_world_is_suspect(world, n, index)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_rollback_covers(struct sim_checker *c, const struct sim_world *world,
+                                  sim_nsec now)
+{
+    sim_nsec period = cau_msec_min(run_options(c)->policy.recover_limit_ms, OBSERVATION_MS) * MS;
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        if (!is_found_unstable(c, world, u)) {
+            continue;
+        }
+        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+            sim_nsec installed_at = c->nodes[n].installed_at;
+            if (sim_world_update_harms(world, n, u) && installed_at >= c->run.began_at &&
+                installed_at > now - period &&
+                violates(c, RULE_S76, actual_node(world, n).mark == CAU_WHY_NONE)) {
+                checker_violation(c, now, "S76: the rollback leaves %s on %s",
+                                  c->scenario->updates[u].id, node_name(c, n));
+            }
+        }
+    }
+}
+
 void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *event)
 {
@@ -381,16 +430,9 @@ void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
     if (violates(c, RULE_S76, !state->update_failed || !any_mark_has_cause(c, world))) {
         checker_violation(c, event->at, "S76: a rollback starts although no update broke a node");
     }
-}
-
-/* Could nothing but the update keep its rollback from starting? */
-static bool is_undisturbed(const struct sim_checker *c, uint32_t coordinator)
-{
-    const struct scenario *scenario = c->scenario;
-    const struct cau_options *options = &scenario->coordinators[coordinator].options;
-    return scenario->fault_count == 0 && scenario->request_count == 0 && !c->lossy && !c->saw_two &&
-           options->window_count == 0 && options->policy.stop_after_ms == CAU_NEVER &&
-           options->policy.begin_until_ms == CAU_NEVER;
+    if (c->run.lockings == 1 && is_undisturbed(c, event->coordinator)) {
+        check_rollback_covers(c, world, event->at);
+    }
 }
 
 void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *outcome)

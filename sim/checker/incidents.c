@@ -5,8 +5,7 @@
 #include "sim/checker/services.h"
 #include "sim/checker/state.h"
 
-#define OBSERVATION_MS 600000
-#define LEAST_WAIT_MS  120000 /* for a repair, even after a stop */
+#define LEAST_WAIT_MS 120000 /* for a repair, even after a stop */
 
 /* ---- S77: failures that count ---- */
 

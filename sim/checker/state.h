@@ -7,16 +7,18 @@
 
 #include <sys/param.h>
 
-#define MS        INT64_C(1000000)
+#define MS INT64_C(1000000)
+
+#define OBSERVATION_MS 600000 /* [SPEC 9.17] */
 /* Enough for a coordinator to see a change, to try what failed again, and to see the effect. */
-#define SETTLED   INT64_C(60000000000)
-#define LONG_AGO  (INT64_MIN / 2)
+#define SETTLED        INT64_C(60000000000)
+#define LONG_AGO       (INT64_MIN / 2)
 /* Until a coordinator that got no answer looks again; also the timeout of that view. */
-#define NEXT_VIEW INT64_C(5000000000)
+#define NEXT_VIEW      INT64_C(5000000000)
 /* Beyond failure detection: views on their way, a lock write, the command itself. */
-#define IN_FLIGHT INT64_C(2000000000)
+#define IN_FLIGHT      INT64_C(2000000000)
 /* A link adds its delay to each of the messages of that. */
-#define MESSAGES  4
+#define MESSAGES       4
 
 struct node_history {
     struct cau_guid suspended_by; /* the owner whose mark is on it; zero: none */
