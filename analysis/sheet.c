@@ -97,7 +97,10 @@ int sheet_output(struct output *out, const struct run *run, const struct cau_rep
     CAU_BRIEF brief;
     cau_brief_of_report(&brief, report, rolled_back ? &rollback : NULL, context);
     output_begin_box(out, "sheet wide", NULL);
-    output_banner(out, sheet_tone(run), "%s%s%s", brief.verdict,
+    bool others_failed = json_get(json_get(context, "Simulation"), "HiddenFailures") != NULL;
+    enum output_tone tone = sheet_tone(run);
+    output_banner(out, others_failed && tone == OUTPUT_GOOD ? OUTPUT_WARNING : tone, "%s%s%s%s",
+                  brief.verdict, others_failed ? "; not all other runs succeeded" : "",
                   quorum_was_lost(run) ? "; quorum was lost" : "",
                   run->unexpected_count > 0 ? "; unexpected downtime" : "");
     if (missing != NULL) {

@@ -289,3 +289,11 @@ void scenario_add_rollbacks(struct scenario *scenario)
         scenario->coordinators[scenario->coordinator_count++] = owned;
     }
 }
+
+bool scenario_update_has_name(const struct scenario_update *update, const char *name)
+{
+    size_t size = strlen(name);
+
+    return strncmp(update->id, name, size) == 0 &&
+           (update->id[size] == '\0' || update->id[size] == ':');
+}

@@ -594,6 +594,9 @@ char *scenario_assumptions(const struct scenario *scenario);
 /* The number of faults that a file lists, which excludes the one for the failure trace. */
 uint32_t scenario_listed_faults(const struct scenario *scenario);
 
+/* A captured update has the id NAME:VERSION, and either form names it. */
+bool scenario_update_has_name(const struct scenario_update *update, const char *name);
+
 bool scenario_update_is_bad(const struct scenario_update *update);
 /* May chance make this update one of that kind? May it do so with any of the scenario's? */
 bool scenario_can_be_bad(const struct scenario_update *update, enum scenario_bad_kind kind);

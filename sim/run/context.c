@@ -474,5 +474,8 @@ cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcom
     put_bad_updates(json_set(simulation, "BadUpdates", cJSON_CreateArray()), history, scenario);
     put_causes(simulation, history, scenario);
     put_other_runs(json_set(simulation, "OtherRuns", cJSON_CreateArray()), history, outcome);
+    if (sim_hidden_failures(outcome) > 0) {
+        json_set(simulation, "HiddenFailures", cJSON_CreateNumber(sim_hidden_failures(outcome)));
+    }
     return context;
 }

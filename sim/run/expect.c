@@ -27,6 +27,19 @@ uint32_t sim_closing(const struct sim_outcome *outcome)
                                                                                      : principal;
 }
 
+uint32_t sim_hidden_failures(const struct sim_outcome *outcome)
+{
+    struct cau_guid principal = outcome->coordinators[sim_principal(outcome)].status.run;
+    uint32_t closing = sim_closing(outcome), count = 0;
+    for (uint32_t i = 0; i < outcome->coordinator_count; i++) {
+        const struct sim_outcome_coordinator *other = &outcome->coordinators[i];
+        count += i != closing && other->ended && other->status.touched &&
+                 other->status.status != CAU_STATUS_SUCCEEDED &&
+                 !cau_guid_equal(other->status.run, principal);
+    }
+    return count;
+}
+
 /* The coordinator before `than` that led the same run last, or the count: nobody did. */
 static uint32_t predecessor(const struct sim_outcome *outcome, uint32_t than)
 {

@@ -8,6 +8,8 @@
 uint32_t sim_principal(const struct sim_outcome *outcome);
 /* The automatic rollback after the principal, if that took the lock; otherwise the principal. */
 uint32_t sim_closing(const struct sim_outcome *outcome);
+/* Counts the runs besides these two that took the lock and ended without success. */
+uint32_t sim_hidden_failures(const struct sim_outcome *outcome);
 
 /* Did a run fail only because it counted one failed or lost node too many? */
 static inline bool sim_is_limit_exceeded(uint8_t why)

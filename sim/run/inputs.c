@@ -8,8 +8,28 @@
 /* By this, output.def recognizes a file that a later run may replace. */
 #define SIGNATURE "<!-- Caucus simulated a run on this platform. -->"
 
+static void note_unknown_suspects(struct strv *notes, const struct scenario *scenario,
+                                  const struct cau_options *options)
+{
+    for (uint32_t i = 0; i < options->keep_suspect_count; i++) {
+        bool known = false;
+        for (uint32_t u = 0; u < scenario->update_count; u++) {
+            known |= scenario_update_has_name(&scenario->updates[u], options->keep_suspects[i]);
+        }
+        if (!known) {
+            CAU_OWNED char *note = xasprintf(
+                "--keep-suspects: the scenario has no update %s, so no suspect is released",
+                options->keep_suspects[i]);
+            strv_add_once(notes, note);
+        }
+    }
+}
+
 void sim_note_inputs(struct strv *notes, const struct scenario *scenario)
 {
+    for (uint32_t i = 0; i < scenario->coordinator_count; i++) {
+        note_unknown_suspects(notes, scenario, &scenario->coordinators[i].options);
+    }
     if (scenario->platform.ignored != NULL) {
         strv_addf(notes, "these parts of the platform are not simulated: %s",
                   scenario->platform.ignored);

@@ -134,6 +134,7 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
         add(&estimate->possible[i], happened || result->unasked_out > 0, strata, index);
     }
     estimate->took_node_out |= result->took_node_out;
+    estimate->hides_failure |= result->hides_failure;
     estimate->unasked_out = MAX(estimate->unasked_out, result->unasked_out);
     if (options->each != NULL) {
         options->each(options->ctx, index, &figures);

@@ -59,6 +59,7 @@ struct sim_estimate {
     struct sim_strata strata;
     uint32_t unasked_out; /* the maximum over the runs; see struct result */
     bool took_node_out;   /* in any run */
+    bool hides_failure;   /* likewise */
     sim_nsec *lengths;    /* of the plain runs, ascending; SIM_NEVER: the run was aborted */
     struct sim_count events[CAMPAIGN_EVENTS], required[SIM_REQUIREMENTS_MAX];
     /* As `required`, but a run with a guessed placement counts as if the event happened. */

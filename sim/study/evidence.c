@@ -58,7 +58,7 @@ enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_ev
     if (sim_has_later_rollback(scenario)) {
         return SIM_MISSING_UPDATE;
     }
-    if (evidence.about_outcome && sim_has_later_update(scenario)) {
+    if (evidence.about_outcome && (evidence.hides_failure || sim_has_later_update(scenario))) {
         return SIM_MISSING_OUTCOMES;
     }
     if (evidence.needs_rates && sim_lacks_rates(scenario)) {

@@ -34,12 +34,13 @@ bool sim_lacks_rates(const struct scenario *scenario);
 /* A study reports the outcome of the last run. Does a rollback hide that of the first? */
 bool sim_has_later_rollback(const struct scenario *scenario);
 
-/* Does another update hide it? A coordinator that continues or recovers the first run does not. */
+/* Is another update sure to hide it? For a coordinator that may continue or recover the first run,
+ * only the simulations show that. */
 bool sim_has_later_update(const struct scenario *scenario);
 
 /* What the simulations behind one verdict have seen, and what that verdict depends on. */
 struct sim_evidence {
-    bool took_node_out, guessed_placements, fails_at_timeouts;
+    bool took_node_out, hides_failure, guessed_placements, fails_at_timeouts;
     bool about_quorum, about_outcome, needs_rates, needs_fencing;
 };
 

@@ -11,6 +11,8 @@ END
 # web is down for 5 of every 35 seconds until the fix arrives.
 ends 0 simulate "$tmp/nights.json" --engine heap
 expect_wording "$tmp/out" '^Warning .*web 1h'
+ends 0 simulate "$tmp/nights.json" --engine heap --keep-suspects ap
+expect_wording "$tmp/err" 'keep-suspects.* ap,'
 
 verdict_is() { # VERDICT REQUIREMENT
     "$CAUCUS" forecast "$tmp/nights.json" --runs 10 --require "$2" --format json >"$tmp/out" 2>"$tmp/err" || :
@@ -21,12 +23,24 @@ verdict_is INCONCLUSIVE 'P(node_failed)<50%'
 verdict_is PASS 'P(quorum_lost)<50%'
 expect_wording "$tmp/err" 'caucus simulate'
 
+# A coordinator that would take over finds the first run ended, and starts one of its own.
+sed -i 's/"start": "8h"/&, "takeover": "expired"/' "$tmp/nights.json"
+verdict_is INCONCLUSIVE 'P(failed)<50%'
+
 # The second node has the update before the failure on the first one repeats.
 jq 'del(.coordinators) | .roles = [{count: 3, name: "web%", service: "web", node: "node%", clone: true}]' \
     "$tmp/nights.json" >"$tmp/clone.json"
 ends 1 simulate "$tmp/clone.json" --engine heap --auto-rollback
+expect_no_match "$tmp/out" -e '^Warning' -e '^node1: .*monitor'
+ends 0 simulate scenarios/six-nights.json --engine heap --soak 0 --out "$tmp/six"
+expect_json "$tmp/six/context.json" '.Simulation.HiddenFailures == 2'
+expect_no_match "$tmp/out" 'night4-rollback: [SF]'
+
+# A rollback by hand covers only the node on which the service failed, and names the other.
+jq '.coordinators = [{name: "update"}, {name: "undo", start: "1h", policy: {rollback: true}}]' \
+    "$tmp/clone.json" >"$tmp/by-hand.json"
+"$CAUCUS" simulate "$tmp/by-hand.json" --engine heap >"$tmp/out" || :
 expect_wording "$tmp/out" '^Warning  *node2: '
-expect_no_match "$tmp/out" -e '^node1: .*monitor' -e kernel
 
 jq '.updates[0].restart = true' "$tmp/clone.json" >"$tmp/restart.json"
 ends 1 simulate "$tmp/restart.json" --engine heap --auto-rollback

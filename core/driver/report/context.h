@@ -10,6 +10,7 @@
  *         "Symptoms": ["RebootTimeout"],                          the reasons that they can cause
  *         "HardwareDefect": true,                                 one has kept a node from booting
  *         "OtherRuns": ["night1: Succeeded"],
+ *         "HiddenFailures": 1,                                    of those, if any did not succeed
  *         "Later": "...",                                         what happened after the run
  *         "Assumed": "...",
  *         "Experiments": ["..."]}                                 what to try next

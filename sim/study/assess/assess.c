@@ -173,6 +173,7 @@ static struct sim_evidence evidence_of(const struct sim_estimate_options *option
     const struct sim_requirement *requirement = &options->requirements[index];
     return (struct sim_evidence){
         .took_node_out = estimate->took_node_out,
+        .hides_failure = estimate->hides_failure,
         .needs_rates = true,
         .about_quorum = requirement->event == CAMPAIGN_QUORUM_LOST,
         .about_outcome =

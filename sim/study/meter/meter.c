@@ -176,6 +176,7 @@ static void read_outcome(const struct sim_outcome *outcome, struct result *ret)
         ret->of[RESULT_LENGTH] = (closing->ended_at - begin) / MSEC;
     }
     ret->took_node_out = outcome->suspend_count > 0 || outcome->restart_count > 0;
+    ret->hides_failure = sim_hidden_failures(outcome) > 0;
 }
 
 void sim_meter_read(struct sim_meter *meter, const struct sim_outcome *outcome, struct result *ret)

@@ -131,6 +131,7 @@ struct result {
     uint32_t down_too_long; /* a bit for each requirement on downtime whose event happened */
     uint32_t unasked_out;   /* the most nodes out when a placement that matters was guessed */
     bool took_node_out;
+    bool hides_failure; /* see sim_hidden_failures */
 };
 
 /* What happened in it, as bits: 1 << enum campaign_event. */

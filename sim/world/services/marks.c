@@ -178,20 +178,12 @@ void sim_marks_apply(struct sim_world *w, uint32_t coordinator)
     }
 }
 
-/* A captured update has the id NAME:VERSION. */
-static bool has_name(const struct scenario_update *update, const char *name)
-{
-    size_t size = strlen(name);
-
-    return strncmp(update->id, name, size) == 0 &&
-           (update->id[size] == '\0' || update->id[size] == ':');
-}
-
 static bool names_suspect(const struct sim_world *w, const char *name)
 {
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        for (uint32_t n = 0;
-             has_name(&w->scenario->updates[u], name) && n < w->scenario->node_count; n++) {
+        for (uint32_t n = 0; scenario_update_has_name(&w->scenario->updates[u], name) &&
+                             n < w->scenario->node_count;
+             n++) {
             if (sim_world_is_suspect(w, n, u)) {
                 return true;
             }
@@ -206,7 +198,7 @@ static bool is_released(const struct sim_world *w, uint32_t coordinator, uint32_
     const struct cau_options *options = &w->scenario->coordinators[coordinator].options;
 
     for (uint32_t i = 0; i < options->keep_suspect_count; i++) {
-        if (has_name(&w->scenario->updates[update], options->keep_suspects[i]) ||
+        if (scenario_update_has_name(&w->scenario->updates[update], options->keep_suspects[i]) ||
             !names_suspect(w, options->keep_suspects[i])) {
             return false;
         }
