@@ -140,7 +140,8 @@ else()
     set(have_simgrid TRUE)
 endif()
 caucus_library(rivals sim/rivals LINK caucus_cli caucus_driver)
-set(simulated sim/engine sim/world sim/world/services sim/world/recorded sim/checker sim/run sim/study sim/study/verify
+set(simulated sim/engine sim/world sim/world/services sim/world/recorded sim/checker sim/checker/services
+              sim/run sim/study sim/study/verify
     sim/study/assess sim/study/meter)
 set(simgrid_only sim/engine/simgrid_engine.c sim/engine/simgrid_setup.c)
 caucus_library(sim ${simulated} EXCEPT ${simgrid_only}
@@ -255,7 +256,7 @@ if(whole_objects AND NOT by_profile AND NOT CAUCUS_SANITIZE)
               -fno-inline-functions-called-once -fno-move-loop-invariants -fno-tree-loop-im)
     file(GLOB in_each_step core/*.c core/base/*.c core/guard/*.c core/node/*.c core/run/*.c
          core/quorum/*.c core/services/*.c core/driver/decider.c core/driver/turn.c
-         sim/engine/*.c sim/world/*.c sim/world/services/*.c sim/checker/*.c sim/run/*.c
+         sim/engine/*.c sim/world/*.c sim/world/services/*.c sim/checker/*.c sim/checker/services/*.c sim/run/*.c
          sim/study/meter/*.c)
     set_property(SOURCE ${in_each_step} APPEND PROPERTY COMPILE_OPTIONS ${tuned})
 endif()

@@ -1,4 +1,4 @@
-/* The steps of the small model: nodes, operations, the store and the coordinators.
+/* The steps of the small model: operations, the store and the coordinators.
  *
  * A step takes a millisecond, or lets the time pass until just before the next event. So a fault
  * can strike between any two events, and at both ends of each wait. */
@@ -7,19 +7,14 @@
 #include "core/driver/words.h"
 #include "core/util/alloc.h"
 #include "tests/lib/puppet.h"
+#include "tests/model/small_nodes.h"
 
 #include <assert.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define SECOND     INT64_C(1000)
-#define MINUTE     (60 * SECOND)
 #define INSTALL_MS (20 * SECOND)
-#define FENCE_MS   (5 * SECOND)
-#define BOOT_MS    (23 * SECOND)
-#define RECENT_MS  (30 * SECOND)
 #define LATE_MS    (2 * MINUTE)
 #define BETWEEN_MS (10 * MINUTE) /* from a run to the next; longer than the lock's expiry */
 #define UPDATE_ID  11
@@ -77,132 +72,6 @@ void small_begin(const struct small_model *model, struct small_state *state)
     }
 }
 
-__attribute__((format(printf, 2, 3))) static void print_line(const struct small_state *state,
-                                                             const char *format, ...)
-{
-    va_list args;
-    va_start(args, format);
-    printf("    %5d s  ", (int)((state->now - SMALL_START) / SECOND));
-    vprintf(format, args);
-    putchar('\n');
-    va_end(args);
-}
-
-#define TRACE(model, ...) ((model)->verbose ? print_line(__VA_ARGS__) : (void)0)
-
-static const char *node_name(uint32_t node)
-{
-    static const char *const names[SMALL_NODES] = {"n0", "n1", "n2"};
-    return node < SMALL_NODES ? names[node] : "cluster";
-}
-
-/* ---- nodes ---- */
-
-uint32_t small_members(const struct small_model *model, const struct small_cluster *cluster)
-{
-    uint32_t members = 0;
-    for (uint32_t i = 0; i < model->setup.nodes; i++) {
-        members += small_is_member(&cluster->nodes[i]);
-    }
-    return members;
-}
-
-uint32_t small_votes_needed(const struct small_model *model)
-{
-    return model->plan.quorum.two_node ? 1 : model->setup.nodes / 2 + 1;
-}
-
-static bool is_quorate(const struct small_model *model, const struct small_cluster *cluster)
-{
-    return small_members(model, cluster) >= small_votes_needed(model) && !cluster->waits_for_all;
-}
-
-static uint64_t boot_id(const struct small_node *node)
-{
-    return 100u + node->boots;
-}
-
-static void enter_phase(const struct small_model *model, struct small_state *state,
-                        struct small_node *node, enum small_phase phase, cau_msec duration)
-{
-    struct small_cluster *cluster = &state->cluster;
-    node->phase = (uint8_t)phase;
-    node->until = cau_msec_add(state->now, duration);
-    uint32_t members = small_members(model, cluster);
-    if (model->plan.quorum.two_node && members != 1) {
-        cluster->waits_for_all = members == 0;
-    }
-    cluster->view_due = true;
-}
-
-static void begin_soak(const struct small_model *model, const struct small_state *state,
-                       struct small_node *node)
-{
-    bool serves = small_is_member(node) && !node->standby;
-    node->soaked_at = serves ? state->now + model->plan.policy.soak_ms : CAU_NEVER;
-}
-
-static void end_phase(const struct small_model *model, struct small_state *state, uint32_t index)
-{
-    struct small_node *node = &state->cluster.nodes[index];
-    switch ((enum small_phase)node->phase) {
-    case SMALL_INSTALLING:
-        TRACE(model, state, "%s has the update", node_name(index));
-        node->installed_in = state->cluster.run;
-        node->restart_needed = true;
-        enter_phase(model, state, node, SMALL_UP, CAU_NEVER);
-        break;
-    case SMALL_INSTALL_FAILING:
-        enter_phase(model, state, node, SMALL_UP, CAU_NEVER);
-        break;
-    case SMALL_SHUTTING_DOWN:
-        TRACE(model, state, "%s has shut down", node_name(index));
-        node->shut_down = true;
-        enter_phase(model, state, node, SMALL_BOOTING, BOOT_MS);
-        break;
-    case SMALL_UNCLEAN:
-        TRACE(model, state, "%s is fenced", node_name(index));
-        node->fenced_at = state->now;
-        enter_phase(model, state, node, node->stays_off ? SMALL_OFF : SMALL_BOOTING,
-                    node->stays_off ? CAU_NEVER : BOOT_MS);
-        break;
-    case SMALL_BOOTING:
-    case SMALL_OFF:
-        TRACE(model, state, "%s has booted", node_name(index));
-        node->boots++;
-        node->restart_needed = node->stays_off = false;
-        enter_phase(model, state, node, SMALL_UP, CAU_NEVER);
-        begin_soak(model, state, node);
-        break;
-    case SMALL_UP:
-        abort();
-    }
-}
-
-static void crash(const struct small_model *model, struct small_state *state, uint32_t index,
-                  bool stays_off)
-{
-    struct small_cluster *cluster = &state->cluster;
-    struct small_node *node = &cluster->nodes[index];
-    node->went_down = true;
-    if (!small_is_member(node)) { /* its boot fails */
-        enter_phase(model, state, node, SMALL_OFF, CAU_NEVER);
-        return;
-    }
-    node->stays_off = stays_off;
-    node->shut_down = false;
-    node->recent_until = state->now + FENCE_MS + RECENT_MS;
-    node->crashed |= node->watched && cluster->status == CAU_STATUS_NONE;
-    cluster->loss_shared |= !node->changed || node->installed_in == 0 || node->restart_needed;
-    enter_phase(model, state, node, SMALL_UNCLEAN, FENCE_MS);
-    for (struct small_op *op = cluster->ops; op < cluster->ops + cluster->op_count; op++) {
-        if (op->node == index && op->kind == CAU_ACT_INSTALL && op->executed) {
-            op->code = CAU_RC_UNKNOWN;
-            op->due = state->now;
-        }
-    }
-}
-
 /* ---- the coordinator ---- */
 
 static struct small_lock pack_lock(const struct cau_lock *lock)
@@ -249,7 +118,7 @@ static void forget_write(struct small_cluster *cluster)
 static void trace_record(const struct small_model *model, const struct small_state *state,
                          const struct cau_record *record)
 {
-    const char *name = node_name(record->node);
+    const char *name = small_node_name(record->node);
     const char *why = record->why == CAU_WHY_NONE ? "" : cau_word_reason(record->why);
     if (record->conditions != 0) {
         TRACE(model, state, "  %s: conditions %#x", name, record->conditions);
@@ -292,7 +161,7 @@ static void submit(struct small_model *model, struct small_state *state,
             .node = (uint8_t)action->node,
             .mode = action->mode,
             .stale_boot = action->kind == CAU_ACT_RESTART &&
-                          action->boot_id != boot_id(&cluster->nodes[action->node])};
+                          action->boot_id != small_boot_id(&cluster->nodes[action->node])};
         if (action->kind == CAU_ACT_LOCK_WRITE) {
             prepare_write(model, state, action);
         }
@@ -390,7 +259,7 @@ static struct cau_node_facts facts_of(const struct small_cluster *cluster, uint3
     return (struct cau_node_facts){
         .node = index,
         .votes = 1,
-        .boot_id = up ? boot_id(node) : 0,
+        .boot_id = up ? small_boot_id(node) : 0,
         .lock_mark = up && lock.phase == CAU_LOCK_CLAIMED ? cau_lock_mark(&lock) : 0,
         .fenced_at = node->fenced_at,
         .roles = up && !node->standby && !node->roles_away,
@@ -418,7 +287,7 @@ static void deliver_view(struct small_model *model, struct small_state *state)
         facts[i] = facts_of(cluster, i);
         observer = facts[i].member ? i : observer;
     }
-    bool quorate = is_quorate(model, cluster);
+    bool quorate = small_is_quorate(model, cluster);
     struct cau_event event = {.kind = CAU_EV_VIEW};
     event.view = (struct cau_view){
         .seen_at = state->now,
@@ -448,7 +317,8 @@ static void store_mark(const struct small_model *model, struct small_state *stat
     const struct small_mark_change *change = &cluster->marks[index];
     struct small_node *node = &cluster->nodes[index];
     if (node->mark != change->why || node->mark_checks != change->checks) {
-        TRACE(model, state, "%s has the mark %s", node_name(index), cau_word_reason(change->why));
+        TRACE(model, state, "%s has the mark %s", small_node_name(index),
+              cau_word_reason(change->why));
         cluster->view_due = true;
     }
     /* If the run has only restarted the node, an earlier one has installed the cause. */
@@ -494,11 +364,11 @@ static enum cau_result_code obstacle(const struct small_model *model,
         return CAU_RC_UNKNOWN;
     }
     if (op->node >= SMALL_NODES) {
-        return is_lock_op(op) && !is_quorate(model, cluster) ? CAU_RC_NO_QUORUM : CAU_RC_OK;
+        return is_lock_op(op) && !small_is_quorate(model, cluster) ? CAU_RC_NO_QUORUM : CAU_RC_OK;
     }
     bool up = small_is_member(&cluster->nodes[op->node]);
     if (op->kind == CAU_ACT_SUSPEND || op->kind == CAU_ACT_RESUME) {
-        bool possible = is_quorate(model, cluster) && (up || op->kind == CAU_ACT_RESUME);
+        bool possible = small_is_quorate(model, cluster) && (up || op->kind == CAU_ACT_RESUME);
         return possible ? CAU_RC_OK : CAU_RC_FAILED;
     }
     return up ? CAU_RC_OK : CAU_RC_UNKNOWN;
@@ -521,8 +391,8 @@ static void execute_on_node(const struct small_model *model, struct small_state 
     struct small_node *node = &state->cluster.nodes[op->node];
     if (op->kind == CAU_ACT_INSTALL && node->installed_in == 0) {
         node->changed = true;
-        enter_phase(model, state, node, fails ? SMALL_INSTALL_FAILING : SMALL_INSTALLING,
-                    INSTALL_MS);
+        small_enter_phase(model, state, node, fails ? SMALL_INSTALL_FAILING : SMALL_INSTALLING,
+                          INSTALL_MS);
         op->due = node->until;
     } else if (is_check(op)) {
         record_check(state, node, fails);
@@ -535,12 +405,12 @@ static void execute_on_node(const struct small_model *model, struct small_state 
         node->roles_away &= op->mode == CAU_FAILBACK_LATER;
         if (node->standby) {
             node->standby = false;
-            begin_soak(model, state, node);
+            small_begin_soak(model, state, node);
         }
         state->cluster.view_due = true;
     } else if (op->kind == CAU_ACT_RESTART && !op->stale_boot && node->phase == SMALL_UP) {
         node->changed = true;
-        enter_phase(model, state, node, SMALL_SHUTTING_DOWN, SECOND);
+        small_enter_phase(model, state, node, SMALL_SHUTTING_DOWN, SECOND);
     }
 }
 
@@ -613,7 +483,7 @@ static void deliver_result(struct small_model *model, struct small_state *state,
         event.result.progress = state->stored.bytes;
         event.result.progress_size = state->stored.size;
     }
-    TRACE(model, state, "%s %s: %s", cau_word(&cau_words_action, op.kind), node_name(op.node),
+    TRACE(model, state, "%s %s: %s", cau_word(&cau_words_action, op.kind), small_node_name(op.node),
           cau_word(&cau_words_result, op.code));
     deliver(model, state, &event);
 }
@@ -676,7 +546,7 @@ static void run_next_event(struct small_model *model, struct small_state *state,
         deliver_view(model, state);
         break;
     case EVENT_PHASE:
-        end_phase(model, state, event.index);
+        small_end_phase(model, state, event.index);
         break;
     case EVENT_OP:
         if (!op->executed) {
@@ -769,7 +639,8 @@ static void trace_choice(const struct small_model *model, const struct small_sta
         [SMALL_REPAIR] = "all nodes are switched on"};
     if (choice.kind != SMALL_PROCEED) {
         TRACE(model, state, "*** %s: %s",
-              node_name(choice.kind < SMALL_STOP ? choice.node : CAU_NO_NODE), texts[choice.kind]);
+              small_node_name(choice.kind < SMALL_STOP ? choice.node : CAU_NO_NODE),
+              texts[choice.kind]);
     }
 }
 
@@ -789,7 +660,7 @@ void small_step(struct small_model *model, struct small_state *state, struct sma
         break;
     case SMALL_CRASH:
     case SMALL_POWER_OFF:
-        crash(model, state, choice.node, kind == SMALL_POWER_OFF);
+        small_crash(model, state, choice.node, kind == SMALL_POWER_OFF);
         break;
     case SMALL_STOP:
         cluster->request = cluster->run;

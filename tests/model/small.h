@@ -190,6 +190,8 @@ uint32_t small_choices(const struct small_model *model, const struct small_state
 
 void small_step(struct small_model *model, struct small_state *state, struct small_choice choice);
 
+/* ---- small_nodes.c ---- */
+
 uint32_t small_members(const struct small_model *model, const struct small_cluster *cluster);
 uint32_t small_votes_needed(const struct small_model *model);
 

@@ -1,4 +1,4 @@
-/* What the service checker remembers of a run. services.c judges by it. */
+/* What the service checker remembers of a run. rules.c judges by it. */
 #ifndef SIM_CHECKER_SERVICES_STATE_H
 #define SIM_CHECKER_SERVICES_STATE_H
 
@@ -50,5 +50,22 @@ struct service_checker {
 };
 
 void service_drain_clear(struct drain *drain);
+
+/* ---- hosts.c ---- */
+
+/* Could the role run on the nodes that are in service, together with `back` (or CAU_NO_NODE)? The
+ * scheduler's captured answers decide. Where they are missing or differ, returns `in_doubt`. */
+bool service_has_place(const struct service_checker *c, const struct sim_world *world,
+                       uint32_t role, uint32_t back, bool in_doubt);
+
+/* Is `lost` the only node, apart from its present one, on which the role could run? */
+bool service_was_last_place(const struct service_checker *c, const struct sim_world *world,
+                            const struct scenario_role *role, uint32_t present, uint32_t lost,
+                            uint32_t *hint);
+
+/* ---- faults.c ---- */
+
+void service_note_fault(struct service_checker *c, const struct sim_world *world,
+                        const struct sim_event *event);
 
 #endif

@@ -1,5 +1,5 @@
 /* Creates, copies, hashes and frees the state of the service checker. */
-#include "sim/checker/services_state.h"
+#include "sim/checker/services/state.h"
 
 #include "core/util/alloc.h"
 #include "sim/checker/services.h"

@@ -1,8 +1,8 @@
-/* See services.h. */
+/* See ../services.h. */
 #include "sim/checker/services.h"
 
 #include "core/util/alloc.h"
-#include "sim/checker/services_state.h"
+#include "sim/checker/services/state.h"
 
 #include <stdlib.h>
 
@@ -132,80 +132,6 @@ static void on_drained(struct service_checker *c, const struct sim_world *world,
 
 /* ---- S16 and S18 ---- */
 
-/* Does neither a ban nor its fail count keep the role off the node? */
-static bool is_allowed(const struct sim_world *world, const struct scenario_role *role,
-                       uint32_t node)
-{
-    return !sim_world_is_banned(world, role->service, node) &&
-           (role->migration_threshold == 0 ||
-            sim_world_fail_count(world, role->service, node) < role->migration_threshold);
-}
-
-static bool fits_host(const struct service_checker *c, const struct sim_world *world,
-                      const struct sim_node_truth *actual, const struct scenario_role *role,
-                      uint32_t node, uint8_t standby)
-{
-    return is_allowed(world, role, node) && actual->quorate && actual->standby == standby &&
-           !(actual->impaired & 1u << IMPAIRED_HOSTING) && scenario_role_may_run(role, node) &&
-           ((role->movable && !role->clone) || role->node == node) &&
-           !(c->nodes[node].failed != NULL && c->nodes[node].failed[role->service]);
-}
-
-static bool can_host(const struct service_checker *c, const struct sim_world *world,
-                     const struct scenario_role *role, uint32_t node, uint8_t standby)
-{
-    struct sim_node_truth actual = actual_node(world, node);
-
-    return fits_host(c, world, &actual, role, node, standby);
-}
-
-/* Was the scheduler asked about exactly the nodes that are out now, apart from `back`? */
-static bool move_applies(const struct sim_world *world, const struct scenario_move *move,
-                         uint32_t back)
-{
-    const struct scenario *s = sim_world_scenario(world);
-
-    for (uint32_t n = 0; n < s->node_count; n++) {
-        struct sim_node_truth actual;
-        bool listed = false;
-
-        sim_world_node(world, n, &actual);
-        for (uint32_t k = 0; k < move->out_count; k++) {
-            listed |= move->out[k] == n;
-        }
-        bool usable = n == back || (actual.quorate && actual.standby == CAU_STANDBY_NO);
-
-        if (s->nodes[n].online && !s->nodes[n].standby && listed == usable) {
-            return false;
-        }
-    }
-    return move->failback == CAU_NO_NODE;
-}
-
-/* Could the role run on the nodes that are in service, together with `back` (or CAU_NO_NODE)? The
- * scheduler's captured answers decide. Where they are missing or differ, returns `in_doubt`. */
-static bool has_place(const struct service_checker *c, const struct sim_world *world, uint32_t role,
-                      uint32_t back, bool in_doubt)
-{
-    const struct scenario *s = c->scenario;
-    bool allowed = false, placed = false, stopped = false;
-
-    for (uint32_t n = 0; n < s->node_count; n++) {
-        allowed |=
-            can_host(c, world, &s->roles[role], n, n == back ? CAU_STANDBY_OURS : CAU_STANDBY_NO);
-    }
-    if (!allowed || s->place_count == 0) {
-        return allowed;
-    }
-    for (uint32_t i = 0; i < s->move_count; i++) {
-        if (move_applies(world, &s->moves[i], back)) {
-            placed |= s->places[s->moves[i].to].at[role] != CAU_NO_NODE;
-            stopped |= s->places[s->moves[i].to].at[role] == CAU_NO_NODE;
-        }
-    }
-    return placed != stopped ? placed : in_doubt;
-}
-
 /* Does the service run nowhere, and need this node to start? One that follows a primary is judged
  * through that primary. */
 static bool waits_for(const struct service_checker *c, const struct sim_world *world,
@@ -220,10 +146,10 @@ static bool waits_for(const struct service_checker *c, const struct sim_world *w
 
         sim_world_role(world, s->roles[i], &actual);
         if (actual.state != SIM_ROLE_OFF || role->with_promoted || !role->managed ||
-            has_place(c, world, s->roles[i], CAU_NO_NODE, true)) {
+            service_has_place(c, world, s->roles[i], CAU_NO_NODE, true)) {
             return false;
         }
-        here |= has_place(c, world, s->roles[i], node, false);
+        here |= service_has_place(c, world, s->roles[i], node, false);
     }
     return here;
 }
@@ -541,258 +467,24 @@ static void on_started(struct service_checker *c, const struct sim_world *world,
     }
 }
 
-/* Does the service have a primary, or go with one? A fault of either can stop both. */
-static bool depends_on_promotion(const struct scenario *s, uint32_t service)
-{
-    const struct scenario_role *role = &s->roles[s->services[service].roles[0]];
-
-    return role->promotable || role->promoted || role->with_promoted;
-}
-
-/* Notes a fault that can stop a service, and those that depend on it. */
-static void note_trouble(struct service_checker *c, uint32_t service, sim_nsec at)
-{
-    const struct scenario *s = c->scenario;
-    bool all_are_tied = s->place_count > 0 || s->order_count > 0;
-    bool has_ties = all_are_tied || depends_on_promotion(s, service);
-
-    c->trouble_at[service] = at;
-    for (uint32_t i = 0; has_ties && i < s->service_count; i++) {
-        if (all_are_tied || depends_on_promotion(s, i)) {
-            c->trouble_at[i] = at;
-        }
-    }
-}
-
-/* Is `lost` the only node, apart from its present one, on which the role could run? */
-static bool was_last_place(const struct service_checker *c, const struct sim_world *world,
-                           const struct scenario_role *role, uint32_t present, uint32_t lost,
-                           uint32_t *hint)
-{
-    uint32_t count = c->scenario->node_count;
-
-    if (!scenario_role_may_run(role, lost)) {
-        return false;
-    }
-    for (uint32_t k = 0; k < count; k++) { /* the place of the previous role first */
-        uint32_t n = (*hint + k) % count;
-
-        if (n == lost || n == present) {
-            continue;
-        }
-        struct sim_node_truth actual = actual_node(world, n);
-
-        if (actual.running && !actual.maintenance &&
-            fits_host(c, world, &actual, role, n, CAU_STANDBY_NO)) {
-            *hint = n;
-            return false;
-        }
-    }
-    return true;
-}
-
-/* A node can host nothing any more. That concerns the roles that are on it or on their way, and
- * those that it may have been the last place of. */
-static void note_host_lost(struct service_checker *c, const struct sim_world *world,
-                           const struct sim_event *event)
-{
-    uint32_t hint = 0;
-
-    c->last_change = event->at;
-    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
-        const struct scenario_role *role = &c->scenario->roles[i];
-        struct sim_role_truth actual;
-
-        sim_world_role(world, i, &actual);
-        bool is_concerned =
-            role->clone ? role->node == event->node
-                        : actual.node == event->node || actual.target == event->node ||
-                              actual.state == SIM_ROLE_OFF ||
-                              was_last_place(c, world, role, actual.node, event->node, &hint);
-        if (is_concerned || c->scenario->place_count > 0) {
-            note_trouble(c, role->service, event->at);
-        }
-    }
-}
-
-static void on_start_failed(struct service_checker *c, const struct sim_world *world,
-                            const struct sim_event *event)
-{
-    struct host_state *state = &c->nodes[event->node];
-    uint32_t service = c->scenario->roles[event->value].service;
-    struct sim_service_truth actual;
-
-    sim_world_service(world, service, &actual);
-    c->last_change = event->at;
-    note_trouble(c, service, event->at);
-    if (state->failed == NULL) {
-        state->failed = xcalloc(c->scenario->service_count, sizeof *state->failed);
-    }
-    state->failed[service] = c->start_failed = true;
-    if (state->failed_at == SIM_NEVER && state->drain.returned && !actual.absent &&
-        (state->drain.excused == NULL || !state->drain.excused[service]) &&
-        c->scenario->services[service].guarded) {
-        state->failed_at = event->at;
-        state->failed_service = service;
-    }
-}
-
-static void on_monitor_failed(struct service_checker *c, const struct sim_world *world,
-                              const struct sim_event *event)
-{
-    (void)world;
-    c->last_change = event->at;
-    note_trouble(c, c->scenario->roles[event->value].service, event->at);
-}
-
-/* An administrator bans, adds or deletes the services of a fault [SPEC 9.18]. */
-static void on_configured(struct service_checker *c, const struct sim_world *world,
-                          const struct sim_event *event)
-{
-    const struct scenario *s = c->scenario;
-    const struct scenario_fault *fault = &s->faults[event->value];
-
-    (void)world;
-    c->last_change = event->at;
-    for (uint32_t k = 0; k < fault->service_count; k++) {
-        note_trouble(c, fault->services[k], event->at);
-    }
-    for (uint32_t n = 0; event->kind != SIM_RESOURCE_ADDED && n < s->node_count; n++) {
-        if (event->kind == SIM_RESOURCE_DELETED && c->nodes[n].failed_at != SIM_NEVER &&
-            c->trouble_at[c->nodes[n].failed_service] == event->at) {
-            c->nodes[n].failed_at = SIM_NEVER; /* the record is deleted with the resource */
-        }
-        for (uint32_t i = 0; i < c->nodes[n].drain.entry_count; i++) {
-            struct entry *entry = &c->nodes[n].drain.entries[i];
-
-            entry->changed |= c->trouble_at[entry->service] == event->at;
-        }
-    }
-}
-
-static void on_expired(struct service_checker *c, const struct sim_world *world,
-                       const struct sim_event *event)
-{
-    struct host_state *state = &c->nodes[event->node];
-
-    (void)world;
-    c->last_change = event->at;
-    if (state->failed != NULL) {
-        state->failed[event->value] = false;
-    }
-    if (state->failed_service == event->value) {
-        state->failed_at = SIM_NEVER;
-    }
-}
-
-/* The cluster forgets the failures of a node that leaves it. */
-static void on_stack_gone(struct service_checker *c, const struct sim_world *world,
-                          const struct sim_event *event)
-{
-    struct host_state *state = &c->nodes[event->node];
-
-    (void)world;
-    free(state->failed);
-    state->failed = NULL;
-    state->failed_at = SIM_NEVER;
-}
-
-static void on_node_lost(struct service_checker *c, const struct sim_world *world,
-                         const struct sim_event *event)
-{
-    on_stack_gone(c, world, event);
-    c->nodes[event->node].away_at = event->at;
-    note_host_lost(c, world, event);
-}
-
-/* An update that is installed in service may disable the node to which another is being drained. */
-static void on_installed(struct service_checker *c, const struct sim_world *world,
-                         const struct sim_event *event)
-{
-    if (c->scenario->updates[event->value].impairs == IMPAIRED_HOSTING &&
-        !c->nodes[event->node].drain.out) {
-        note_host_lost(c, world, event);
-    }
-}
-
-/* Quorum or maintenance mode can keep any service from starting. */
-static void on_cluster_halted(struct service_checker *c, const struct sim_world *world,
-                              const struct sim_event *event)
-{
-    (void)world;
-    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
-        c->trouble_at[i] = event->at;
-    }
-}
-
-static void on_split(struct service_checker *c, const struct sim_world *world,
-                     const struct sim_event *event)
-{
-    c->last_split = c->last_change = event->at;
-    if (event->kind == SIM_ISOLATED) {
-        note_host_lost(c, world, event);
-    } else {
-        on_cluster_halted(c, world, event);
-    }
-}
-
-static void on_standby(struct service_checker *c, const struct sim_world *world,
-                       const struct sim_event *event)
-{
-    c->nodes[event->node].away_at = event->at + checker_slack(c->parent); /* its roles stop next */
-    note_host_lost(c, world, event);
-}
-
 static void (*const checks[SIM_EVENTS])(struct service_checker *, const struct sim_world *,
                                         const struct sim_event *) = {
     [SIM_SUSPENDED] = on_suspended,
     [SIM_DRAINED] = on_drained,
-    [SIM_INSTALLED] = on_installed,
     [SIM_RESUMED] = on_resumed,
     [SIM_FAILBACK] = on_failback,
     [SIM_ACCEPTED] = on_accepted,
     [SIM_SERVICE_CHANGED] = on_service,
-    [SIM_CLEANED_UP] = on_stack_gone,
-    [SIM_START_FAILED] = on_start_failed,
-    [SIM_MONITOR_FAILED] = on_monitor_failed,
-    [SIM_FAILURES_EXPIRED] = on_expired,
-    [SIM_BANNED] = on_configured,
-    [SIM_RESOURCE_ADDED] = on_configured,
-    [SIM_RESOURCE_DELETED] = on_configured,
-    [SIM_RESTARTING] = on_stack_gone,
-    [SIM_STACK_STOPPED] = on_stack_gone,
-    [SIM_STACK_STARTED] = on_stack_gone,
-    [SIM_CRASHED] = on_node_lost,
-    [SIM_HUNG] = on_node_lost,
-    [SIM_FENCED] = on_node_lost,
-    [SIM_SWITCHED_OFF] = on_node_lost,
-    [SIM_PARTITIONED] = on_split,
-    [SIM_ISOLATED] = on_split,
-    [SIM_STANDBY_SET] = on_standby,
-    [SIM_INELIGIBLE] = note_host_lost,
-    [SIM_QUORUM_LOST] = on_split,
-    [SIM_MAINTENANCE_SET] = on_cluster_halted,
     [SIM_COORDINATOR_STARTED] = on_started,
 };
 
 void service_checker_event(struct service_checker *c, const struct sim_world *world,
                            const struct sim_event *event)
 {
-    if (event->kind == SIM_ROLE_STOPPED) {
-        struct sim_node_truth actual;
-
-        sim_world_node(world, event->node, &actual);
-        c->nodes[event->node].drain.emptied = event->at;
-        if (!actual.quorate) { /* with wait_for_all, other members may still have quorum */
-            c->nodes[event->node].away_at = event->at;
-        }
-        if (actual.isolated || !actual.clean) { /* it may have come before the loss was noticed */
-            note_trouble(c, c->scenario->roles[event->value].service, event->at);
-        }
-    } else if (event->kind == SIM_MEMBERSHIP) {
-        c->last_change = event->at;
-    } else if (checks[event->kind] != NULL) {
+    if (checks[event->kind] != NULL) {
         checks[event->kind](c, world, event);
+    } else {
+        service_note_fault(c, world, event);
     }
 }
 
