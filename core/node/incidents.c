@@ -36,8 +36,12 @@ static bool is_new_failure(const struct cau_core *core, struct cau_node *node)
         }
         return false;
     }
+    /* A new holder of the lock removes the notes, which said that the service was added. */
+    bool was_added = seen->change == CAU_WHY_SERVICE_ADDED &&
+                     seen->changed_service == node->facts.monitor_failed;
     if (node->facts.failed_at_start &&
-        (node->facts.monitor_failed == seen->unstartable_service || at < core->start)) {
+        (was_added || node->facts.monitor_failed == seen->unstartable_service ||
+         at < core->start)) {
         return false;
     }
     if (node->facts.monitor_failed == seen->failed_service && seen->failed_at == 0) {
