@@ -73,14 +73,16 @@ static inline bool answers(const struct sim_world *w, uint32_t coordinator, uint
            sim_connected_place(w, coordinator, node);
 }
 
-/* Like a real coordinator, a simulated one avoids a node once it has ordered its stack to stop. */
-static bool is_told_to_stop_stack(const struct sim_world *w, uint32_t coordinator, uint32_t node)
+/* Like a real coordinator, a simulated one avoids a node once it has ordered it to restart, or its
+ * stack to stop. */
+static bool is_ordered_to_leave(const struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     for (uint32_t i = 0; nodes(w)[node].standby != CAU_STANDBY_NO && i < w->ops_used; i++) {
         const struct op *o = &ops(w)[i];
+        bool leaves = o->kind == CAU_ACT_RESTART ||
+                      (o->kind == CAU_ACT_INSTALL && o->mode == CAU_INSTALL_STACK_STOPPED);
 
-        if (o->state == OP_TRAVEL && o->kind == CAU_ACT_INSTALL && o->node == node &&
-            o->mode == CAU_INSTALL_STACK_STOPPED && o->coordinator == coordinator) {
+        if (o->state == OP_TRAVEL && leaves && o->node == node && o->coordinator == coordinator) {
             return true;
         }
     }
@@ -97,7 +99,7 @@ uint32_t sim_observe_contact(const struct sim_world *w, uint32_t coordinator)
     uint32_t first = NONE;
     for (uint32_t n = 0; n < w->scenario->node_count; n++) {
         if (answers(w, coordinator, n)) {
-            if (nodes(w)[n].flag && !is_told_to_stop_stack(w, coordinator, n)) {
+            if (nodes(w)[n].flag && !is_ordered_to_leave(w, coordinator, n)) {
                 return n;
             }
             first = first == NONE ? n : first;

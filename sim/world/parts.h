@@ -313,7 +313,7 @@ static inline uint32_t sim_run_tag(struct cau_guid run)
 {
     return (uint32_t)run.lo | 1;
 }
-static inline uint8_t *sim_have_of(const struct sim_world *w, uint32_t node)
+static inline uint16_t *sim_have_of(const struct sim_world *w, uint32_t node)
 {
     return have(w) + (size_t)node * w->scenario->update_count;
 }

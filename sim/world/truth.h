@@ -495,7 +495,7 @@ TABLE(mark_changes, struct mark) /* per (coordinator, node): of its latest lock 
 TABLE(installed_in, uint32_t)    /* per (node, update): the run */
 TABLE(was_suspect, bool)         /* per update: a mark has ended after its replacement */
 TABLE(withdrawn_at, sim_nsec)    /* per update: when a later version appears, or SIM_NEVER */
-TABLE(have, uint8_t)             /* per (node, update): HAVE_* */
+TABLE(have, uint16_t)            /* per (node, update): HAVE_* */
 TABLE(tries, uint32_t)           /* per (node, update): installations; then stagings */
 TABLE(scans, uint32_t)           /* per (node, plug-in) */
 TABLE(updates, struct cau_update)
@@ -635,6 +635,7 @@ enum {
     HAVE_REPLACED = 32,     /* a later version is installed */
     HAVE_DAMAGE = 64,       /* it was rolled back, and its harm stays */
     HAVE_NO_WAY_BACK = 128, /* it cannot be rolled back */
+    HAVE_UNSEEN = 256,      /* it had not appeared yet at the latest scan, so it is not staged */
 };
 
 #include "sim/world/parts.h"

@@ -48,7 +48,7 @@ void sim_updates_init(struct sim_world *w)
 bool sim_update_wanted(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     const struct scenario_update *s = &w->scenario->updates[update];
-    uint8_t flags = have(w)[row(w, node) + update];
+    uint16_t flags = have(w)[row(w, node) + update];
 
     return (flags & HAVE_WANTED) && w->now >= s->appears && w->now < withdrawn_at(w)[update] &&
            (!(flags & HAVE_INSTALLED) || s->fate == FATE_LOOPS);
@@ -57,7 +57,7 @@ bool sim_update_wanted(const struct sim_world *w, uint32_t node, uint32_t update
 bool sim_update_offered(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     const struct scenario_update *s = &w->scenario->updates[update];
-    const uint8_t *mine = have(w) + row(w, node);
+    const uint16_t *mine = have(w) + row(w, node);
 
     if (!sim_update_wanted(w, node, update)) {
         return false;
@@ -81,6 +81,13 @@ static bool mine(const struct sim_world *w, const struct op *o, uint32_t update)
 void sim_updates_scan(struct sim_world *w, uint32_t op)
 {
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        const struct scenario_update *update = &w->scenario->updates[u];
+        uint16_t *flags = &sim_have_of(w, ops(w)[op].node)[u];
+
+        if (update->plugin == ops(w)[op].plugin) {
+            *flags =
+                (uint16_t)(w->now < update->appears ? *flags | HAVE_UNSEEN : *flags & ~HAVE_UNSEEN);
+        }
         if (mine(w, &ops(w)[op], u) || sim_marks_withhold(w, &ops(w)[op], u)) {
             sim_op_outcomes(w, op)[u] = OFFERED;
         }
@@ -93,12 +100,12 @@ uint64_t sim_updates_stage(struct sim_world *w, uint32_t op)
     uint64_t bytes = 0;
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        uint8_t *flags = &have(w)[row(w, o->node) + u];
+        uint16_t *flags = &have(w)[row(w, o->node) + u];
 
-        if (!mine(w, o, u) || sim_marks_withhold(w, o, u)) {
+        if (!mine(w, o, u) || (*flags & HAVE_UNSEEN) || sim_marks_withhold(w, o, u)) {
             if (w->scenario->updates[u].plugin == o->plugin &&
                 (mine(w, o, u) || !(*flags & HAVE_INSTALLED))) {
-                *flags &= (uint8_t)~HAVE_STAGED; /* only the latest staging is installed */
+                *flags &= (uint16_t)~HAVE_STAGED; /* only the latest staging is installed */
             }
             continue;
         }
@@ -115,7 +122,7 @@ void sim_updates_staged(struct sim_world *w, uint32_t op)
     const struct op *o = &ops(w)[op];
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        uint8_t *flags = &have(w)[row(w, o->node) + u];
+        uint16_t *flags = &have(w)[row(w, o->node) + u];
 
         if (sim_op_outcomes(w, op)[u] != TO_DO) {
             continue;
@@ -178,12 +185,12 @@ void sim_updates_installed(struct sim_world *w, uint32_t op)
 {
     struct op *o = &ops(w)[op];
     uint32_t u = o->current;
-    uint8_t *flags = &have(w)[row(w, o->node) + u];
+    uint16_t *flags = &have(w)[row(w, o->node) + u];
     bool well = !o->hindered && goes_well(w, o->node, u);
 
     sim_op_outcomes(w, op)[u] = well ? DONE_OK : DONE_FAILED;
     o->current = NONE;
-    *flags = (uint8_t)(well ? *flags & ~HAVE_HALF : *flags | HAVE_HALF);
+    *flags = (uint16_t)(well ? *flags & ~HAVE_HALF : *flags | HAVE_HALF);
     if (well) {
         sim_version_change(w, o, u);
         if (w->scenario->updates[u].feature_set > nodes(w)[o->node].feature_next) {

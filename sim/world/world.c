@@ -17,7 +17,7 @@ static void lay_out_updates(struct sim_world *w, const struct scenario *s, size_
 {
     size_t n = s->node_count, u = s->update_count;
 
-    w->at_have = reserve(size, n * u, sizeof(uint8_t));
+    w->at_have = reserve(size, n * u, sizeof(uint16_t));
     w->at_tries = reserve(size, 2 * n * u, sizeof(uint32_t));
     w->at_installed_in = reserve(size, n * u, sizeof(uint32_t));
     w->at_was_suspect = reserve(size, u, sizeof(bool));

@@ -154,7 +154,7 @@ static void repair_node(struct sim_world *w, uint32_t node)
     n->slow = 0;
     n->path_open = true;
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        sim_have_of(w, node)[u] &= (uint8_t)~HAVE_HALF;
+        sim_have_of(w, node)[u] &= (uint16_t)~HAVE_HALF;
     }
     if (n->standby != CAU_STANDBY_OURS) {
         n->standby = CAU_STANDBY_NO;

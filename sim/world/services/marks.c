@@ -133,7 +133,7 @@ static bool has_failed_monitor(const struct sim_world *w, uint32_t node, struct 
 static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node, struct mark mark)
 {
     struct node *n = &nodes(w)[node];
-    uint8_t *flags = sim_have_of(w, node);
+    uint16_t *flags = sim_have_of(w, node);
     bool was_marked = n->mark.why != CAU_WHY_NONE, marked = mark.why != CAU_WHY_NONE;
     /* If the run has only restarted the node, an earlier one has installed the cause. */
     bool adds = mark.run == n->last_run ||
@@ -145,7 +145,7 @@ static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node,
                              (flags[u] & HAVE_SUSPECT) && (flags[u] & HAVE_REPLACED);
         if (!marked ||
             (mark.acquits && (flags[u] & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED)) {
-            flags[u] &= (uint8_t)~HAVE_SUSPECT;
+            flags[u] &= (uint16_t)~HAVE_SUSPECT;
         } else if (adds && !mark.acquits && !mark.amends && (flags[u] & HAVE_INSTALLED) &&
                    sim_installed_in(w, node)[u] == n->last_run) {
             flags[u] |= HAVE_SUSPECT;
@@ -214,7 +214,7 @@ void sim_marks_release(struct sim_world *w, uint32_t coordinator)
         for (uint32_t u = 0;
              mark->run != coords(w)[coordinator].run && u < w->scenario->update_count; u++) {
             if (sim_world_is_suspect(w, n, u) && is_released(w, coordinator, u)) {
-                sim_have_of(w, n)[u] &= (uint8_t)~HAVE_SUSPECT;
+                sim_have_of(w, n)[u] &= (uint16_t)~HAVE_SUSPECT;
                 mark->released = true;
                 sim_touch(w, n);
             }
@@ -297,7 +297,7 @@ void sim_marks_flag(const struct sim_world *w, const struct op *o, uint32_t upda
 static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t coordinator,
                                            uint32_t node)
 {
-    const uint8_t *flags = sim_have_of(w, node);
+    const uint16_t *flags = sim_have_of(w, node);
     bool installed = false, replaced = nodes(w)[node].mark.released, undone = false;
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
@@ -362,7 +362,7 @@ static void add_evidence(struct sim_world *w, uint32_t coordinator, uint32_t ser
 
 static bool has_fix(const struct sim_world *w, uint32_t node)
 {
-    const uint8_t *flags = sim_have_of(w, node);
+    const uint16_t *flags = sim_have_of(w, node);
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         const struct scenario_update *update = &w->scenario->updates[u];

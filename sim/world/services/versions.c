@@ -3,7 +3,7 @@
 
 bool sim_world_update_harms(const struct sim_world *w, uint32_t node, uint32_t update)
 {
-    uint8_t flags = sim_have_of(w, node)[update];
+    uint16_t flags = sim_have_of(w, node)[update];
 
     return (flags & (HAVE_INSTALLED | HAVE_DAMAGE)) && !(flags & HAVE_REPLACED);
 }
@@ -161,7 +161,7 @@ static void end_harm(struct sim_world *w, uint32_t node, const struct scenario_u
 static void install(struct sim_world *w, const struct op *o, uint32_t index)
 {
     const struct scenario_update *update = &w->scenario->updates[index];
-    uint8_t *flags = sim_have_of(w, o->node);
+    uint16_t *flags = sim_have_of(w, o->node);
     struct node *n = &nodes(w)[o->node];
 
     for (uint32_t i = 0; i < update->replace_count; i++) {
@@ -169,7 +169,7 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
             end_harm(w, o->node, &w->scenario->updates[update->replaces[i]]);
         }
         flags[update->replaces[i]] |= HAVE_REPLACED;
-        flags[update->replaces[i]] &= (uint8_t)~HAVE_HALF;
+        flags[update->replaces[i]] &= (uint16_t)~HAVE_HALF;
     }
     n->last_run = sim_installed_in(w, o->node)[index] = coords(w)[o->coordinator].run;
     flags[index] |= HAVE_INSTALLED;
@@ -185,16 +185,16 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
 static void undo(struct sim_world *w, uint32_t node, uint32_t index)
 {
     const struct scenario_update *update = &w->scenario->updates[index];
-    uint8_t *flags = sim_have_of(w, node);
+    uint16_t *flags = sim_have_of(w, node);
 
-    flags[index] &= (uint8_t)~HAVE_INSTALLED;
+    flags[index] &= (uint16_t)~HAVE_INSTALLED;
     flags[index] |= update->undo == UNDO_STAYS_BROKEN ? HAVE_DAMAGE : 0;
     end_harm(w, node, update);
     for (uint32_t i = 0; i < update->replace_count; i++) {
         if (has_successor(w, node, update->replaces[i], NONE)) {
             continue;
         }
-        flags[update->replaces[i]] &= (uint8_t)~HAVE_REPLACED;
+        flags[update->replaces[i]] &= (uint16_t)~HAVE_REPLACED;
         if (flags[update->replaces[i]] & HAVE_INSTALLED) {
             begin_harm(w, node, &w->scenario->updates[update->replaces[i]]);
         }
