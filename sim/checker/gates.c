@@ -124,8 +124,11 @@ void check_canaries(struct sim_checker *c, const struct sim_event *event)
         const struct turn_state *turn = &c->turns[n];
         /* A result that is made in a journal's replay is not seen here. */
         bool unseen = turn->state == CAU_NODE_STATES && turn->claim.status == CAU_STATUS_NONE;
-        if (turn->canary && violates_unless(c, RULE_S25, !turn->succeeded,
-                                            exempt_if(unseen, EXEMPT_JOURNAL_REPLAY))) {
+        /* A kernel that it had passed over before says nothing about its updates [SPEC 11.4]. */
+        bool passed = turn->succeeded || (turn->claim.why == CAU_WHY_OLD_KERNEL &&
+                                          c->nodes[n].up_at < c->run.began_at);
+        if (turn->canary &&
+            violates_unless(c, RULE_S25, !passed, exempt_if(unseen, EXEMPT_JOURNAL_REPLAY))) {
             checker_violation(c, event->at,
                               "S25: work on %s begins before the canary %s has succeeded", name,
                               node_name(c, n));

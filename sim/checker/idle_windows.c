@@ -4,7 +4,7 @@
 void idle_windows_reset(struct sim_checker *c)
 {
     c->judge.idle_windows = c->judge.takeovers = 0;
-    c->judge.idle_window = false;
+    c->judge.idle_window = c->judge.idle_unsaved = false;
 }
 
 /* All timeouts that one wait of a node can pass through. */
@@ -74,6 +74,7 @@ static void on_rest(struct sim_checker *c)
     bool is_idle = c->judge.idle_window && c->lost_until < c->judge.locked_at && !may_be_paused(c);
     c->judge.locked_at = SIM_NEVER;
     c->judge.idle_windows += is_idle;
+    c->judge.idle_unsaved = is_idle;
     /* Each further coordinator may rest once without having had a window. */
     if (violates(c, RULE_L8, c->judge.idle_windows > IDLE_WINDOWS + c->judge.takeovers)) {
         checker_violation(c, c->now, "L8: the run has passed %u idle windows in a row",
@@ -97,6 +98,8 @@ static void on_locking(struct sim_checker *c)
         idle_windows_reset(c);
     } else {
         c->judge.takeovers += is_takeover;
+        c->judge.idle_windows -= c->judge.idle_unsaved && is_takeover;
+        c->judge.idle_unsaved = false;
     }
     c->judge.holder = c->run.holder;
     c->judge.idle_window = true;

@@ -207,7 +207,8 @@ static bool may_be_told_to_stop(const struct sim_checker *c)
 void check_failover_awaited(struct sim_checker *c, const struct cau_record *result)
 {
     const uint32_t blind = CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM | CAU_NOTE_UNSETTLED;
-    if (!c->judge.has_result || (result->notes & blind) != 0) {
+    if (!c->judge.has_result || result->why == CAU_WHY_LOCK_UNAVAILABLE ||
+        (result->notes & blind) != 0) {
         return;
     }
     failover_sample(c, c->now);

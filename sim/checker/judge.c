@@ -273,6 +273,7 @@ void judge_event(struct sim_checker *c, const struct sim_event *event)
         on_accepted(c, event);
         return;
     case SIM_LOCK_CHANGED:
+        c->judge.idle_unsaved &= event->code != CAU_LOCK_FREE;
         c->judge.freed_by_holder = event->code == CAU_LOCK_FREE && c->judge.has_result &&
                                    event->epoch == c->coordinators[c->run.holder].epoch &&
                                    c->rival_epoch <= event->epoch;
@@ -562,8 +563,11 @@ static void on_locking(struct sim_checker *c)
         }
         bool is_down = judged->holds[FACT_DOWN] && !judged->exit_was_orderly && is_watched(c, n);
         /* Before its result is stored, a successor can only see a crash in the node's turn. */
+        sim_nsec lost_at = actual_node(c->judge.world, n).isolated && c->splits == 1
+                               ? MIN(c->split_at, judged->since[FACT_DOWN])
+                               : judged->since[FACT_DOWN];
         bool is_unsaved = judged->run.status == CAU_STATUS_SUCCEEDED &&
-                          judged->since[FACT_DOWN] < c->turns[n].claim.at + c->in_flight;
+                          lost_at < c->turns[n].claim.at + c->in_flight;
         judged->run.crashed_at = is_down && !is_unsaved ? judged->since[FACT_DOWN] : SIM_NEVER;
         judged->run.crash_is_known = false;
         judged->run.conditions = 0;

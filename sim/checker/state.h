@@ -268,6 +268,7 @@ struct judge_state {
     uint32_t idle_windows;        /* since a node was last worked on or judged */
     uint32_t takeovers;           /* in that time */
     uint32_t holder;              /* the coordinator at locked_at */
+    bool idle_unsaved;            /* the last of idle_windows counts only once its rest is stored */
     bool idle_window;             /* the current one counts for that */
     bool has_result, observed, freed_by_holder;
     bool left_work; /* the run was not stopped, but ran out of time or withheld updates */
