@@ -14,6 +14,14 @@ enum rank {
     RANK_UNMARKED
 };
 
+/* It was only rolled back with others, and gets its suspects once one of those has lost its mark
+ * [SPEC 10.7]. */
+static bool awaits_proof_elsewhere(const struct cau_core *core, const struct cau_node *node)
+{
+    return core->plan.policy.auto_rollback && cau_mark_of(node).why == CAU_WHY_ROLLED_BACK &&
+           !node->local.fix_offered && cau_withholds_own_suspect(core, node);
+}
+
 static enum rank turn_rank(const struct cau_core *core, const struct cau_node *node)
 {
     if (node->epoch.in_turn || node->stored.begun) {
@@ -22,7 +30,7 @@ static enum rank turn_rank(const struct cau_core *core, const struct cau_node *n
     if (!node->local.on_trial) {
         return RANK_UNMARKED;
     }
-    if (cau_lacks_foreign_suspect(core, node)) {
+    if (cau_lacks_foreign_suspect(core, node) || awaits_proof_elsewhere(core, node)) {
         return RANK_SUSPECTS;
     }
     if (cau_work_none(core, node)) {

@@ -218,7 +218,7 @@ static bool run_rare_years(void)
         {YEAR_BAD, 60901},      /* the same between two unchecked nodes */
         {YEAR_BAD, 81776},      /* a node is marked a month after it got the suspect of another */
         {YEAR_ROLLBACK, 81536}, /* the same, and its innocent update is rolled back */
-        {YEAR_ROLLBACK, 90674}, /* a second node gets the update before its failures repeat */
+        {YEAR_ROLLBACK, 90674}, /* a node was rolled back with only the innocent suspect */
         {YEAR_ROLLBACK, 90953}, /* single failures have left the service down before the run */
     };
     bool passed = true;
