@@ -78,7 +78,7 @@ jq '.measured = {} | .roles[] |= (del(.demote, .stop, .start, .promote, .catch_u
 ends 0 calibrate db --on db-guess.json --out db-known.json
 want "the service's line: $(cat out)" grep -Eq '^db +1 +14s( +-){5} +2m$' out
 ends 0 calibrate db --on db-guess.json --out db-known.json --format json
-want "the same as JSON: $(cat out)" [ "$(jq -c '[.Install.Samples, .Scan.MedianSeconds,
+want "the same as JSON: $(cat out)" [ "$(jq -c '[.Install.Samples, .Scan.MedianSeconds + 0,
     (.Services[] | select(.Name == "db") | (.Downtime.MedianSeconds | round), .Stop)]' out 2>&1)" = '[10,3,14,{"Samples":0}]' ]
 downtime() { "$CAUCUS" forecast "$1" --runs 10 --format json | jq -c '[.Services[] | [.Name, .Unknown, (.DownSeconds | round)]]'; }
 want "nothing is known before" [ "$(downtime db-guess.json)" = '[["db",true,6],["address",true,11],["web",true,10]]' ]

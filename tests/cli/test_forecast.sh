@@ -78,7 +78,8 @@ expect_wording out '^  *[0-9.]* % ' # the other outcomes
 want "a dozen lines at most" [ "$(sed '/^Worst case/,$d' out | wc -l)" -le 12 ]
 
 ends 0 forecast shop.json --format json --runs 50
-jq -c '.Cluster, .Runs, .Order, .NotDone, .DurationSeconds["0.5"] > 300, .Roles[0], .TightestQuorum,
+# Since version 1.7, jq prints a number as it was written, unless it has computed with it.
+jq -c '(.. | numbers) += 0 | .Cluster, .Runs, .Order, .NotDone, .DurationSeconds["0.5"] > 300, .Roles[0], .TightestQuorum,
     [.Losses[] | .QuorumLost], .Events.quorum_lost.Runs, .BasedOn.RestartSeconds,
     (.Courses | length), .Courses[0][-1] > 300, (.Text | test("^Forecast .* 50 "))' out >now
 cat >want <<'END'

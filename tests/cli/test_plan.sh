@@ -51,8 +51,9 @@ want "no secret may be saved" [ -z "$(grep -rl hunter2 p)" ]
 want "each update must be listed once" jq -e '[.Updates[].Nodes] == [["node1", "node2"], ["node2"]]' p/plan.json
 contains_all p/plan.json "$(sed 's/,"Digest":"[0-9a-f]*"}$/}/' p/plan.json | tr -d '\n' | sha256sum | cut -c 1-64)"
 ends 0 forecast pair.json "$@" --format json
-figures='{DurationSeconds, Order, Services, Windows}'
-want "the forecast must agree" [ "$(jq "$figures" out)" = "$(jq ".Forecast | $figures" p/plan.json)" ]
+# shellcheck disable=SC2016 # a variable of jq
+expect_json out --slurpfile plan p/plan.json \
+    '[., $plan[0].Forecast | {DurationSeconds, Order, Services, Windows}] | .[0] == .[1]'
 contains_all p/index.html '"row">Sat 2027-01-09 22:0' '<td>web</td><td>30s</td>'
 
 echo "a run that is aborted in its first window does not show that one is enough"
