@@ -93,13 +93,6 @@ property cib-bootstrap-options: \
 	cluster-name=shop \
 	stonith-enabled=false
 END
-ends 1 check show.txt
-want "the text has fencing off: $(cat out err)" grep -q 'stonith-enabled=false' out
-expect_wording out '^error: anna: .*db-not-bert'
-rm -r sos/sos_commands/pacemaker/crm_report
-cp show.txt sos/sos_commands/pacemaker/crm_configure_show
-tar -cf text.tar sos
-reads text.tar sos/sos_commands/pacemaker/crm_configure_show
 
 mask_wording '/typo.txt: /s/\(.*\)/(...)/; s/(cut[.a-z]*: [^:(]*)[:(].*/\1.../' # the messages of crmsh and libarchive
 
@@ -108,8 +101,26 @@ file_is_refused() {
     expect_refusal 65 "$2" check "$1"
     want "$1: no message has a password" [ "$(grep -c planted err)" = 0 ]
 }
-sed 's/^primitive/primitve/' show.txt >typo.txt
-file_is_refused typo.txt 'typo.txt: .*(.*).*`crm configure save xml FILE`'
+rm -r sos/sos_commands/pacemaker/crm_report
+printf '%s\n' 'crm(live/anna)configure# show' "$(cat show.txt)" 'anna:~ # exit' >prompt.txt
+mkdir -m 1777 home
+if $become env HOME="$tmp/home" crm options show 2>&1 </dev/null | grep -q 'denied. The current user\|starting with "sudo"'; then
+    ends 65 check show.txt # newer versions of crmsh refuse an ordinary user
+    expect_match err haclient
+else
+    wording_part crmsh
+    ends 1 check show.txt
+    want "the text has fencing off: $(cat out err)" grep -q 'stonith-enabled=false' out
+    expect_wording out '^error: anna: .*db-not-bert'
+    cp show.txt sos/sos_commands/pacemaker/crm_configure_show
+    tar -cf text.tar sos
+    reads text.tar sos/sos_commands/pacemaker/crm_configure_show
+    sed 's/^primitive/primitve/' show.txt >typo.txt
+    file_is_refused typo.txt 'typo.txt: .*(.*).*`crm configure save xml FILE`'
+    ends 1 check prompt.txt
+    expect_wording err 'assumed: .* 2 '
+    wording_part
+fi
 sed 's/ocf:absent:agent/"two words"/' show.txt >agent.txt
 file_is_refused agent.txt 'statement 4 '
 sed 's/type="nginx"/type="two words"/' show.txt >agent.txt
@@ -167,10 +178,7 @@ for prompt in 'anna:~ #' '[root@anna ~]#' "$(printf '\033[32mme@anna\033[0m:/tmp
     ends 1 check pasted.txt --corosync-conf pasted.conf --format json
     is '[.Findings[] | select(.Rule == "fencing" or .Reason == "QuorumWouldBeLost") | .Node]' '[null,"cora"]'
 done
-printf '%s\n' 'crm(live/anna)configure# show' "$(cat show.txt)" 'anna:~ # exit' >pasted.txt
-ends 1 check pasted.txt
-expect_wording err 'assumed: .* 2 '
-echo logout >>pasted.txt
+{ cat prompt.txt && echo logout; } >pasted.txt
 file_is_refused pasted.txt 'line 15: '
 
 echo "pcs"

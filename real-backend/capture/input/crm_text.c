@@ -174,7 +174,8 @@ unsigned crm_text_find_open_quote(const char *prepared)
 static char *describe_failure(const struct node_tool *tool, const char *text)
 {
     static const char *const quotes[] = {" near <", " parsing '", "\n"};
-    const char *found = strstr(wire_text(tool->errors), "ERROR: ");
+    const char *found = strstr(wire_text(tool->errors), "ERROR");
+    found = found != NULL ? strstr(found, ": ") : NULL; /* a color code may lie in between */
     if (tool->timed_out) {
         return xasprintf("crmsh did not convert it within %d minutes" ADVICE, LIMIT_MS / 60000);
     }
@@ -188,7 +189,12 @@ static char *describe_failure(const struct node_tool *tool, const char *text)
     if (found == NULL) {
         return xasprintf("crmsh cannot convert it (exit code %d)" ADVICE, tool->status);
     }
-    CAU_OWNED char *error = xstrdup(found + strlen("ERROR: "));
+    if (starts_with(found, ": Operation is denied") || starts_with(found, ": Please run this")) {
+        return xstrdup(
+            "this version of crmsh works only for root and the group haclient; run the command as "
+            "such a user, or save the configuration with `crm configure save xml FILE`");
+    }
+    CAU_OWNED char *error = xstrdup(found + strlen(": "));
     for (size_t i = 0; i < ARRAY_SIZE(quotes); i++) {
         char *quote = strstr(error, quotes[i]);
         if (quote != NULL) {
