@@ -136,14 +136,35 @@ static bool any_updated_well(const struct cau_core *core)
     return false;
 }
 
-static bool has_repeated_failure(const struct cau_core *core)
+/* Has `other` installed everything that the run had for `node`? */
+static bool has_updates_of(const struct cau_core *core, const struct cau_node *other,
+                           const struct cau_node *node)
+{
+    bool all = node->rows != CAU_NONE && !node->local.installed_unseen;
+    for (uint32_t i = node->rows; all && i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        all = row->withheld || cau_has_installed(core, other, row);
+    }
+    return all;
+}
+
+static bool is_blamed_for_repeated_failure(const struct cau_node *node)
+{
+    const struct cau_node_mark *mark = &node->mark;
+    return mark->changed && mark->why == CAU_WHY_SERVICE_FAILED && !mark->doubtful &&
+           node->epoch.failure_reported &&
+           (node->incidents.failed_service == mark->service || node->facts.mark_by_monitor);
+}
+
+/* Has the node only just got the same updates as one on which a service keeps failing? With other
+ * updates, its rollback might be refused, or no fix might ever release them. */
+static bool may_fail_soon(const struct cau_core *core, const struct cau_node *node)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        const struct cau_node *node = cau_node_at(core, i);
-        const struct cau_node_mark *mark = &node->mark;
-        if (mark->changed && mark->why == CAU_WHY_SERVICE_FAILED && !mark->doubtful &&
-            node->epoch.failure_reported &&
-            (node->incidents.failed_service == mark->service || node->facts.mark_by_monitor)) {
+        const struct cau_node *broken = cau_node_at(core, i);
+        if (is_blamed_for_repeated_failure(broken) &&
+            broken->since < cau_msec_add(node->since, cau_observation_ms(core)) &&
+            has_updates_of(core, node, broken) && has_updates_of(core, broken, node)) {
             return true;
         }
     }
@@ -154,8 +175,7 @@ static bool has_repeated_failure(const struct cau_core *core)
 struct verdict {
     bool canary_failed;
     bool any_broke;
-    bool failed_late; /* a service had started on an updated node, and then kept failing */
-    bool unproven;    /* the run was stopped, or no node has passed its checks with the updates */
+    bool unproven; /* the run was stopped, or no node has passed its checks with the updates */
 };
 
 static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
@@ -167,10 +187,10 @@ static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
         return false; /* [SPEC 11.2] */
     }
     if (node->status == CAU_STATUS_SUCCEEDED) {
-        /* Its own failures may be moments away, and the rollback covers only marked nodes. */
-        bool unobserved = verdict.failed_late && core->plan.policy.auto_rollback &&
-                          core->now < cau_msec_add(node->since, cau_observation_ms(core));
-        return unobserved || (verdict.canary_failed && cau_node_lost(core, node));
+        /* The rollback covers only marked nodes. */
+        bool is_undone_too =
+            verdict.any_broke && core->plan.policy.auto_rollback && may_fail_soon(core, node);
+        return is_undone_too || (verdict.canary_failed && cau_node_lost(core, node));
     }
     /* A loss within the limits is an accident if other nodes have survived the update. */
     if (stored->crashed || !cau_is_up(node)) {
@@ -184,13 +204,8 @@ static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
 static bool has_survived_same_updates(const struct cau_core *core, const struct cau_node *other,
                                       const struct cau_node *node)
 {
-    bool same = other->status == CAU_STATUS_SUCCEEDED && other->restarts > 0 &&
-                node->rows != CAU_NONE && !node->local.installed_unseen;
-    for (uint32_t i = node->rows; same && i != CAU_NONE; i = cau_row_at(core, i)->next) {
-        const struct cau_row *row = cau_row_at(core, i);
-        same = row->withheld || cau_has_installed(core, other, row);
-    }
-    return same;
+    return other->status == CAU_STATUS_SUCCEEDED && other->restarts > 0 &&
+           has_updates_of(core, other, node);
 }
 
 /* A node that has not returned says little about updates with which another one has restarted,
@@ -232,7 +247,6 @@ void cau_marks_at_end(struct cau_core *core)
                               .unproven = cau_stopping(core) || !any_updated_well(core)};
     verdict.any_broke = (core->notes & CAU_NOTE_SUSPECT) != 0 || verdict.canary_failed ||
                         core->stop_why == CAU_WHY_MAX_LOST_NODES_EXCEEDED;
-    verdict.failed_late = has_repeated_failure(core);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         if (needs_mark(core, node, verdict) && cau_node_was_updated(core, node)) {

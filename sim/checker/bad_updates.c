@@ -380,41 +380,50 @@ static bool is_undisturbed(const struct sim_checker *c, uint32_t coordinator)
            options->policy.begin_until_ms == CAU_NEVER;
 }
 
-/* Has the run blamed a node, without doubt, for a service that this update makes fail repeatedly?
+/* Has the run blamed the node, without doubt, for a service that starts there, but keeps failing?
  */
 static bool is_found_unstable(const struct sim_checker *c, const struct sim_world *world,
-                              uint32_t index)
+                              uint32_t node)
 {
-    const struct scenario_update *update = &c->scenario->updates[index];
-    for (uint32_t n = 0; update->destabilize_count > 0 && n < c->scenario->node_count; n++) {
-        struct sim_node_truth actual = actual_node(world, n);
-        uint32_t service = update->destabilizes[0];
-        if (!c->nodes[n].was_marked && actual.mark == CAU_WHY_SERVICE_FAILED &&
-            !actual.mark_doubtful && actual.mark_service == c->scenario->services[service].id &&
-            sim_world_fail_count(world, service, n) < SCENARIO_INFINITY &&
-            sim_world_is_suspect(world, n, index)) {
-            return true;
+    struct sim_node_truth actual = actual_node(world, node);
+    if (c->nodes[node].was_marked || actual.mark != CAU_WHY_SERVICE_FAILED ||
+        actual.mark_doubtful) {
+        return false;
+    }
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        if (c->scenario->services[i].id == actual.mark_service) {
+            uint32_t count = sim_world_fail_count(world, i, node);
+            return count > 1 && count < SCENARIO_INFINITY;
         }
     }
     return false;
 }
 
+/* Have both nodes got the same updates, all from this coordinator, and do they lack none? */
+static bool are_updated_alike(const struct sim_checker *c, const struct sim_world *world,
+                              uint32_t a, uint32_t b)
+{
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        bool installed = sim_world_update_installed(world, a, u);
+        if (installed != sim_world_update_installed(world, b, u) ||
+            sim_world_update_offered(world, a, u) || sim_world_update_offered(world, b, u) ||
+            (installed && c->harms[u].installer != 1 + c->run.holder)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void check_rollback_covers(struct sim_checker *c, const struct sim_world *world,
-                                  sim_nsec now)
+                                  uint32_t broken, sim_nsec now)
 {
     sim_nsec period = cau_msec_min(run_options(c)->policy.recover_limit_ms, OBSERVATION_MS) * MS;
-    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        if (!is_found_unstable(c, world, u)) {
-            continue;
-        }
-        for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-            sim_nsec installed_at = c->nodes[n].installed_at;
-            if (sim_world_update_harms(world, n, u) && installed_at >= c->run.began_at &&
-                installed_at > now - period &&
-                violates(c, RULE_S76, actual_node(world, n).mark == CAU_WHY_NONE)) {
-                checker_violation(c, now, "S76: the rollback leaves %s on %s",
-                                  c->scenario->updates[u].id, node_name(c, n));
-            }
+    sim_nsec since = MAX(c->run.began_at, c->turns[broken].claim.at - period);
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (c->nodes[n].installed_at > since && are_updated_alike(c, world, n, broken) &&
+            violates(c, RULE_S76, actual_node(world, n).mark == CAU_WHY_NONE)) {
+            checker_violation(c, now, "S76: the rollback leaves the updates of %s on %s",
+                              node_name(c, broken), node_name(c, n));
         }
     }
 }
@@ -430,8 +439,11 @@ void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
     if (violates(c, RULE_S76, !state->update_failed || !any_mark_has_cause(c, world))) {
         checker_violation(c, event->at, "S76: a rollback starts although no update broke a node");
     }
-    if (c->run.lockings == 1 && is_undisturbed(c, event->coordinator)) {
-        check_rollback_covers(c, world, event->at);
+    bool saw_all = c->run.lockings == 1 && is_undisturbed(c, event->coordinator);
+    for (uint32_t n = 0; saw_all && n < c->scenario->node_count; n++) {
+        if (is_found_unstable(c, world, n)) {
+            check_rollback_covers(c, world, n, event->at);
+        }
     }
 }
 

@@ -36,6 +36,18 @@ ends 0 simulate scenarios/six-nights.json --engine heap --soak 0 --out "$tmp/six
 expect_json "$tmp/six/context.json" '.Simulation.HiddenFailures == 2'
 expect_no_match "$tmp/out" 'night4-rollback: [SF]'
 
+# Nodes with other updates are left alone: their refusal would stop the rollback, and no fix would release their updates.
+cat >"$tmp/mixed.json" <<'END'
+{"caucus": 1, "cluster": {"name": "c"}, "nodes": 4, "roles": [{"name": "web", "node": "node1"}],
+ "updates": [{"id": "app", "destabilizes": ["web"], "failure_interval": "100s"},
+             {"id": "kernel", "undo": "unavailable", "nodes": ["node2", "node3"]},
+             {"id": "fix", "replaces": ["app"], "appears": "7h"}],
+ "policy": {"auto_rollback": true, "node_order": ["node1", "node2", "node3", "node4"]},
+ "coordinators": [{"name": "first"}, {"name": "second", "start": "8h"}]}
+END
+ends 0 simulate "$tmp/mixed.json" --engine heap --no-charts --out "$tmp/mixed"
+expect_json "$tmp/mixed/context.json" '.Simulation.HiddenFailures == 1'
+
 # A rollback by hand covers only the node on which the service failed, and names the other.
 jq '.coordinators = [{name: "update"}, {name: "undo", start: "1h", policy: {rollback: true}}]' \
     "$tmp/clone.json" >"$tmp/by-hand.json"
