@@ -189,6 +189,9 @@ static void record_marks(struct sim_history *history, const struct sim_world *wo
         cJSON *mark = json_append(history->marks, cJSON_CreateObject());
         json_set_string(mark, "Node", scenario->nodes[n].name);
         json_set_string(mark, "Reason", cau_word_reason(node.mark));
+        if (node.mark_undo_refused) {
+            json_set(mark, "UndoRefused", cJSON_CreateTrue());
+        }
         cJSON *suspects = json_set(mark, "Suspects", cJSON_CreateArray());
         bool installed = false;
         for (uint32_t u = 0; u < scenario->update_count; u++) {

@@ -23,6 +23,7 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .mark = n->mark.why,
                                    .mark_service = n->mark.service,
                                    .mark_doubtful = n->mark.doubtful,
+                                   .mark_undo_refused = n->mark.undo_refused,
                                    .has_failures = n->has_failures,
                                    .impaired = n->impaired,
                                    .maintenance = n->maintenance,

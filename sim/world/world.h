@@ -210,7 +210,7 @@ struct sim_node_truth {
     uint8_t power;         /* enum sim_power */
     uint8_t standby;       /* enum cau_standby */
     uint32_t mark_service; /* its id, or 0 */
-    bool mark_doubtful;
+    bool mark_doubtful, mark_undo_refused;
     uint8_t mark;     /* enum cau_reason */
     uint8_t impaired; /* a bit per enum scenario_impairment */
     bool maintenance;

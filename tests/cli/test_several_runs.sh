@@ -48,6 +48,12 @@ END
 ends 0 simulate "$tmp/mixed.json" --engine heap --no-charts --out "$tmp/mixed"
 expect_json "$tmp/mixed/context.json" '.Simulation.HiddenFailures == 1'
 
+# After a refusal, no further rollback is advised.
+jq '.updates[0].undo = "unavailable"' "$tmp/clone.json" >"$tmp/refused.json"
+ends 1 simulate "$tmp/refused.json" --engine heap --auto-rollback --out "$tmp/refused"
+expect_json "$tmp/refused/context.json" '.Marks[0].UndoRefused'
+expect_wording "$tmp/refused/report.html" -o 'real cluster: [^<]*'
+
 # A rollback by hand covers only the node on which the service failed, and names the other.
 jq '.coordinators = [{name: "update"}, {name: "undo", start: "1h", policy: {rollback: true}}]' \
     "$tmp/clone.json" >"$tmp/by-hand.json"

@@ -28,6 +28,12 @@ struct builder {
     struct strv minor; /* follows the medium lines in brief->minor */
 };
 
+/* Keeps good news from being read as that of a simulation's failed runs too. */
+static const char *scope_of(const struct builder *b)
+{
+    return json_get(b->simulation, "HiddenFailures") != NULL ? " in the last run" : "";
+}
+
 __attribute__((format(printf, 3, 4))) static void add_line(struct builder *b, enum weight weight,
                                                            const char *format, ...)
 {
@@ -479,7 +485,7 @@ static void add_downtime(struct builder *b, const struct cau_report *report)
         add_line(b, MINOR, "planned downtime: %s", planned);
     } else if (downtime->count > 0 && messages.count == 0 && b->last == b->report &&
                json_count(report->risks) == 0) {
-        add_line(b, MINOR, "no service was interrupted");
+        add_line(b, MINOR, "no service was interrupted%s", scope_of(b));
     }
 }
 
@@ -595,6 +601,16 @@ static struct cau_node_tally add_stands(struct builder *b)
     return tally;
 }
 
+static bool was_rollback_refused(const struct builder *b)
+{
+    JSON_FOR_EACH (mark, json_get_array(b->context, "Marks")) {
+        if (json_get_bool(mark, "UndoRefused")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Nobody can type a command on a simulated cluster, so its steps share a line. */
 static void add_simulated_steps(struct builder *b, const struct strv *advice)
 {
@@ -612,7 +628,10 @@ static void add_simulated_steps(struct builder *b, const struct strv *advice)
     strv_add_all(&steps, advice);
     CAU_OWNED char *line = strv_join(&steps, "; ");
     const char *last = NULL;
-    if (marks & 1u << CAU_MARK_SUSPECT) {
+    if (marks != 0 && was_rollback_refused(b)) {
+        last =
+            "the rollback was refused, so repair the node, or run again once the update is fixed";
+    } else if (marks & 1u << CAU_MARK_SUSPECT) {
         last = is_innocent(b) ? "run again" : "roll back, and run again once the update is fixed";
     } else if (marks & 1u << CAU_MARK_UNDONE) {
         last = "run again once there is a newer version";
@@ -672,7 +691,8 @@ static void add_next(struct builder *b)
     }
 }
 
-static char *format_verdict(const struct cau_report *report, struct cau_node_tally tally)
+static char *format_verdict(const struct cau_report *report, struct cau_node_tally tally,
+                            const char *scope)
 {
     CAU_TEXT(text);
     if (report->interrupted || *report->status == '\0') {
@@ -685,6 +705,7 @@ static char *format_verdict(const struct cau_report *report, struct cau_node_tal
         cau_text_printf(&text, ", %zu of %zu node%s %s", tally.complete, tally.all,
                         tally.all == 1 ? "" : "s", report->rollback ? "rolled back" : "updated");
     }
+    cau_text_say(&text, scope);
     cau_text_say(&text, report->left_out.count > 0 ? ", with omissions" : "");
     return cau_plain_line(cau_text_take(&text));
 }
@@ -699,7 +720,7 @@ void cau_brief_of_report(struct cau_brief *ret, const struct cau_report *report,
                         .simulation = cau_context_simulation(context)};
     *ret = (struct cau_brief){0};
     add_happened(&b);
-    ret->verdict = format_verdict(report, add_stands(&b));
+    ret->verdict = format_verdict(report, add_stands(&b), scope_of(&b));
     add_next(&b);
     strv_add_all(&ret->minor, &b.minor);
     strv_clear(&b.minor);
