@@ -19,7 +19,7 @@ inside() {
     unshare --mount --pid --fork --kill-child sh -ec '
         cd "$0" && mount -t proc proc proc && mount --rbind /dev dev
         if [ "$1" = full ]; then
-            mount --mkdir -t tmpfs -o size=4k tmpfs var/lib/caucus/undo && echo >var/lib/caucus/undo/.full
+            mount --mkdir -t tmpfs -o size=4k,mode=700 tmpfs var/lib/caucus/undo && echo >var/lib/caucus/undo/.full
             mount --bind var/lib/caucus/undo/.full var/lib/caucus/undo/.full
         fi
         shift
