@@ -174,11 +174,25 @@ static void record_copies(struct sim_history *history, const struct sim_world *w
     }
 }
 
+static void record_unnoticed(struct sim_history *history, const struct sim_world *world)
+{
+    const struct scenario *scenario = sim_world_scenario(world);
+    for (uint32_t u = 0; u < scenario->update_count; u++) {
+        for (uint32_t n = 0; scenario->updates[u].destabilize_count > 0 && n < scenario->node_count;
+             n++) {
+            if (sim_world_update_harms(world, n, u)) {
+                strv_add_once(&history->unnoticed, scenario->updates[u].id);
+            }
+        }
+    }
+}
+
 static void record_marks(struct sim_history *history, const struct sim_world *world)
 {
     const struct scenario *scenario = sim_world_scenario(world);
     cJSON_Delete(history->marks);
     strv_clear(&history->unmarked_copies);
+    strv_clear(&history->unnoticed);
     history->marks = xcheck(cJSON_CreateArray());
     for (uint32_t n = 0; n < scenario->node_count; n++) {
         struct sim_node_truth node;
@@ -209,6 +223,9 @@ static void record_marks(struct sim_history *history, const struct sim_world *wo
                     scenario->updates[u].restart && scenario->updates[u].fate != FATE_FALLS_BACK;
             }
         }
+    }
+    if (json_count(history->marks) == 0) {
+        record_unnoticed(history, world);
     }
 }
 
@@ -274,6 +291,7 @@ void sim_history_clear(struct sim_history *history)
     free(history->faults);
     strv_clear(&history->bad_updates);
     strv_clear(&history->unmarked_copies);
+    strv_clear(&history->unnoticed);
     strv_clear(&history->symptoms);
     cau_groups_clear(&history->failed_installations);
     cJSON_Delete(history->marks);
@@ -465,6 +483,12 @@ cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcom
         CAU_OWNED char *nodes = cau_join_nodes(&history->unmarked_copies, context);
         CAU_OWNED char *warning =
             xasprintf("%s: not rolled back, a suspect is still installed", nodes);
+        json_append(warnings, cJSON_CreateString(warning));
+    }
+    for (uint32_t i = 0; i < history->unnoticed.count; i++) {
+        CAU_OWNED char *warning = xasprintf("the bad update %s stays installed, and Caucus does "
+                                            "not suspect it; a longer --soak may show its failures",
+                                            history->unnoticed.list[i]);
         json_append(warnings, cJSON_CreateString(warning));
     }
     if (history->undid_restart) {

@@ -21,6 +21,7 @@ struct sim_history {
     struct strv symptoms;                   /* the reasons that those can cause */
     struct cau_groups failed_installations; /* of updates that can also succeed */
     struct strv unmarked_copies; /* nodes without a mark that keep a suspect which was undone */
+    struct strv unnoticed;       /* updates that make a service fail, although no node is marked */
     cJSON *marks;                /* when a coordinator last ended */
     bool undid_restart; /* an update with a restart was undone; it may stand for a kernel */
     bool is_over;

@@ -48,6 +48,11 @@ END
 ends 0 simulate "$tmp/mixed.json" --engine heap --no-charts --out "$tmp/mixed"
 expect_json "$tmp/mixed/context.json" '.Simulation.HiddenFailures == 1'
 
+# No run can see failures that begin hours later, but a simulation knows of them.
+jq '.updates[0].failure_interval = "2h"' "$tmp/clone.json" >"$tmp/late.json"
+ends 0 simulate "$tmp/late.json" --engine heap --auto-rollback
+expect_wording "$tmp/out" -A 1 '^Warning .* app '
+
 # After a refusal, no further rollback is advised.
 jq '.updates[0].undo = "unavailable"' "$tmp/clone.json" >"$tmp/refused.json"
 ends 1 simulate "$tmp/refused.json" --engine heap --auto-rollback --out "$tmp/refused"
