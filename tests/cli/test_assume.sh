@@ -35,6 +35,6 @@ if command -v gnuplot >/dev/null; then
     svg=$tmp/run/timeline.svg
     want "storage is named in the legend only" [ "$(grep -c 'storage degraded\|storage ok' "$svg")" = 1 ]
     want "one strip for each restart, one in the legend" [ "$(grep -c "fill *= *'rgb(184, *144, *28)'" "$svg")" = 4 ]
-    want "the list of events keeps it" grep -q 'its storage is degraded' "$tmp/run/report.html"
+    expect_wording "$tmp/run/report.html" -m 1 -o '<td[^<>]*>[^<>]* storage [^<>]*'
 fi
 finish "assume: $checks checks"

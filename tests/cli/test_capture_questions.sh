@@ -21,8 +21,8 @@ PATH=$tmp/bin:$PATH
 
 ends 0 capture --cib large.xml --questions 0 --out fast.json
 want "only the first placement is simulated in full" [ "$(grep -c -e --simulate calls)" -le 2 ]
-want "progress names each node" [ "$(grep -c "scheduler: node [1-7] of 7, n0[1-7]\$" err)" = 7 ]
-want "what was not asked is named" grep -q 'default order, estimates for others; .* --questions 98`' err
+want "progress names each node" [ "$(grep -c "scheduler: .*[1-7] .* 7\b.* n0[1-7]\b" err)" = 7 ]
+expect_wording err 'placement: .* --questions 98`'
 : >slow
 ends 0 capture --cib large.xml --questions 0 --out slow.json
 rm slow

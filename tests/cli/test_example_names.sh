@@ -18,7 +18,7 @@ ends 0 forecast $name.json --runs 10 --format json
 mv out by-file
 ends 0 forecast $name --runs 10 --format json
 want "the forecast must be that of the example" [ "$(sed "s/$name.json/$name/g" by-file)" = "$(sed "s/$name.json/$name/g" out)" ]
-want "a note must say so: $(cat err)" grep -q "no host $name was found" err
+expect_wording err "note: .*$name.json"
 ends 0 verify $name --faults 1 --fault-kinds stop
 ends 69 forecast no-such-example
 
@@ -27,7 +27,7 @@ for message in "ssh: connect to host $name port 22: Connection refused" "root@$n
     "ssh: Could not resolve hostname $name.example.invalid: Name or service not known"; do
     ssh_fails_with "$message"
     ends 69 forecast $name
-    want "a note must name the example: $(cat err)" grep -q "taken for a host; the example is called $name.json" err
+    expect_wording err "note: .*$name.json"
 done
 
 echo "these always use the example"

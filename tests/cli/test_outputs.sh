@@ -20,12 +20,12 @@ list_files() {
     find . ! -type d -printf '%p %i %s %T@\n'
 }
 
-# refuses MESSAGE ARGUMENT...: the command must do no work, and change no file.
+# refuses PATH ARGUMENT...: the command must name the path, do no work, and change no file.
 refuses() {
-    message=$1 before=$(list_files)
+    path=$1 before=$(list_files)
     shift
     ends 65 "$@" </dev/null
-    want "$*: the message must have '$message': $(cat "$tmp/err")" grep -qF -e "$message" "$tmp/err"
+    expect_match "$tmp/err" -e "$path"
     want "$*: must print no result" [ ! -s "$tmp/out" ]
     want "$*: must change no file" [ "$(list_files)" = "$before" ]
 }
@@ -73,38 +73,40 @@ ln -s run-real real-link
 ln -s ../d4bfd33/run-taken-over/coordinators r1/coordinators
 ln -sf ../three.json run-real/report.html
 ends 0 policy set t1/profile.json reason=mine
-refuses 'was edited' $tune --out t1
+refuses t1/profile.json $tune --out t1
+expect_wording "$tmp/err" t1/profile.json
 ends 1 $tune --profile t1/profile.json --out t1
 want "tune must keep the edits of its input" grep -q mine t1/profile.json
 echo '// approved' >>t1/profile.json
-while IFS='|' read -r message command; do
-    refuses "$message" $command
+while IFS='|' read -r path command; do
+    refuses "$path" $command
+    expect_wording "$tmp/err" "^caucus.*$path"
 done <<END
-earlier results of simulate|$simulate --out app
-record of a real run|$simulate --out run-real
-record of a real run|$simulate --out real-link/
-record of a real run|$forecast --out run-real
-record of a real run|campaign repeat c1 0 0 --force --out run-real
-record of a real run|capture --cib cluster.xml --out real-link/scenario.json
-symbolic link|$simulate --out r1
-symbolic link|report run-real
-has comments|$tune --out t1
-earlier results of forecast|forecast input/forecast.json --out input
-earlier results of forecast|$forecast $vary --out v2
-earlier results of verify|$verify $vary --out f2
-earlier results of verify|$verify --out f2
-is an input|verify ./v1/case-01.json --faults 1 --out v1
-is an input|capture --cib cluster.xml --out app/../cluster.xml
-is an input|capture --cib soft.xml --out cluster.xml
-is an input|capture --cib cluster.xml --out soft.xml
-is an input|capture --cib cluster.xml --out hard.xml
-is an input|capture --cib cluster.xml --corosync-conf corosync.conf --out corosync.conf
-is an input|calibrate run-real --on three.json --out run-real/records.ndjson
-is an input|compare run-real run-bad-update --picture journal.svg
+app: .*simulate|$simulate --out app
+run-real|$simulate --out run-real
+run-real|$simulate --out real-link/
+run-real|$forecast --out run-real
+run-real|campaign repeat c1 0 0 --force --out run-real
+real-link/scenario.json|capture --cib cluster.xml --out real-link/scenario.json
+r1/coordinators|$simulate --out r1
+run-real/report.html|report run-real
+t1/profile.json|$tune --out t1
+input: .*forecast|forecast input/forecast.json --out input
+v2: .*forecast|$forecast $vary --out v2
+f2: .*verify|$verify $vary --out f2
+f2: .*verify|$verify --out f2
+case-01.json|verify ./v1/case-01.json --faults 1 --out v1
+cluster.xml|capture --cib cluster.xml --out app/../cluster.xml
+cluster.xml|capture --cib soft.xml --out cluster.xml
+soft.xml|capture --cib cluster.xml --out soft.xml
+hard.xml|capture --cib cluster.xml --out hard.xml
+corosync.conf|capture --cib cluster.xml --corosync-conf corosync.conf --out corosync.conf
+records.ndjson|calibrate run-real --on three.json --out run-real/records.ndjson
+journal.svg|compare run-real run-bad-update --picture journal.svg
 three.json|policy set three.json canary=1
-neither empty nor|campaign small.json --out app
+app|campaign small.json --out app
 app|run root@n1 --force --no-forecast --cau-plugin-name exec --cau-plugin-arguments Id=u;Command=/bin/true --out app
-already exists|report export root@n1 --out app
+app|report export root@n1 --out app
 END
 
 echo "results of released versions and of interrupted commands, and named files, are replaced"

@@ -32,7 +32,7 @@ status n1 69
 want "no helper: must say how to get one" grep -q -e '-DCAUCUS_HELPERS=m68k' err
 echo '../bin' >machine
 status n1 69
-want "a path is no architecture" grep -q 'does not name an architecture' err
+expect_wording err 'uname -m'
 want "nothing may have been copied" [ -z "$(ls -A helpers)" ]
 
 echo m68k >machine

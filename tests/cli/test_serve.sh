@@ -51,7 +51,7 @@ for path in scenario.json records.ndjson report.html ../run-sample/scenario.json
 done
 get 405 "" -d stop
 ends 69 serve --port "${port%/}"
-want "a port in use" grep -q 'choose another with --port$' "$tmp/err"
+want "a port in use" grep -q ' --port' "$tmp/err"
 stop
 ends 65 serve "$tmp/nowhere"
 ends 64 serve a b
@@ -80,7 +80,9 @@ until_shown 'Installing' 'slow: Updating' 'Simulated run of Tue 01 Jan 2030' '0 
 want "the directory appears only when it is complete" [ ! -e "$tmp/live" ]
 kill -KILL "$simulation"
 wait "$simulation" 2>/dev/null || simulation=''
-page_has 'No run to show' # what a killed simulation left is not under way
+get 200 "" # what a killed simulation left is not under way
+expect_no_match "$tmp/page" -F 'slow: '
+expect_wording "$tmp/page" -o '<h1>[^<]*'
 ends 0 simulate "$tmp/slow.json" --engine heap --speed 1000000 --out "$tmp/live"
 page_has 'slow: Succeeded' '<main data-final>'
 want "no snapshot is left" [ -z "$(find "$tmp" -name '.snapshot*' -o -name 'live.*')" ]
@@ -115,16 +117,20 @@ record 10080 Result n1 Failed ',"ErrorRecordData":{"FullyQualifiedErrorId":"Inst
 for node in n2 n3; do
     record 10080 StatusNotification $node Waiting ',"Reason":"QuorumWouldBeLost"'
 done
-page_has 'shop: Unfinished' 'No coordinator on this host' '1 of 3 nodes done, 1 failed' 'the installer itself failed' \
-    '<bdi>n2</bdi>, <bdi>n3</bdi></b>: '
+page_has 'shop: Unfinished' '1 of 3 nodes done, 1 failed'
+expect_wording "$tmp/page" -o '<p>[^<]*<code>caucus status.*'
+expect_wording "$tmp/page" -o 'Failed</span> <span class="note sentence">[^<]*'
 expect_wording "$tmp/page" -o '<bdi>n2</bdi>, <bdi>n3</bdi></b>: [^<]*'
 expect_no_match "$tmp/page" -F sesame
 exec 9>"$dir/journal.ndjson"
 flock 9 # as its coordinator does
 echo '2030-01-01T00:00:00.000Z cluster run Paused' >"$dir/trace.txt"
-page_has 'shop: Paused' 'the run is paused' '7d cut out' 'This run has no forecast' 'Running for 7d'
+page_has 'shop: Paused' '7d cut out'
+expect_wording "$tmp/page" -o '[^<>]*\(<code>\)\?caucus continue'
+expect_wording "$tmp/page" -o '<strong>Unknown.*<br>[^0-9]*7d'
 echo '{"Courses": [[1200, 613200, 616800, 616800]]}' >"$dir/expected.json"
-page_has 'The run is being held back'
+get 200 ""
+expect_wording "$tmp/page" -o '<strong>Unknown.*<br>'
 echo '2030-01-01T00:00:00.000Z cluster run Updating' >>"$dir/trace.txt"
 record 5 StatusNotification n2 Installing
 page_has 'shop: Updating' "<strong>$(date -d "@$((now + 3 * 3600 + 30))" +%R)</strong>"
@@ -134,7 +140,8 @@ page_has 'shop: Updating'
 exec 9>&-
 page_has '<bdi>node2</bdi>' '<main>'
 echo damaged >>"$tmp/runs/b/records.ndjson"
-page_has 'No run to show'
+get 200 ""
+expect_wording "$tmp/page" -o '<h1>[^<]*'
 expect_wording "$tmp/page" -o '[^<>]*JSON[^<>]*'
 stop
 

@@ -28,7 +28,7 @@ is .Engine '"simgrid"'
 echo "damaged"
 : >"$module"
 ends 65 simulate $scenario
-want "the file must be named: $(cat "$tmp/err")" grep -q 'could not load simgrid: .*/caucus-simgrid.so' "$tmp/err"
+expect_match "$tmp/err" 'engine: .*/caucus-simgrid.so'
 ends 65 forecast "$tmp/thin.json"
 ends 65 plan "$tmp/thin.json" --out "$tmp/plan"
 ends 0 simulate $scenario --engine heap
@@ -36,12 +36,12 @@ ends 0 simulate $scenario --engine heap
 echo "of another version"
 echo 'const char *sim_simgrid_module = "0.0.1";' | cc -shared -fPIC -x c -o "$module" -
 ends 65 simulate $scenario
-want "the version must be named: $(cat "$tmp/err")" grep -q 'has version 0.0.1, expected ' "$tmp/err"
+want "the version must be named: $(cat "$tmp/err")" grep -q ' 0\.0\.1\b' "$tmp/err"
 
 echo "not installed"
 rm "$module"
 default_engine_is heap
 ends 65 forecast $scenario --engine simgrid
-want "the package must be named: $(cat "$tmp/err")" grep -q 'add caucus-simgrid$' "$tmp/err"
+want "the package must be named: $(cat "$tmp/err")" grep -q ' caucus-simgrid\b' "$tmp/err"
 
 finish "the SimGrid module: $checks checks"

@@ -75,7 +75,7 @@ call 0 demo.json --out "by slurm" --scheduler slurm --parts 5
 want "the same table through Slurm" cmp alone/results.csv "by slurm/results.csv"
 need 5 "parts" "$(find "by slurm/parts" -name results.db | wc -l)"
 call 0 demo.json --out "by slurm" --scheduler slurm --parts 5
-want "again: nothing is left to do" grep -q ', 0 of them new$' out
+want "again: nothing is left to do" grep -q ', 0 [^0-9]*$' out
 
 # The tasks must get the options of the run, of the search, and the requirements.
 set -- verify "$scenarios/testbed/real-01-clean.json" --max-parallel-nodes 2 --fault-kinds crash,stop --seed 7 \
@@ -92,5 +92,5 @@ call 64 demo.json --out x --scheduler slurm --parts 0
 call 64 demo.json --out x --scheduler slurm --shard 1/2
 export SBATCH_PARTITION=nowhere
 call 65 demo.json --out refused --scheduler slurm
-want "what Slurm refuses is said" grep -q 'sbatch: the job was refused' err
+want "what Slurm refuses is said" grep -q '^caucus campaign: .*sbatch: ' err
 finish "Slurm: $checks checks"

@@ -28,10 +28,10 @@ END
 echo "durations that were never measured"
 set -- verify captured.json --faults 1 --fault-kinds no_return
 reaches PASS '--durations install=45m' "$@" --require 'duration<=4h'
-is '.Requirements[0].Detail | test("with the given durations")' true
+expect_json_wording '.Requirements[0].Detail | split("; ")[1:][]'
 reaches PASS '--durations operation=20s' "$@" --require 'down<=1m'
 search 1 captured.json --require 'down<=1m'
-is '.Requirements[0].Missing | test("holds if no operation takes more than 20s")' true
+expect_json_wording '.Requirements[0].Missing' ' 20s'
 search 1 captured.json --require 'down<=1m' --durations operation=30s
 is '.Requirements[0].Verdict' '"FAIL"'
 search 1 captured.json --require 'duration<=1m'
@@ -68,7 +68,8 @@ fi
 echo "a coordinator on a node"
 jq '.coordinators = [{name: "first", node: "node3"}] | .policy.exclude = ["node3"]' written.json >hosted.json
 ends 1 verify hosted.json --faults 1 --fault-kinds crash --require 'out<=1' --format json
-is '.Requirements[0] | .Verdict == "FAIL" and (.Detail | test("the coordinator dies with node3"))' true
+is '.Requirements[0].Verdict' '"FAIL"'
+expect_json_wording '.Requirements[0].Detail | split(", ")[-1]' node3
 jq 'del(.policy)' hosted.json >own.json
 search 1 own.json --require 'duration<=3h'
 is '.Requirements[0] | .Verdict == "FAIL" and (.Detail | test("never ends"))' true

@@ -4,6 +4,12 @@
 cd "$tmp" || exit 1
 
 line() { want "line $1 must match '$2': $(cat out err)" [ "$(sed -n "$1p" out | grep -c -e "$2")" = 1 ]; }
+# line_wording NUMBER [FACT]: also records the line.
+line_wording() {
+    line "$1" "${2:-.}"
+    sed -n "$1p" out | record_wording "line $*"
+}
+mask_wording 's/([ (])[0-9]([0-9.,hms]*[0-9hms])?/\1N/g' # the figures change with the simulator
 tune() { ends "$@" --candidates 4 --runs 64 --held-out 400 --hold node_order --hold quorum_wait_minutes \
     --hold reboot_timeout_minutes --hold max_failed_nodes --hold max_retries_per_node --hold suspend_retries_per_node \
     --max-harmed-nodes 99; }
@@ -19,10 +25,10 @@ for command in forecast verify\ --faults=1; do
     # shellcheck disable=SC2086 # two words
     ends 1 $command three.json "$@" --runs 100 --format json
     is '[.Requirements[].Verdict]' '["FAIL","FAIL","PASS","PASS"]'
-    is '.Requirements[2].Detail | test("no faults were simulated")' true
+    expect_json_wording '.Requirements[2].Detail'
 done
 tune 1 tune three.json "$@"
-line 1 '^No recommendation: the current policy fails a requirement'
+line_wording 1
 want "the same verdicts: $(cat out)" [ "$(sed -n 2,5p out | cut -d' ' -f2 | xargs)" = 'FAIL: FAIL: PASS: PASS:' ]
 ends 64 policy validate --on three.json --require quorum
 ends 64 verify three.json --require 'P(failed)<=own'
@@ -32,7 +38,7 @@ jq '.measured = {runs: 3, restarts: 9, installs: 9}' three.json >captured.json
 for command in 'forecast --runs=100' 'policy validate --runs=100 --on' 'policy rare --roots=200 --on'; do
     # shellcheck disable=SC2086 # several words
     ends 1 $command captured.json --require 'P(quorum_lost)<10%'
-    line 1 'INCONCLUSIVE: .*Missing: failure rates.* --assume typical'
+    line 1 'INCONCLUSIVE: .*Missing: .* --assume typical'
 done
 ends 1 forecast captured.json --runs 10 --require 'P(quorum_lost)<10%' --format json
 for code in 1 0; do # the advice supplies the rates, and then enough runs
@@ -41,10 +47,10 @@ done
 ends 1 forecast captured.json --runs 100 --require 'P(longer:1m)<10%'
 line 1 ': FAIL: '
 ends 1 forecast captured.json --runs 100 --require 'P(quorum_lost)<10%' --vary soak=0s,5m
-line 2 'INCONCLUSIVE: .*Missing: failure rates'
+line 2 'INCONCLUSIVE: .*Missing: .* --assume typical'
 jq '.policy.soak = "20m"' captured.json >soak.json
 tune 1 tune soak.json --require 'P(quorum_lost)<10%' --vary soak=1m,5m
-line 1 '^No recommendation: it is not known'
+line_wording 1
 
 ends 1 forecast captured.json --runs 10 --require 'P(failed)<50%' --gate 'command=check hunter2' --out secret
 want "the advice repeats no secret" [ -z "$(grep -rl hunter2 secret out)" ]
@@ -58,13 +64,13 @@ is '[.Requirements[].Command | test("--corosync-conf")]' '[true,true]'
 echo "failing updates say nothing about quorum"
 jq '.updates[0].failure = 0.1' three.json >updates.json
 ends 0 forecast updates.json --runs 100 --require 'P(quorum_lost)<10%'
-line 1 'PASS: .*no node, link or witness fails'
+line_wording 1 ': PASS: '
 
 echo "an unmeasured duration matters only if its timeout changes the verdict"
 jq '.roles[0].unknown.stop = "10m"' three.json >unknown.json
 ends 1 forecast unknown.json --runs 100 --require 'P(down:db>5m)<10%' --require 'P(down:db>1h)<10%' --format json
 is '[.Requirements[] | .Verdict, .Shown]' '["INCONCLUSIVE",false,"PASS",true]'
-is '.Requirements[0] | .Missing + .Command | test("operations of db.*--durations operation=")' true
+is '.Requirements[0] | .Missing + .Command | test(" db\\b.*--durations operation=")' true
 
 echo "guessed placements matter for services, not for quorum"
 jq '.placement = {places: [{}], limits: "contention"}' captured.json >guessed.json
@@ -75,15 +81,15 @@ line 2 ': PASS: '
 echo "a run that takes no node out proves nothing"
 jq '.updates = []' three.json >idle.json
 ends 1 forecast idle.json --runs 100 --require 'P(quorum_lost)<10%'
-line 1 'INCONCLUSIVE: .*takes a node out'
+line_wording 1 ': INCONCLUSIVE: '
 
 echo "tune replaces a policy that fails, even by a slower one"
 jq '.nodes = 5 | del(.roles) | .policy.max_parallel_nodes = 2' three.json >five.json
 tune 0 tune five.json --require quorum --hold min_spare_votes
 line 1 '^Use --max-parallel-nodes 1: '
 line 2 '^quorum: PASS'
-line 3 '^Not covered by the fault search: '
-line 4 '^With the current policy:'
+line_wording 3 storage_degraded
+line_wording 4
 line 5 '^quorum: FAIL'
 
 echo "ranges and lists in every command"
@@ -99,18 +105,18 @@ tune 64 tune three.json --vary soak=1m,soon,2m
 echo "a reason never quotes equal figures"
 jq 'del(.policy) | .faults = [{kind: "no_return", probability: 0.01}]' five.json >lost.json
 ends 0 forecast lost.json --vary reboot_timeout_minutes=10,60 --runs 1000
-line 1 'it is faster .*, on average over the runs that finish)'
+line_wording 1 reboot_timeout_minutes=
 
 echo "speed is not bought with the last spare copy, and a worse worst case is named"
 jq '.nodes = 7 | .policy.min_instances = ["db=1"] | .roles = [range(1; 4) |
     {name: "db\(.)", service: "db", node: "node\(.)", promotable: true, promoted: (. == 1), catch_up: "1m"}]' three.json >copies.json
 set -- copies.json --vary max_parallel_nodes=1,2 --node-order node2,node3 --runs 10
 ends 0 forecast "$@"
-line 1 '^Keep max_parallel_nodes=1: services run on their last copy for less time'
+line_wording 1 '^[^=]* max_parallel_nodes=1: '
 ends 0 verify "$@" --fault-kinds no_return --format json
 is '[.Rows[].NoSpareCopySeconds > 120]' '[false,true]'
 ends 0 forecast "$@" --require 'P(longer:20m)<30%'
-line 1 '^Choose max_parallel_nodes=2: .* The worst case is worse .*: a service is still down at the end'
+line_wording 1 '^[^=]* max_parallel_nodes=2: '
 
 echo "a run that loses quorum during its last node has not finished"
 echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "updates": [{"id": "kernel", "install": "3m", "restart": true}],

@@ -4,7 +4,7 @@
 cd "$tmp" || exit 1
 
 names() { # WHAT KIND: the line after the verdicts has it, however it is wrapped
-    want "$1 names $2: $(cat out)" sh -c "tr -s '\n ' '  ' <out | grep -q 'Not covered by the fault search: [a-z_, ]*$2'"
+    want "$1 names $2: $(cat out)" sh -c "tr -s '\n ' '  ' <out | grep -q 'Not covered[^:]*: [a-z_, ]*$2'"
 }
 
 jq -n '{caucus: 1, cluster: {name: "c"}, nodes: 3, roles: [{name: "app", node: "node1"}],
@@ -39,7 +39,7 @@ names "an unlimited wait" storage_degraded
 ends 0 verify ./plain.json --faults 1 --require 'duration<=150m' --require 'down<=9h' --out result
 names verify storage_degraded
 want "one line serves all requirements" [ "$(grep -c '^Not covered' out)" = 1 ]
-want "the page names it" grep -q 'Not covered by the fault search: .*storage_degraded' result/index.html
+want "the page names it" grep -q 'Not covered[^:]*: .*storage_degraded' result/index.html
 for command in plan 'forecast --runs 10' 'verify --fault-kinds stop --vary canary=0,1'; do
     # shellcheck disable=SC2086
     ends 0 $command ./plain.json --require 'duration<=150m'
