@@ -171,6 +171,18 @@ has_logged() {
     want "the run must print '$1': $(cat "$tmp/log")" logged "$1"
 }
 
+# expect_log_wording FACT: a line of the log must match. The first is recorded, without its clock time and without
+# the exit reasons that it quotes, which differ between versions of Pacemaker.
+expect_log_wording() {
+    has_logged "$1"
+    grep -m 1 -e "$1" "$tmp/log" | sed -E 's/^[0-9:]{8} +//; s/ \("[^"]*"\)//g' | record_wording "log: $1"
+}
+
+# recorded NODE ID: a record of that node has this state or reason, in any run on the cluster.
+recorded() {
+    grep -qs "\"Node\":\"$1\".*\"$2\"" "$tmp"/runs/*/records.ndjson
+}
+
 # always PATTERN, never PATTERN: of each placement since the last run began.
 always() {
     want "each placement must have '$1': $(uniq "$paper/history")" [ "$(grep -vc -e "$1" "$paper/history")" = 0 ]

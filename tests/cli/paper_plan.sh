@@ -11,16 +11,22 @@ make_plan() {
     ends "$plan_code" plan root@n1 --cau-plugin-name repo --out "$plan" --skip "$skipped" "$@"
 }
 
-# refused CODE MESSAGE [OPTION]...
+# refused CODE FACT [OPTION]...
 refused() {
-    refused_code=$1 message=$2 before=$(cat "$paper/cib" "$paper/updated")
+    refused_code=$1 refused_fact=$2 before=$(cat "$paper/cib" "$paper/updated")
     shift 2
     ends "$refused_code" run --plan "$plan" --force "$@"
-    want "the refusal must have '$message': $(cat "$tmp/err")" grep -q -e "$message" "$tmp/err"
+    want "the refusal must have '$refused_fact': $(cat "$tmp/err")" grep -q -e "$refused_fact" "$tmp/err"
     want "a refusal must change nothing" [ "$(cat "$paper/cib" "$paper/updated")" = "$before" ]
 }
 
-# refused_after SED-SCRIPT MESSAGE: with an edited CIB.
+# The same, and records the first line that matches.
+refused_worded() {
+    refused "$@"
+    expect_wording "$tmp/err" -m 1 -e "$2"
+}
+
+# refused_after SED-SCRIPT FACT: with an edited CIB.
 refused_after() {
     cp "$paper/cib" "$tmp/cib"
     sed -i "$1" "$paper/cib"

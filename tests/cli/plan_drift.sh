@@ -26,7 +26,7 @@ add_constraint() {
     cibadmin --create --scope constraints --xml-text "$(location web n2 5)"
 }
 
-# stops MESSAGE: the successor only returns n1 to service.
+# stops FACT: the successor only returns n1 to service.
 stops() {
     exits 3
     has_logged "$1"
@@ -54,13 +54,13 @@ stops "$difference"
 echo "a version is gone from the last node"
 interrupt && : >"$paper/n3/repo"
 coordinate root@n2 --take-over --force
-stops 'n3: app=2 is no longer offered'
+stops 'n3: app=2 '
 
 echo "it is gone from both, so that no drain follows"
 interrupt && : >"$paper/n2/repo" && : >"$paper/n3/repo"
 coordinate root@n2 --take-over --force
 exits 2
-has_logged 'n2: app=2 is no longer offered'
+has_logged 'n2: app=2 '
 
 echo "the scan of that check fails once"
 interrupt
@@ -76,7 +76,7 @@ interrupt && echo 'app 3' >"$paper/n3/repo"
 coordinate --resume
 await logged 'does not answer yet'
 cp "$paper/nodes" "$paper/members"
-stops 'n3: app=3 is offered instead'
+stops 'n3: app=3 .* 2'
 
 echo "no node has the plan"
 interrupt
@@ -109,7 +109,7 @@ move_web n3
 make_plan 0 --nodes n1,n2 --node-order n1,n2 --assume typical --require 'P(down:web>0s)<20%' --runs 100
 interrupt_here && move_web n2
 coordinate root@n2 --take-over --force
-stops 'requirements no longer pass'
+stops 'P(down:web>0s)<20%: FAIL'
 
 echo "a further drain is due while the inherited node still installs"
 cluster_with_repo 5
@@ -142,10 +142,10 @@ cp "$paper/cib" "$tmp/cib"
 sed -i "$constrain" "$paper/cib"
 refused 4 "$difference" --take-over
 ends 4 run --resume
-want "the advice must free the lock: $(cat "$tmp/err")" grep -q 'caucus recover root@n1. and make a new plan' "$tmp/err"
+want "the advice must free the lock: $(cat "$tmp/err")" grep -q 'caucus recover root@n1`' "$tmp/err"
 cp "$tmp/cib" "$paper/cib"
 : >"$paper/n2/repo"
-refused 4 'no longer offered' --take-over
+refused 4 'n2: app=2 ' --take-over
 ends 4 run --resume
 
 echo "the cluster changes during the first scan"

@@ -19,7 +19,8 @@ offer 3 2
 breaks 3 n1
 night 1 --profile "$tmp/profile.json" --cau-plugin-arguments 'LockWait=5;Exclude=tls'
 printed '^Next  *.caucus rollback root@n1 --profile [^ ]* .* LockWait=5. '
-printed '^Next  *or, instead of a rollback, .caucus run .*Exclude=tls'
+printed '^Next  *[a-z].*`caucus run .*Exclude=tls'
+expect_wording "$tmp/out" -o '^Next  *[a-z][^`]*`caucus run'
 followed ROLL_BACK "$tmp/out" 0
 want "the rollback must advise the update's options" grep -q '^Next .*caucus run .*Exclude=tls' "$tmp/out.followed"
 offer 4 2
@@ -34,7 +35,8 @@ breaks 4.1 n1
 night 1 --profile "$tmp/profile.json" --cau-plugin-arguments Exclude=tls --auto-rollback
 versions_are app 4
 not_printed '^Next .*caucus rollback'
-printed '^Next  *.caucus run .*Exclude=tls --auto-rollback. once there is a newer version'
+printed '^Next  *.caucus run .*Exclude=tls --auto-rollback`'
+printed "^Next  *$(advice_pattern AFTER_ROLLBACK)\$"
 
 echo "a secret is a variable, without which the command does not start"
 cluster_with_undo 1
@@ -42,7 +44,7 @@ offer 5 2
 touch "$paper/n1/offline"
 night 1 --cau-plugin-arguments 'Token=s3cret;Exclude=tls'
 rm "$paper/n1/offline"
-printed '^Next  *set each variable CAUCUS_SECRET'
+printed "^Next  *$(advice_pattern SET_SECRETS)\$"
 want "no file may have the secret" [ -z "$(grep -rl s3cret "$tmp/out" "$tmp/runs" "$paper/cib" "$paper/n1/var")" ]
 (follow RUN_AGAIN "$tmp/out" 0) >/dev/null 2>&1 && fail "the command must need the variable"
 versions_are app 1
@@ -62,9 +64,9 @@ role run-now
 role_follow
 await logged '^Saved in'
 role_kill
-has_logged '^Next  *or, .*caucus role run-now local. after a repair'
+expect_log_wording '^Next .*`caucus role run-now local`'
 ends 0 status root@n1
-printed '^Next  *or, .*caucus role run-now root@n1. after a repair'
+expect_wording "$tmp/out" '^Next .*`caucus role run-now root@n1`'
 printed '^Next  *.caucus rollback root@n1 --max-failed-nodes 0 .*--node-order n1 --node-order n2 --gate "'
 CAUCUS_SECRET1="command=$tmp/gate"
 followed ROLL_BACK "$tmp/out" 0

@@ -9,9 +9,9 @@ breaks 2 n1
 night 0 --nodes n2
 night 1 --profile "$tmp/profile.json" --node-order n3,n1,n2
 versions_are app '2 2 2'
-printed '^Next  *also installed on n3, without a mark: app=2, tls=2; .caucus rollback root@n1 ........ --nodes n3 '
+printed '^Next .* n3\b.* app=2, tls=2[^,]*`caucus rollback root@n1 ........ --nodes n3 '
 ends 0 rollback root@n1 --force --profile "$tmp/profile.json" --cau-plugin-arguments Query=app
-printed '^Next  *also installed on n2, without a mark: app=2;'
+printed '^Next .* n2\b.* app=2[^,]*`caucus rollback .* --nodes n2 '
 for remaining in '[["n2"],["n3"]]' '[["n3"]]'; do
     ends 0 status root@n1 --format json
     is '.SuspectsElsewhere | map(.Nodes)' "$remaining"
@@ -43,7 +43,7 @@ cp "$tmp/out" "$tmp/status"
 touch "$paper/n1/full"
 followed ROLL_BACK "$tmp/status" 1
 ends 0 status root@n1
-printed "^Next  *remove the cause of the rollback's failure"
+printed "^Next  *$(advice_pattern ROLLBACK_FAILED)\$"
 not_printed '^Next .*caucus rollback'
 rm "$paper/n1/full"
 followed ROLL_BACK "$tmp/status" 0

@@ -11,8 +11,10 @@ automatic() { # CODE [OPTION]...
     night "$automatic_code" --auto-rollback --notify "command=$tmp/notify" "$@"
 }
 
+# notified FACT: records the notice about the end of a run, without the state and the advice.
 notified() {
-    want "a notice must have '$1': $(cat "$tmp/notices")" grep -q -e "$1" "$tmp/notices"
+    sed -n 's/ Now: .*//p' "$tmp/notices" >"$tmp/outcomes"
+    expect_wording "$tmp/outcomes" -e "$1"
 }
 
 # app_went NODE:VERSION...: the installations of app in the last night.
@@ -29,8 +31,8 @@ automatic 1 --format json --out "$tmp/first" --nodes n1,n2 --stop-after 1h --win
 app_went n1:2 n1:1
 versions_are tls '1 1 1'
 is_placed web@n1 web@n2 web@n3
-notified 'the update has ended as Failed.*A rollback follows'
-notified 'the automatic rollback has ended as Succeeded'
+notified ' Failed'
+notified ' Succeeded'
 head -qn 1 "$tmp"/runs/*/journal.ndjson | jq 'select(.plan.policy.rollback) | .plan' >"$tmp/out"
 is '[.policy.stop_after_ms < 3600000, (.windows | length), .nodes[0].turn_ms, .nodes[2].excluded]' '[true,1,60000,true]'
 
@@ -64,8 +66,8 @@ echo "a refused rollback is reported, and is not repeated"
 release app 5 broken
 automatic 1 --keep-old-packages=false
 app_went n1:5
-notified 'the automatic rollback has ended as .*Failed.*RollbackRefused'
-want "there must be one rollback" [ "$(grep -c 'has started the automatic rollback' "$tmp/notices")" = 1 ]
+notified 'Failed.*RollbackRefused'
+want "only the update and one rollback may start" [ "$(grep -c '@desk ' "$tmp/notices")" = 2 ]
 
 echo "the next run does not wait for that rollback"
 release tls 9

@@ -24,9 +24,7 @@ exit 5
 END
 echo "cp $tmp/probe $paper/n1; rm $paper/n1/inactive-postfix" >"$paper/installer"
 stops_with SecondCopy
-has_logged 'n1 runs a copy of shop that Pacemaker did not start'
-has_logged 'n1 runs a copy of mail'
-has_logged 'n1 fails the probe of app (Dummy exited with status 5: libapp is missing)'
+expect_log_wording 'n1 .* shop\b.*n1 .* mail\b.*n1 .* app (Dummy .* 5: libapp is missing)'
 
 echo "it makes a service start at boot, where Pacemaker's probe finds it"
 cluster 2 "$(primitive shop)" "$(location shop n2 10)"
@@ -35,7 +33,7 @@ cibadmin --modify --xpath '//node_state[@id="1"]//lrm_resource[@id="shop"]' --xm
     <lrm_rsc_op id="shop_last_failure_0" operation="monitor" interval="0" call-id="50" rc-code="0" op-status="0"/></lrm_resource>'
 END
 stops_with SecondCopy
-has_logged 'n1 started shop by itself'
+has_logged 'n1 .*crm_resource --refresh -r shop -N n1'
 
 echo "it breaks the agent of a fence device that is started elsewhere"
 cluster 2 "<primitive id='ipmi' class='stonith' type='fence_dummy'>$(pairs instance_attributes ipmi action=reboot \
@@ -45,7 +43,7 @@ echo sesame >"$paper/n1/var/lib/pacemaker/lrm/secrets/ipmi/password"
 echo "cat >>$tmp/input" >"$paper/n1/fence"
 echo "echo 'cat >&2; exit 1' >$paper/n1/fence" >"$paper/installer"
 stops_with FencingFailed
-has_logged 'n1 cannot use the fence device ipmi (fence_dummy exited with status 1)'
+has_logged 'n1 .* ipmi (fence_dummy .* 1)'
 want "the agent must only monitor: $(cat "$tmp/input")" [ "$(sort -u "$tmp/input" | xargs)" = 'action=monitor password=sesame' ]
 want "no parameter may be stored" \
     [ -z "$(grep -rl -e sesame -e lrm:// "$tmp/runs" "$tmp/log" "$paper"/n?/run "$paper"/n?/var/lib/caucus)" ]
@@ -79,7 +77,7 @@ echo "it stops a unit"
 cluster 2 "$(primitive web)"
 echo "touch $paper/n1/inactive-dlm" >"$paper/installer"
 stops_with UnitInactive
-has_logged 'n1 no longer runs the unit dlm'
+has_logged ': n1 .* dlm\b'
 
 echo "later runs compare the marked node with what it could do before"
 rm "$paper/installer"
@@ -94,7 +92,7 @@ cluster 3 "$(primitive web)" "$(location power n2 20)$(location power n1 10)"
 fails_to_start power n1
 start --node-order n1,n2,n3
 exits 1
-has_logged 'power failed to start on n1'
+expect_log_wording ': power .* n1'
 want "n3 must not be updated" [ "$(grep -c n3 "$paper/updated")" = 0 ]
 
 finish "a lost capability costs one node"

@@ -14,11 +14,12 @@ set_pingd n2 1
 set_pingd n1 1
 echo "[ \$1 = n2 ] || crm_attribute --node n1 --lifetime reboot --name pingd --update 0" >"$paper/installer"
 start --node-order n1,n2
-await logged 'n1 may no longer run app (pingd was 1 and is 0)'
+await logged 'n1 .* app (pingd .* 1 .* 0)'
 kill -KILL "$coordinator"
 wait "$coordinator" || :
-start --node-order n1,n2 --take-over
-await logged 'app may not run on the node'
+start --node-order n1,n2 --take-over --out "$tmp/successor"
+await grep -qs '"Node":"n1".*"CannotHost"' "$tmp/successor/records.ndjson"
+await logged '^[0-9:]*  n1 .* app '
 updated n1
 set_pingd n1 1
 exits 0
@@ -33,10 +34,10 @@ echo n2 >"$paper/qdevice"
 touch "$paper/n1/inactive-corosync-qdevice"
 echo "touch $paper/n1/inactive-dlm" >"$paper/installer"
 start --nodes n1
-await logged 'n1 no longer runs the unit dlm$'
+await logged 'n1 .* dlm$'
 rm "$paper/n1/inactive-dlm"
 exits 0
-has_logged 'the check of power, web failed'
+expect_log_wording '^At risk.* power, web '
 want "only web may be probed: $(cat "$tmp/probed")" [ "$(sort -u "$tmp/probed")" = web ]
 
 finish "a run waits for what was good before"

@@ -22,7 +22,7 @@ has_not_logged .
 start --what-if
 exits 0
 expect_wording "$tmp/log" '^n1  '
-has_not_logged "[Cc]anceled\|holds the cluster's lock"
+has_not_logged "[Cc]anceled\|^[0-9:]\{8\} .* [0-9a-f-]\{36\}\b"
 start --what-if --format json
 exits 0
 has_logged '"Node":"n1","Status":"Canceled"'

@@ -1,23 +1,24 @@
 #!/bin/sh
 # Remedies that depend on the cluster's state, the rules that refuse a run, and the risks that a run states.
 . tests/cli/paper_check.sh
+mask_wording '/score-only]$/s/ \(.*\)//' # why a service is not measured depends on which nodes have answered
 
 echo "a managed unit that is enabled, and a misnamed probe"
 cluster 2 "<primitive id='web' class='systemd' type='nginx'/>"
 install -D /bin/true "$paper/n1/etc/caucus/replica-probes/bd"
 check 2
-has_logged '^warning: n1: /etc/caucus/replica-probes/bd is ignored'
+expect_log_wording '^warning: n1: /etc/caucus/replica-probes/bd '
 has_logged 'n1, n2: systemctl disable nginx$'
 
 echo "an agent that cannot be probed"
 cluster 2 "$(primitive web Missing)" "$(location web n1 10)"
 check 0
-has_logged '^note: n2: the check of .*web.* may go unnoticed'
+expect_log_wording '^note: n2: .*web'
 start --nodes n2
 exits 0
-has_logged '^At risk   n2: the check of .*web'
+has_logged '^At risk   n2: .*web'
 want "it must be stated once, before the run begins: $(cat "$tmp/log")" \
-    [ "$(grep -o "warning: n2\|holds the" "$tmp/log" | xargs)" = 'warning: n2 holds the' ]
+    [ "$(sed -n 's/.*warning: n2.*/warning/p; s/^[0-9:]\{8\} .* [0-9a-f-]\{36\}\b.*/lock/p' "$tmp/log" | xargs)" = 'warning lock' ]
 
 echo "fencing is off"
 property stonith-enabled false
@@ -25,7 +26,7 @@ check 1
 has_logged 'stonith-enabled --update true'
 cibadmin --delete --xpath '//primitive[@id="power"]' 2>/dev/null
 check 1
-has_logged 'set up a working device'
+expect_log_wording 'stonith-enabled'
 has_not_logged 'update true'
 
 echo "all fence devices have failed"
@@ -36,7 +37,7 @@ exits 0
 break_on power n2
 start
 exits 4
-has_logged 'refused: every fencing device has failed (power on n1 n2)'
+expect_log_wording 'refused: .*(power .* n1 n2)'
 never standby@
 start --what-if --skip fence-devices
 exits 0
@@ -60,7 +61,7 @@ check 0
 attribute n2 hana_prd_site A
 start
 exits 4
-has_logged 'refused: n1, n2: hana is SAP HANA scale-out'
+has_logged 'refused: n1, n2: hana .*SAP HANA scale-out'
 start --skip hana-scale-out
 exits 64
 updated ''
@@ -74,11 +75,11 @@ for service in db cache; do
 done
 install -D /bin/true "$paper/n2/etc/caucus/replica-probes/cache"
 check 2
-has_logged '^warning: n1: lacks /etc/caucus/replica-probes/cache'
+has_logged '^warning: n1: .*/etc/caucus/replica-probes/cache'
 install -D /bin/true "$paper/n1/etc/caucus/replica-probes/cache"
-risk='the replicas of db are not measured .* can lose acknowledged writes'
+risk='[^:]* db\b[^(]*('
 check 0
-has_logged "$risk"
+expect_log_wording "$risk.*\[score-only\]"
 has_not_logged cache
 start --nodes n3
 exits 0
@@ -91,7 +92,7 @@ echo "a former primary that does not start"
 break_on db n1
 sed -i '/id="db_last_failure_0"/{s/ exit-reason="[^"]*"//; s/ id=/ exit-reason="error 1236" id=/}' "$paper/cib"
 check 1
-has_logged 'degraded: .* n1 ("error 1236"); if n1 was the primary, it may hold the only copy'
+expect_log_wording ' n1 ("error 1236").*\[degraded\]'
 has_not_logged '--cleanup\|--may-stop'
 
 echo "a hold that a run has left"
@@ -101,12 +102,12 @@ cluster 2 "$(primitive db)" "<rsc_location id='caucus-hold-1' rsc='db'><rule id=
     <expression id='b' attribute='caucus-hold-1' operation='eq' value='n2'/>
     <expression id='c' attribute='master-db' operation='gte' value='1'/></rule></rsc_location>"
 check 2
-has_logged '^warning: the hold on the primary of db has lapsed'
+expect_log_wording '^warning: .* db .*caucus-hold'
 crm_attribute --node n1 --lifetime reboot --name caucus-hold-1 --update n2
 check 2
-has_logged '^warning: the primary of db is held on n1'
+expect_log_wording '^warning: .* db .* n1.*caucus-hold'
 "$CAUCUS" status root@n1 >"$tmp/log"
-has_logged '^Leftover  the primary of db is held on n1'
+expect_log_wording '^Leftover .* db .* n1'
 
 echo "a name that does not resolve"
 cluster 2 "$(primitive web)"

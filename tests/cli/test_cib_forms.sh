@@ -30,6 +30,6 @@ echo "a service without its ticket is stopped on purpose"
 cluster 2 "$(primitive web)" '<rsc_ticket id="t" rsc="web" ticket="site"/>'
 rewrite tag
 "$CAUCUS" check root@n1 --skip packages,sources,proxy,room,restart,versions >"$tmp/out" 2>&1 || :
-want "check must name the ticket: $(cat "$tmp/out")" grep -q 'web is stopped without the ticket site' "$tmp/out"
-want "check must not call it down: $(cat "$tmp/out")" [ "$(grep -c 'web is not running' "$tmp/out")" = 0 ]
+expect_match "$tmp/out" '\bweb .* site\b'
+expect_wording "$tmp/out" -w web # and no other line calls it down
 finish "$checks checks"

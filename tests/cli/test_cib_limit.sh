@@ -16,10 +16,10 @@ chmod +x "$paper/bin/cibadmin"
 
 echo 49M >"$paper/size"
 "$CAUCUS" check root@n1 >"$tmp/out" 2>&1 || :
-want "check must warn: $(cat "$tmp/out")" grep -q 'has 49 MiB; Caucus reads at most 64 MiB \[cib-size\]' "$tmp/out"
+want "check must warn: $(cat "$tmp/out")" grep -q ' 49 MiB.* 64 MiB.*\[cib-size\]' "$tmp/out"
 
 echo 65M >"$paper/size"
 ends 69 status root@n1
-want "the refusal must name the limit: $(cat "$tmp/err")" grep -q 'exceeds the limit of 64 MiB' "$tmp/err"
+want "the refusal must name the limit: $(cat "$tmp/err")" grep -q 'CIB .* 64 MiB' "$tmp/err"
 
 finish "the limit of a CIB is named"

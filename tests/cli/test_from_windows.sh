@@ -18,6 +18,7 @@ example() {
 }
 noted() {
     want "'$1' is wanted once in: $(cat "$tmp/err")" [ "$(grep -c -e "$1" "$tmp/err")" = 1 ]
+    expect_wording "$tmp/err" -e "$1"
 }
 installed() {
     want "both nodes must have $1" [ "$(cat "$paper"/n[12]/installed | grep -cx "$1")" = 2 ]
@@ -25,11 +26,11 @@ installed() {
 
 echo "the three examples"
 example 1
-noted 'note: Microsoft.WindowsUpdatePlugin: using its counterpart, the plug-in dnf$'
+noted 'note: Microsoft.WindowsUpdatePlugin: .* dnf$'
 installed app=2
 echo 'app 3' >"$paper/repo"
 example 2
-noted 'note: Microsoft.HotfixPlugin: using its counterpart, the plug-in hotfix$'
+noted 'note: Microsoft.HotfixPlugin: .* hotfix$'
 installed app=3
 want "both nodes must have the hotfix" [ "$(sort "$tmp/fixed" | xargs)" = 'n1 n2' ]
 ends 0 lock take -ClusterName root@n1 --reason test
@@ -46,7 +47,7 @@ for command in status 'report list' 'plugin list'; do
         ends 0 $command -ClusterName paper root@n1
         ends 64 $command --cluster-name other root@n1
     }
-    noted 'the cluster is called "paper", not "other"'
+    noted '"paper".*"other"'
 done
 ends 69 status -ClusterName paper
 ends 64 status -ClusterName
@@ -54,19 +55,19 @@ ends 0 scan -ClusterName root@n1 -CauPluginName microsoft.windowsupdateplugin
 want "the scan must find the update: $(cat "$tmp/out")" grep -q 'app=4' "$tmp/out"
 "$CAUCUS" plan -ClusterName root@n1 -CauPluginName Microsoft.WindowsUpdatePlugin --runs 10 --format json \
     >"$tmp/out" 2>"$tmp/err" || : # whether it is ready depends on this machine
-noted 'using its counterpart'
+noted 'note: Microsoft.*Plugin: '
 is '[.Updates[].Plugin]' '["dnf"]'
 
 echo "what cannot work is refused before the run"
 rm -rf "$tmp/runs"
 for flag in -WhatIf -Force; do
     ends 4 run root@n1 -CauPluginName dnf,Microsoft.OtherPlugin "$flag"
-    noted 'refused: n1, n2: plug-in Microsoft.OtherPlugin: there is no such program'
+    noted 'refused: n1, n2: .*Microsoft.OtherPlugin: '
 done
 ends 64 run root@n1 -Force -CauPluginName Microsoft.HotfixPlugin -CauPluginArguments 'HotfixRootFolderPath=\\srv\share'
-noted 'not a UNC path'
+noted 'UNC'
 ends 64 run root@n1 -Force -CauPluginName Microsoft.WindowsUpdatePlugin -CauPluginArguments 'QueryString=IsInstalled=0'
-noted 'QueryString: only Windows Update knows it'
+noted 'QueryString: '
 want "no run may have begun" [ ! -e "$tmp/runs" ]
 
 echo "a plug-in that only one node lacks fails that node"

@@ -21,12 +21,12 @@ crm_resource --resource disabled-clone --meta --set-parameter target-role --para
 cibadmin --create --scope constraints --xml-text "$(location banned-clone n1 -INFINITY)"
 cibadmin --create --scope constraints \
     --xml-text '<rsc_location id="never-promoted" rsc="web-clone" role="Promoted" node="n1" score="-INFINITY"/>'
-check_gate 'gate healthy reports "not now": failed or not running: web@n1$'
+check_gate 'healthy .*"not now".*: web@n1$'
 
 echo "unless its node is in standby"
 crm_attribute --node n1 --name standby --update on
 converge
-check_gate 'gate command reports "stop"'
+check_gate 'command .*"stop"'
 
 # simulate_drains COUNT FILTER [OPTION]...: so many nodes are drained in a cluster with a clone, changed by a jq filter.
 simulate_drains() {

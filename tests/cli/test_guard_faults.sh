@@ -32,8 +32,8 @@ fails_to_start web n1
 touch "$tmp/go"
 start --node-order n1,n2 --take-over
 exits 1
-! logged 'other options' || fail 'the options are the same'
-has_logged 'web failed to start'
+! logged 'warning: .*options' || fail 'the options are the same'
+expect_log_wording ': web .* n[0-9]'
 never standby@n2
 cib_lacks caucus-services
 

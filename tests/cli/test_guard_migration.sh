@@ -13,7 +13,7 @@ echo --op-fail=vm1_migrate_to_0@n1=1 >"$paper/broken"
 start --node-order n1,n2
 exits 1
 error_of n1 MigrationFailed
-has_logged 'vm1 failed its live migration'
+expect_log_wording '^Cause .* vm1 '
 updated ''
 is_placed vm1@n2
 always ' vm2@n2 '
@@ -28,7 +28,8 @@ guests
 echo --op-fail=vm1_migrate_from_0@n2=1 >"$paper/broken"
 start --nodes n1 --may-stop vm1
 exits 0
-has_logged 'vm1 failed its live migration'
+want "the restart must be recorded" recorded n1 ColdRestart
+expect_log_wording 'n1  note: .*vm1 '
 updated n1
 
 echo "the simulator decides alike"

@@ -18,14 +18,14 @@ hours() {
 echo "a successor finishes the first node, and rests as the second does not fit"
 start --node-order n1,n2 --take-over --no-wait --turn-time 3h --window "$(hours -1 1)" --window "$(hours 3 9)"
 exits 5
-has_logged 'warning: the run had other options'
+expect_log_wording 'warning: .*options'
 updated n1
 
 echo "a service crashes on the first node meanwhile"
 converge --op-inject web_monitor_10000@n1=7 --op-inject web_monitor_10000@n1=7 # one failure alone is only observed
 start --node-order n1,n2
 exits 1
-has_logged 'web started on n1, but then failed its monitor'
+expect_log_wording ': web .* n1'
 updated n1
 cib_lacks caucus-services
 

@@ -19,8 +19,8 @@ cluster 3 "$(clone web)"
 until_it_moves
 converge --op-inject web_monitor_10000@n1=7 --op-inject web_monitor_10000@n1=7 # one failure alone is only observed
 role_exits 1
-has_logged 'web started on n1, but then failed its monitor'
-! logged 'nothing was changed' || fail 'the successor took the hand-over for a canceled run'
+expect_log_wording ': web .* n1'
+! logged '`caucus stop`' || fail 'the successor took the hand-over for a canceled run'
 updated n1
 cib_lacks caucus-services
 
@@ -29,7 +29,7 @@ cluster 3 "$(clone web)"
 until_it_moves
 fails_to_start web n2
 role_exits 1
-has_logged 'web failed to start'
+expect_log_wording ': web .* n[0-9]'
 error_of n2 ServiceFailed
 updated 'n1 n2'
 always ' web@n3 '

@@ -15,7 +15,7 @@ start --node-order n1,n2,n3
 exits 1
 updated n1
 error_of n1 ServiceFailed
-has_logged 'web failed to start'
+expect_log_wording '^n1: web '
 always ' web@n2 '
 always ' web@n3 '
 cib_lacks caucus-services
@@ -40,7 +40,7 @@ END
 start --nodes n2 --recover-limit 3s
 exits 1
 error_of n2 ServiceNotRecovered
-has_logged 'db has not recovered on n2 (the replica on n2 has no usable promotion score)'
+expect_log_wording '^n2: db .* n2'
 always ' db\*n1 '
 
 echo "a former primary does not rejoin: the report quotes its agent, and warns of its data"
@@ -52,7 +52,7 @@ exit_reason 'error 1236'
 start --nodes n1
 exits 1
 error_of n1 ServiceFailed
-has_logged 'former primary may hold the only copy of some writes.*db failed to start.*"error 1236"'
+expect_log_wording '^n1: .* db .*"error 1236"'
 
 echo "a stop fails without fencing: the node is unclean, not fenced"
 cluster 2 "$(primitive datafs)" "$(location datafs n1 10)"
@@ -60,9 +60,10 @@ crm_attribute --name stonith-enabled --update false
 echo --op-fail=datafs_stop_0@n1=1 >"$paper/broken"
 exit_reason 'device is busy'
 start --nodes n1
-await logged 'datafs failed to stop ("device is busy"); the node is unclean'
+await logged 'datafs .*("device is busy")'
+expect_log_wording 'datafs .*("device is busy")'
 : >"$paper/broken"
-await logged 'became unclean'
+await recorded n1 DrainUnclean
 cibadmin --delete-all --force --xpath '//lrm_resource[@id="datafs"]'
 exits 1
 error_of n1 DrainUnclean

@@ -9,7 +9,8 @@ echo "the primary waits until its replica can be promoted"
 cluster 2 "$database" "$follows"
 score db n1 100
 start --nodes n1
-await logged 'n1: is not suspended: no other instance of db has a promotion score'
+await logged 'n1: .* db '
+expect_log_wording 'n1: .* db '
 never standby@n1
 score db n2 100
 exits 0
@@ -22,7 +23,8 @@ cluster 2 "$database" "$follows"
 score db n1 100
 start --nodes n1 --elects-late db-clone
 await grep -q standby@n1 "$paper/history"
-await logged 'service db has not promoted'
+await recorded n1 ServiceElecting
+await logged ' db .*--drain-limit'
 updated ''
 score db n2 200
 exits 0

@@ -85,7 +85,7 @@ want "the trace must show the failure" grep -Eq 'SaveReport.*(Unknown|Failed)' t
 echo "a run that no node can send does not stop the export of the others"
 jq -r .ClusterResult.RunId second/report.json >"$tmp/break"
 ends 2 report export root@n1 --format junit --out rest
-want "the failed run must be named: $(cat err)" grep -q "run $(cut -c1-8 break) is not exported" err
+want "the failed run must be named: $(cat err)" grep -q "^caucus report: .*$(cut -c1-8 break)" err
 want "the other run must be exported" [ -s "rest/$(jq -r .ClusterResult.RunId third/report.json)/junit.xml" ]
 
 finish "$checks checks"

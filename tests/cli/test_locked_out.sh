@@ -14,24 +14,24 @@ END
 }
 
 locked_out_are '[]' '{"id": "pacemaker", "feature_set": "3.16.9", "cluster_stack": true}' 1m
-not_printed 'upgrade Pacemaker'
+not_printed "$(advice_pattern UPGRADE_PACEMAKER)"
 for time in 0s 1m; do # the run never sees the node, or loses it
     locked_out_are '["node5"]' '{"id": "pacemaker", "feature_set": "3.19.0", "cluster_stack": true}' $time
-    printed '^Next  *upgrade Pacemaker on node5 by hand'
+    printed "^Next  *$(advice_pattern UPGRADE_PACEMAKER node5)\$"
 done
 
 echo "later runs and status repeat it, as long as the node stays away"
 cluster_with_undo 3
 dies n3
 night 2
-not_printed 'upgrade Pacemaker'
+not_printed "$(advice_pattern UPGRADE_PACEMAKER)"
 for report in "$paper"/n?/var/lib/caucus/runs/*/report.json; do # paper nodes have no feature sets
     jq '(.ClusterResult.NodeResults[] | select(.Node == "n3")).Conditions += ["LockedOut"]' "$report" >"$tmp/edited"
     cat "$tmp/edited" >"$report"
 done
 night 2
-printed '^Next  *upgrade Pacemaker on n3 by hand'
+printed "^Next  *$(advice_pattern UPGRADE_PACEMAKER n3)\$"
 ends 0 status root@n1
-printed '^Now  *n3 is locked out'
+expect_wording "$tmp/out" '^Now  *n3 .*Pacemaker'
 
 finish "$checks checks"

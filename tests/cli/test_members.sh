@@ -2,6 +2,7 @@
 # Plain clones that keep data: which are at risk, and what their members' answers decide [SPEC 9.16]. The clients only
 # repeat an answer from a file here; tests/real/databases.sh and tests/cli/etcd.sh run the servers.
 . tests/cli/paper_check.sh
+mask_wording 's/ \(.*\)//' # why a service is not measured depends on which nodes have answered
 
 what_if() {
     coordinate root@n1 --what-if --no-forecast --cau-plugin-name exec --cau-plugin-arguments "Id=update;Command=$paper/bin/update"
@@ -32,25 +33,25 @@ cluster 2 "$(clone store unknown)$(clone sql mysql)$(clone proxy haproxy)$(clone
     $(clone declared unknown caucus-stateless=true)$(clone lone unknown clone-max=1)"
 check 0
 want "exactly store and sql are at risk: $(cat "$tmp/log")" \
-    [ "$(sed -n 's/.*the instances of \([a-z]*\) are not measured.*/\1/p' "$tmp/log" | xargs)" = 'store sql' ]
+    [ "$(sed -n 's/.*crm_resource .* \([a-z]*\)-clone.*/\1/p' "$tmp/log" | xargs)" = 'store sql' ]
 sh -c "$(grep -o 'crm_resource .*sql-clone' "$tmp/log")" >/dev/null
 start --nodes n2
 exits 0
-has_logged '^At risk   the instances of store are not measured'
-has_not_logged 'instances of sql'
+expect_log_wording '^At risk .* store '
+has_not_logged '\(warning:\|^At risk\) .*\bsql\b'
 ends 0 capture root@n1 --out "$tmp/captured.json"
 want "the capture must say so" \
     jq -e '[.roles[] | select(.unmeasured) | .service] | unique == ["store"]' "$tmp/captured.json" >/dev/null
 jq '.updates = [{id: "app", restart: true}]' "$tmp/captured.json" >"$tmp/updates.json"
 ends 0 plan "$tmp/updates.json" --runs 10
-want "and so must the plan: $(cat "$tmp/out")" grep -q '^At risk  *store: its instances' "$tmp/out"
+want "and so must the plan: $(cat "$tmp/out")" grep -q '^At risk  *store: ' "$tmp/out"
 
 echo "an instance that a failed demotion keeps stopped"
 cluster 3 "$(clone db galera promotable=true promoted-max=3)"
 for node in n1 n2 n3; do score db $node 100; done
 converge --op-inject db_demote_0@n3=1
 check 2
-has_logged 'db is degraded: it has failed on n3 and is stopped there'
+expect_log_wording '^warning: .* db .* n3'
 
 echo "etcd keeps its majority, and a turn lasts until the member is in sync"
 cluster 3 "<clone id='all'><primitive id='kv' class='ocf' provider='heartbeat' type='anything'>
@@ -96,24 +97,24 @@ cp "$tmp/n2" "$tmp/n3"
 start --nodes n1,n2
 exits 0
 updated 'n2 n1'
-has_logged '^At risk   mq: a broker without peer discovery .*cluster_formation.classic_config.nodes'
+has_logged '^At risk   mq: .*cluster_formation.classic_config.nodes'
 has_logged 'a service at risk may have lost data'
 has_not_logged 'No service was interrupted'
 
 echo "brokers are at risk until each reports that it joins the others before it serves"
 printf 'peers 3\njoins\n' | tee "$tmp/n1" >"$tmp/n3"
 any_check
-has_logged '^warning: mq: a broker without peer discovery .*reported by n2)'
+has_logged '^warning: mq: .*cluster_formation.*[a-z] n2)'
 ends 0 capture root@n1 --out "$tmp/brokers.json"
 jq '.updates = [{id: "app", restart: true}]' "$tmp/brokers.json" >"$tmp/updates.json"
 ends 0 plan "$tmp/updates.json" --runs 10
-want "the plan must say so: $(cat "$tmp/out")" grep -q '^At risk  *mq: a broker without peer' "$tmp/out"
+want "the plan must say so: $(cat "$tmp/out")" grep -q '^At risk  *mq: ' "$tmp/out"
 ends 0 simulate "$tmp/updates.json" --out "$tmp/simulated"
-want "and so must a simulation" grep -q 'mq: a broker without peer' "$tmp/simulated/report.json"
+want "and so must a simulation" grep -q 'mq: .*cluster_formation' "$tmp/simulated/report.json"
 cp "$tmp/n1" "$tmp/n2"
 sed -i '1a sleep 2' "$paper/bin/rabbitmqctl" # two calls take longer than a run waits for one answer
 any_check
-has_not_logged 'peer discovery'
+has_not_logged cluster_formation
 has_not_logged 'has not answered'
 
 finish "members of plain clones are measured, or at risk"

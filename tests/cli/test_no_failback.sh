@@ -25,14 +25,14 @@ echo "before and during the run, and in its report"
 ends 0 capture --cib "$paper/cib"
 mv "$tmp/out" "$tmp/captured.json"
 no_failback
-for event in 'will move to n1 when n1 returns' 'moved from n2 to n1'; do
+for event in '[^:]* n1 [^:]* n1\b[^:]*' '[^:]* n2 [^:]* n1'; do # the prediction, and the move
     has_logged "note: .*, app, address $event: .* cli-prefer-app; .*crm_resource --clear --resource app --node n1"
-    has_logged "note: .*, shop $event: .* shop-on-n1; .*resource-stickiness above 500"
-    has_logged "note: .*, ruled $event: .*check the constraints by-rule;"
-    has_logged "note: .*, loose $event: without stickiness"
+    has_logged "note: .*, shop $event: .* shop-on-n1; .*resource-stickiness .* 500"
+    has_logged "note: .*, ruled $event: .* by-rule;"
+    has_logged "note: .*, loose $event: .*resource-stickiness [^0-9]*0"
 done
 has_notes 8
-has_logged '^Note .*app, address moved from n2 to n1: .*cli-prefer-app'
+has_logged '^Note .*app, address .* n2 .* n1: .*cli-prefer-app'
 is_placed app@n1 web@n1 ruled@n1 loose@n1 stays@n2
 
 echo "the simulation makes the same moves"
@@ -46,7 +46,7 @@ crm_resource --clear --resource app --node n1
 crm_resource --resource shop --meta --set-parameter resource-stickiness --parameter-value 501
 crm_resource --resource loose --meta --set-parameter resource-stickiness --parameter-value 1
 no_failback --what-if
-has_logged ', ruled will move to n1'
+has_logged 'note: .*NoFailback.*, ruled [^:]* n1'
 has_notes 1
 
 echo "a primary moves back for a constraint, but not for the score that it had as primary"
@@ -57,7 +57,7 @@ for name in db queue; do
     score $name n2 5
 done
 no_failback --what-if
-has_logged ', db-clone will move to n1 .*remove primary-here$'
+has_logged 'note: .*NoFailback.*, db-clone [^:]* n1 .* primary-here$'
 has_notes 1
 
 finish "$checks checks"

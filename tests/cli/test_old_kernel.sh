@@ -36,7 +36,7 @@ echo "[ \$1 != n1 ] || touch $paper/n1/boot/vmlinuz-$new" >"$paper/installer"
 echo "the run that installs the kernel goes on to the next node"
 start --node-order n1,n2 --max-failed-nodes 0 --out "$tmp/first"
 await grep -q 'n1 reboot' "$paper/systemctl"
-await logged 'n1.*no trial boot'
+await logged "note: n1.* $new "
 boot n1
 exits 2
 updated "n1 n2"

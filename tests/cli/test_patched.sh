@@ -41,7 +41,7 @@ updates_are '[.State, .Reason]' '[["Complete",null],["Complete",null],["Incomple
 is '[.Nodes[].Update.LastComplete]' "[\"$(start_of second)\",\"$(start_of first)\",null]"
 is '[.Nodes[].Update.AgeSeconds | type]' '["number","number","null"]'
 ends 0 status root@n1
-printed '^Updated   n3: BEHIND, last complete update unknown; .*(ScanFailed)$'
+printed '^Updated   n3: BEHIND, [^0-9;]*; .*(ScanFailed)$'
 metric_is behind '0 0 1'
 metric_is updated_timestamp_seconds "$(seconds_of second) $(seconds_of first) 0"
 

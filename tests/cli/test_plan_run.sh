@@ -1,6 +1,7 @@
 #!/bin/sh
 # `caucus run --plan` does what was planned, whoever coordinates it, or refuses with the difference.
 . tests/cli/paper_plan.sh
+mask_wording 's/\b[0-9a-f]{12,}\b/DIGEST/g'
 
 cluster_with_repo 2
 move_web n1
@@ -11,21 +12,21 @@ echo "secrets, trust and damage"
 crm_resource --resource power --set-parameter community --parameter-value hunter2
 make_plan 0 --gate 'command=true hunter2' --pre-update-script "$tmp/pre"
 want "only the private profile may have secrets" [ "$(grep -rl hunter2 "$plan" | xargs stat -c '%n %a')" = "$plan/profile.json 600" ]
-chmod 777 "$plan" && refused 65 'decides what is run' && chmod 755 "$plan"
+chmod 777 "$plan" && refused 65 'chmod .*/plan' && chmod 755 "$plan"
 echo true >>"$tmp/pre" && refused 4 "+ script $tmp/pre"
-refused 4 'was replaced' --digest 0123456789abcdef
-sed -i s/app=2/app=3/ "$plan/updates.ndjson" && refused 65 'updates.ndjson: is damaged'
+refused_worded 4 '^caucus run: ' --digest 0123456789abcdef
+sed -i s/app=2/app=3/ "$plan/updates.ndjson" && refused_worded 65 'updates.ndjson: '
 
 echo "a plan that is not ready"
 make_plan 1 --window 'Sat 22:00-22:01' --turn-time 1h --gate 'command=false hunter2' --require 'P(failed)<1%' --runs 10
 want "the check and the dry run must object" jq -e '.Obstacles | join(" ") | test("gates.*longest window")' "$plan/plan.json"
 want "advice must not repeat a secret" [ "$(grep -rl hunter2 "$plan")" = "$plan/profile.json" ]
-refused 4 'not ready'
+refused_worded 4 'refused: '
 
 echo "a service has moved, and a requirement fails"
 make_plan 0 --nodes n2 --assume typical --require 'P(down:web>1s)<20%' --runs 100
 move_web n2
-refused 4 'no longer pass'
+refused_worded 4 'refused: '
 # A copy of the programs whose simulator only records its arguments.
 mkdir "$tmp/spy" && cp "$CAUCUS" "$CAUCUS-run" "$CAUCUS-node" "$tmp/spy"
 printf '#!/bin/sh\necho "$*" >"%s"\n' "$tmp/spy/asked" >"$tmp/spy/caucus-sim"
@@ -36,12 +37,12 @@ move_web n1
 
 echo "the cluster has changed"
 make_plan 0 --require 'out<=2' --max-retries-per-node 1 --node-order n1,n2
-refused_after 's/value="paper"/value="other"/' 'this is cluster other'
+refused_after 's/value="paper"/value="other"/' 'paper.* other\b'
 refused_after "s|<constraints/>|<constraints>$(location web n2 5)</constraints>|" '+ location web on n2: score 5'
 refused_after 's/hunter2/hunter3/' '- resource power parameter community'
 echo n3 >>"$paper/nodes" && refused 4 '- corosync quorum.two_node' && sed -i /n3/d "$paper/nodes"
-echo 'app 3' >"$paper/n2/repo" && refused 4 'n2: app=3 is offered instead' && rm "$paper/n2/repo"
-: >"$paper/n2/repo" && refused 4 'n2: app=2 is no longer offered'
+echo 'app 3' >"$paper/n2/repo" && refused_worded 4 'n2: app=3 ' && rm "$paper/n2/repo"
+: >"$paper/n2/repo" && refused_worded 4 'n2: app=2 '
 want "the refusal must name the option" grep -q -e --leave-out-missing "$tmp/err"
 echo 'app 3' >"$paper/n2/repo" && echo 2 >"$paper/n2/old" # installed by hand
 ends 0 run --plan "$plan" --what-if
@@ -79,7 +80,7 @@ echo "a plan that was partly carried out, in a run that is handed over"
 : >"$paper/n2/installed"
 coordinate --plan "$plan" --force --digest "$digest" --as-role n2
 exits 5
-refused_after 's/hunter2/hunter3/' 'differs from the plan'
+refused_after 's/hunter2/hunter3/' '- resource power parameter community'
 make_plan 1 --out "$tmp/other"
 coordinate root@n1 --force
 exits 0

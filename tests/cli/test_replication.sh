@@ -59,7 +59,7 @@ postmaster=$(head -n 1 "$work/primary/postmaster.pid")
 ln -s "/proc/$postmaster" "$work/proc/"
 sql 5440 'create table t (pad text); alter table t alter pad set storage external'
 reports "no standby is connected" paf '*' 'is not connected to the primary'
-has wrong '*' 'cannot be checked: .*database "none" does not exist' || fail "the cause is missing: $report"
+has wrong '*' '.*: .*database "none" does not exist' || fail "the cause is missing: $report"
 ! grep -E 'secret|^elsewhere|^alone' <<<"$report" || fail "a secret, or an instance that has no replicas here"
 
 as_owner "$bin/pg_basebackup" -c fast -N -R -D "$work/standby" -d "host=$work port=5440 application_name=node2"
@@ -78,14 +78,14 @@ freeze "$(sql 5441 'select pid from pg_stat_wal_receiver')"
 write_mb 5
 look
 ! has paf node2 '' || fail "a look that was asked for gave an old answer"
-reports "a standby that receives nothing is behind" paf node2 'is catching up, over 4 MB behind'
+reports "a standby that receives nothing is behind" paf node2 '.* 4 MB.*'
 thaw
 next_report '.node.replication // "" | test("paf\tnode2\t\n")'
 echo "ok      that it has caught up is reported unasked"
 
 sql 5441 'select pg_wal_replay_pause()' >/dev/null
 write_mb 70
-reports "a standby that does not replay is behind" paf node2 'has over 64 MB left to replay'
+reports "a standby that does not replay is behind" paf node2 '.* 64 MB.*'
 sql 5441 'select pg_wal_replay_resume()' >/dev/null
 reports "in sync again" paf node2 ''
 

@@ -17,7 +17,7 @@ fail_while_starting() { # OPTION...
 }
 
 fail_while_starting
-await logged 'n1.* is still starting'
+await logged 'n1.* systemd .* [0-9][0-9]* min'
 is_placed standby@n1
 rm "$paper/n1/starting"
 exits 1

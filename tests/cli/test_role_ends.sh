@@ -8,7 +8,7 @@ die_in_run() {
     cluster 2 "$(primitive web)"
     rm -f "$tmp/go" "$tmp/asked"
     role_add n2 --gate "command=touch $tmp/asked; until [ -e $tmp/go ]; do sleep 0.2; done"
-    want "the role must warn of secrets: $(cat "$tmp/add")" grep -q 'commands of gates and notices are stored in' "$tmp/add"
+    expect_wording "$tmp/add" 'note: .*Pacemaker'
     role_follow
     await test -e "$tmp/asked"
     role_kill
@@ -33,12 +33,14 @@ updated ''
 
 echo "the run is stopped before its first window"
 : >"$tmp/log"
-role set --window "$(date -u -d '2 days' +%F) UTC"
+day=$(date -u -d '2 days' +%F)
+role set --window "$day UTC"
 role run-now
 role_follow
-await logged 'the next window opens'
+await logged "^caucus run: .*$day"
 ends 0 stop root@n1
-await logged 'canceled by .caucus stop. or .caucus recover.; nothing was changed$'
+await logged '`caucus stop`.*`caucus recover`'
+expect_log_wording '`caucus stop`.*`caucus recover`'
 role_exits 3
 ends 4 stop root@n1
 
@@ -51,7 +53,7 @@ role_follow
 await test -e "$tmp/held"
 ends 0 stop root@n1
 rm "$tmp/hold"
-await logged 'canceled by'
+await logged '`caucus stop`.*`caucus recover`'
 role_exits 3
 updated ''
 

@@ -29,7 +29,7 @@ want "the moment must be over: $(cat "$tmp/out")" grep -q '^Next run  none' "$tm
 echo "the role is more than an hour late"
 was_due 61
 role_exits 4
-has_logged 'a scheduled run is skipped'
+has_logged '^caucus role: .* hour'
 updated "$first $last"
 
 finish "the role keeps its schedule"

@@ -20,8 +20,8 @@ is .cluster.start_delay '"216000ms"'
 echo "a node outside the run loses its disk, and regains it"
 echo "[ \$1 != n1 ] || mv $paper/n3/disk $paper/n3/gone" >"$paper/installer"
 start --nodes n1,n2 --node-order n1,n2
-await logged 'n3.*reads 0 of 1 SBD disks'
-await logged 'n2.*cannot read its SBD disks'
+await logged 'n3.* 0 .* 1 SBD'
+await logged '^[0-9:]*  n2 .*SBD'
 never standby@n2
 mv "$paper/n3/gone" "$paper/n3/disk"
 exits 0

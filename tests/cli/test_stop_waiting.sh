@@ -2,17 +2,18 @@
 # `caucus stop` cancels a run that waits for its first window, whether or not its coordinator is alive.
 . tests/cli/paper.sh
 
-later="$(date -u -d '2 days' +%F) UTC"
+day=$(date -u -d '2 days' +%F)
+later="$day UTC"
 cluster 2 "$(primitive web)"
 
 echo "a waiting coordinator exits"
 start --window "$later"
-await logged 'the next window opens'
+await logged "^caucus run: .*$day"
 ends 4 pause root@n1
 ends 0 stop root@n1
-want "stop must report it: $(cat "$tmp/out")" grep -q 'waiting to start is canceled' "$tmp/out"
+expect_wording "$tmp/out" .
 exits 3
-has_logged 'canceled by .caucus stop.'
+expect_log_wording '`caucus stop`'
 cib_lacks caucus-waiting
 ends 4 stop root@n1
 ends 0 status root@n1 --format json
@@ -20,7 +21,7 @@ want "no request may be left" [ "$(jq -r .Request "$tmp/out")" != Stop ]
 
 echo "one whose coordinator is dead is not resumed"
 start --window "$later"
-await logged 'the next window opens'
+await logged "^caucus run: .*$day"
 kill -KILL "$coordinator"
 exits 137
 ends 0 stop root@n1
@@ -36,7 +37,7 @@ echo "a single machine"
 export CAUCUS_NODE_ROOT="$paper/n1"
 coordinate local --backend local --force --window "$later" --cau-plugin-name exec \
     --cau-plugin-arguments "Command=$paper/bin/update"
-await logged 'the next window opens'
+await logged "^caucus run: .*$day"
 ends 0 stop local --backend local
 exits 3
 ends 4 stop local --backend local

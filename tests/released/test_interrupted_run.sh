@@ -48,7 +48,7 @@ completes n3 n3
 load soaking
 start_update --take-over --soak 1s
 completes n3 n3
-has_logged 'n2 .*pauses before the next node'
+want "n2 must soak" recorded n2 Soaking
 
 load waiting
 start_update

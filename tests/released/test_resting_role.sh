@@ -21,7 +21,8 @@ converge
 
 echo "it is shown"
 ends 0 status root@node1
-want "status must know the resting run: $(cat "$tmp/out")" grep -q "$resting.*is waiting for its next window" "$tmp/out"
+mask_wording 's/ ([0-9]+[dhms]+)+ / AGE /'
+expect_wording "$tmp/out" "^Run .*$resting"
 role show --format json
 expect_json "$tmp/out" --slurpfile was "$left/role.json" 'contains($was[0] | del(.NextRun))'
 ends 0 report list root@node1 --format json

@@ -21,7 +21,8 @@ load_cluster() {
 echo "the run is continued, and finishes the first site first"
 load_cluster
 ends 0 status root@n1
-want "status must know the run: $(cat "$tmp/out")" grep -q "$run_id.*is waiting for its next window" "$tmp/out"
+mask_wording 's/ ([0-9]+[dhms]+)+ / AGE /'
+expect_wording "$tmp/out" "^Run .*$run_id"
 start --site-aware-updating-order dr,prod
 exits 0
 updated 'n4 n1 n2'
@@ -34,7 +35,7 @@ echo "its service note still counts: a service that has failed on n3 meanwhile s
 load_cluster --op-inject web_monitor_10000@n3=7 --op-inject web_monitor_10000@n3=7 # one failure alone is only observed
 start --site-aware-updating-order dr,prod
 exits 1
-has_logged 'web started on n3, but then failed its monitor'
+expect_log_wording ': web .* n3'
 updated ''
 
 finish "$checks answers about what 255a3ab3 left"
