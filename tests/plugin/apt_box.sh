@@ -116,6 +116,7 @@ source_add() { # REPOSITORY [URI]
 failed=0
 said=$BOX/said
 check() { # WHAT JQ-EXPRESSION: over the list of lines that the plug-in said
+    checked=$1
     if jq -es "$2" "$said" >/dev/null; then
         echo "ok      $1"
     else

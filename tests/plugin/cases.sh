@@ -75,14 +75,14 @@ cases_of_choice() {
     offers "a query takes along what it needs" "extra=2 needy=2"
     notes "a pattern that fits nothing is named" query ": ap$"
     ask Scan Select=some
-    fails "a wrong argument is named" "Select: must be"
+    fails "a wrong argument is named" "Select: .*security"
 }
 
 cases_of_installing() {
     ask Stage app=9
     fails "a version that does not exist" app
     ask Stage --update --all=1
-    fails "an option is no package" "must have the form"
+    fails "an option is no package" "NAME.*=VERSION"
     ask Stage stuck=2
     fails "a missing dependency is named" nowhere
     ask Install needy=2
@@ -126,8 +126,8 @@ cases_of_versions() {
     publish
     scan_pinned pinned=2 lacking=2 app=1
     offers "the version of the other nodes, not the newest" pinned=2
-    notes "a version that this node cannot get" blocked "not available: lacking$"
-    notes "a node that is ahead" drift "app 2-1 .the run has 1-1"
+    notes "a version that this node cannot get" blocked ": lacking$"
+    notes "a node that is ahead" drift "app 2-1 .* 1-1"
     update pinned=2
     holds "the pinned version is installed" is pinned 2
     scan_pinned pinned=2 lacking=2
@@ -163,7 +163,7 @@ cases_of_space() {
     publish
     mount -o remount,size=20m "$root$database"
     ask Scan
-    check "no space" "$result == \"unfit\" and (.[-1].text | test(\"$database has\"))"
+    check "no space" "$result == \"unfit\" and (.[-1].text | test(\"$database .* MiB\"))"
     ask Scan --skip-checks
     offers "the check of space can be skipped" conf=2
     mount -o remount,size=1g "$root$database"
@@ -194,7 +194,7 @@ cases_of_scripts() {
     holds "a run finds the package manager by itself" grep -q "plugin=$manager" "$out/trace.txt"
     holds "and installs with it" is systemd 3
     holds "no restart with an unfinished package" test ! -s "$root/srv/asked"
-    holds "which is named" grep -q "has not finished a package: late 2-1" "$said"
+    holds "which is named" grep -q "\(dpkg\|rpm\) [^:]*: late 2-1" "$said"
     rm "$root"/run/reboot-required*
     touch "$root/run/mended"
     update late=2

@@ -14,7 +14,7 @@ cases_of_advisories() {
     ask Scan 'Advisory=FIX-m*'
     offers "advisories by id" mild=2
     ask Scan Severity=high
-    fails "a severity that does not exist" "Severity: must be"
+    fails "a severity that does not exist" "Severity: "
 }
 
 cases_of_sources() {
@@ -32,11 +32,11 @@ cases_of_sources() {
     succeeds "and the others are installed: a long name, an epoch"
     holds "downloads do not pile up" test -z "$(find "$root/var/cache" -name 'grave*.rpm')"
     ask Scan DeadSource=fail
-    fails "unless all sources are needed" "cannot be read: dead$"
+    fails "unless all sources are needed" ": dead$"
     dead_source off
     rm -r "$root/srv/updates/repodata"
     ask Scan DeadSource=skip
-    fails "no source at all is not the same as no updates" "cannot be read: updates$"
+    fails "no source at all is not the same as no updates" ": updates$"
 }
 
 cases_of_kernels() {
@@ -52,7 +52,7 @@ cases_of_kernels() {
     mount -o remount,size=15m "$root/boot"
     head -c 10M /dev/zero >"$root/boot/initramfs-2.img"
     ask Scan
-    check "no room for another initrd" "$result == \"unfit\" and (.[-1].text | test(\"/boot has\"))"
+    check "no room for another initrd" "$result == \"unfit\" and (.[-1].text | test(\"/boot .* MiB\"))"
     rm "$root/boot/initramfs-2.img"
     ask Scan
     offers "several versions are no fault where they are meant" kernel-core=3

@@ -6,6 +6,7 @@
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/apt_box.sh"
+. "$here/said.sh"
 [ -x "$CAUCUS_BUILD/bin/caucus-node" ] || cannot "there is no caucus-node"
 [ -n "${CAUCUS_BOX-}" ] || enter_namespaces "$here/test_apt.sh"
 make_root
@@ -83,11 +84,11 @@ check "a query, closed over what it needs" \
 apt Scan "Query=tb-app,tb-ap"
 check "a pattern that fits no package is told" 'any(.[]; .note == "query" and (.text | endswith(": tb-ap")))'
 apt Scan Select=some
-check "a wrong argument is named" "$result == \"failed\" and (.[-1].text | test(\"Select: must be all or security\"))"
+check "a wrong argument is named" "$result == \"failed\" and (.[-1].text | test(\"Select: .*all.*security\"))"
 
 if inside setpriv --reuid 65534 --clear-groups true 2>/dev/null; then
     inside setpriv --reuid 65534 --clear-groups caucus-node plugin apt --try Scan >"$said" 2>&1 || true
-    check "an account without rights is told so" "$result == \"failed\" and (.[-1].text | test(\"only be used by root.* user 65534\"))"
+    check "an account without rights is told so" "$result == \"failed\" and (.[-1].text | test(\"root.* 65534\"))"
 fi
 
 # ---- staging ----
@@ -100,12 +101,13 @@ holds "nothing was installed" has tb-app 1.0 installed
 apt Stage --update tb-app=9.9
 check "a version that does not exist" "$result == \"failed\" and ([.[].update | select(.) | .outcome] == [\"Failed\"])"
 apt Stage --update "-oDir=/=1.0"
-check "an option is no package" "$result == \"failed\" and (.[-1].text | test(\"must have the form NAME=VERSION\"))"
+check "an option is no package" "$result == \"failed\" and (.[-1].text | test(\"NAME=VERSION\"))"
 apt Stage --update tb-app=2.0-
 check "a minus does not remove" "$result == \"failed\""
 apt Install --update tb-newdep=2.0
 check "what was not asked for is not installed" \
-    "$result == \"failed\" and (.[-1].text | test(\"would also install.*tb-extra=1.0\"))"
+    "$result == \"failed\" and (.[-1].text | test(\"tb-extra=1.0\"))"
+record_said
 holds "and nothing was done" has tb-newdep 1.0 installed
 
 # ---- installing ----
@@ -198,7 +200,7 @@ while read -r line <&3; do # until it says that it waits
     echo "$line" >>"$said"
     case $line in *'"waiting: '*) break ;; esac
 done
-check "who holds it is told" '.[-1] | .note == "lock" and (.text | test("in use by process [0-9]+ \\(dpkg\\)$"))'
+check "who holds it is told" '.[-1] | .note == "lock" and (.text | test(" [0-9]+ \\(dpkg\\)$"))'
 echo >"$root/run/go"
 wait $other
 cat <&3 >>"$said"
@@ -222,7 +224,8 @@ kill -TERM "$1" # the plug-in, as a CANCEL does
 echo >"$root/run/go"
 wait $asked || true
 check "dpkg finishes what it is at" '.[].update | select(.) | .outcome == "Succeeded"'
-check "and the result says that it was ended" "$result == \"failed\" and (.[-1].text | test(\"all packages were installed\"))"
+check "and the result says that it was ended" "$result == \"failed\""
+record_said
 rm "$root/run/begun" "$root/run/go"
 
 # ---- versions that are the same on all nodes ----
@@ -235,12 +238,13 @@ package main tb-app 7.0
 index main Debian stable
 inside caucus-node plugin apt <"$root/srv/pinned" >"$said"
 check "a pinned version is taken, not the newest" "$ids == [\"tb-app=6.0\"]"
-check "a pin below what is here is told" 'any(.[]; .note == "drift" and (.text | test("tb-newdep 2.0 .the run has 1.5")))'
+check "a pin below what is here is told" 'any(.[]; .note == "drift" and (.text | test("tb-newdep 2.0 .* 1.5")))'
 rm "$root/srv/main/tb-app_6.0_all.deb"
 index main Debian stable
 inside caucus-node plugin apt <"$root/srv/pinned" >"$said"
 check "a pinned version that is gone is told, and nothing else taken for it" \
-    "$ids == [] and any(.[]; .note == \"blocked\" and (.text | test(\"not available: tb-app\")))"
+    "$ids == [] and any(.[]; .note == \"blocked\" and (.text | test(\": tb-app\")))"
+record_note blocked
 apt Scan Query=tb-app
 check "without a pin the newest" "$ids == [\"tb-app=7.0\"]"
 
@@ -249,11 +253,11 @@ check "without a pin the newest" "$ids == [\"tb-app=7.0\"]"
 package main tb-eater 2.0 "Conflicts: tb-gone"
 index main Debian stable
 apt Scan
-check "a removal is refused by name" "$result == \"failed\" and (.[-1].text | test(\"would remove.*tb-gone\"))"
+check "a removal is refused by name" "$result == \"failed\" and (.[-1].text | test(\"AllowRemove.*tb-gone\"))"
 apt Scan Query=tb-app
 check "but not where nothing asks for it" "$ids == [\"tb-app=7.0\"]"
 apt Stage --update tb-eater=2.0
-check "not staged" "$result == \"failed\" and (.[-1].text | test(\"remove.*tb-gone\"))"
+check "not staged" "$result == \"failed\" and (.[-1].text | test(\"AllowRemove.*tb-gone\"))"
 apt Scan AllowRemove=true
 check "allowed, it is told" "any(.[]; .note == \"removed\" and (.text | test(\"tb-gone\"))) and ($ids | index(\"tb-eater=2.0\")) != null"
 apt Stage AllowRemove=true --update tb-eater=2.0
@@ -322,7 +326,7 @@ mv "$root/srv/lost" "$root/srv/security"
 mount -t tmpfs -o size=16m tmpfs "$root/var/cache/apt/archives"
 apt Scan Query=tb-app
 check "without room the node is not fit for an update" \
-    "$result == \"unfit\" and (.[-1].text | test(\"archives has 1[0-9] MiB free, the updates need 33\")) and $ids == []"
+    "$result == \"unfit\" and (.[-1].text | test(\"archives .* 1[0-9] MiB.* 33\")) and $ids == []"
 apt Scan --skip-checks Query=tb-app
 check "unless that is not to be checked" "$result == \"ok\" and $ids == [\"tb-app=7.0\"]"
 umount "$root/var/cache/apt/archives"
@@ -332,4 +336,4 @@ apt Stage --update tb-app=7.0
 check "what cannot be downloaded fails the staging" \
     "$result == \"failed\" and ([.[].update | select(.) | .outcome] == [\"Failed\"])"
 
-exit "$failed"
+finish_said

@@ -8,8 +8,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 [ -n "${CAUCUS_BOX-}" ] || enter_namespaces "$here/test_apt_room.sh"
 make_root
 
-unfit() { # WHAT SENTENCE
-    check "$1" "$result == \"unfit\" and $ids == [] and .[-1].text == \"plug-in apt: $2\""
+unfit() { # WHAT DIRECTORY FREE-MIB NEEDED-MIB
+    check "$1" "$result == \"unfit\" and $ids == [] and (.[-1].text | test(\"apt: $2 .* $3 MiB.* $4([^0-9]|$)\"))"
 }
 fits() { # WHAT ID
     check "$1" "$result == \"ok\" and $ids == [\"$2\"]"
@@ -41,7 +41,7 @@ head -c 4M /dev/zero >"$root/boot/vmlinuz-6.1"
 head -c 6M /dev/zero >"$root/boot/initrd.img-6.1"
 head -c 3M /dev/zero >"$root/boot/left-over"
 apt Scan "Query=linux-*"
-unfit "a kernel does not fit into /boot" "/boot has 11 MiB free, the updates need 12"
+unfit "a kernel does not fit into /boot" /boot 11 12
 apt Scan --skip-checks "Query=linux-*"
 fits "unless that is not to be checked" $kernel=2.0
 apt Scan Query=tb-app
@@ -50,7 +50,7 @@ apt Scan Query=tb-udev
 fits "one that has the initrd made anew needs room for that" tb-udev=2.0
 head -c 4M /dev/zero >>"$root/boot/left-over"
 apt Scan Query=tb-udev
-unfit "which may be too little" "/boot has 7 MiB free, the updates need 8"
+unfit "which may be too little" /boot 7 8
 rm "$root/boot/left-over"
 apt Scan "Query=linux-*"
 fits "and with room it fits" $kernel=2.0
@@ -60,7 +60,7 @@ umount "$root/boot"
 
 mount -t tmpfs -o remount,size=40m tmpfs "$root/opt"
 apt Scan Query=tb-vendor
-unfit "a package that lies elsewhere than in /usr" "/opt has 39 MiB free, the updates need 100"
+unfit "a package that lies elsewhere than in /usr" /opt 39 100
 apt Scan Query=tb-app
 fits "concerns nobody else" tb-app=2.0
 mount -t tmpfs -o remount,size=120m tmpfs "$root/opt"

@@ -40,7 +40,7 @@ run full --max-retries-per-node 0
 holds "the kernel is half configured" has tb-kernel 2.0 half-configured
 holds "another update that wants a restart is there" has tb-libc 2.0 installed
 holds "no restart was ordered" test ! -s "$root/srv/asked"
-holds "and why is said" grep -q 'dpkg has not finished a package: tb-kernel 2.0 (half-configured)' "$said"
+holds "and why is said" grep -q 'dpkg .*: tb-kernel 2.0 (half-configured)' "$said"
 kept "the failed package asks for no restart" records.ndjson \
     'any(.[]; .UpdateId == "tb-kernel=2.0" and .UpdateResultCode == "Failed" and (.RebootRequired | not))'
 kept "the cause is kept, and the end of the log" updates.ndjson \

@@ -4,6 +4,7 @@
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/apt_box.sh"
+. "$here/said.sh"
 [ -x "$CAUCUS_BUILD/bin/caucus-node" ] || cannot "there is no caucus-node"
 [ -n "${CAUCUS_BOX-}" ] || enter_namespaces "$here/test_apt_sources.sh"
 make_root
@@ -33,7 +34,8 @@ all="tb-copied=2.0 tb-lying=2.0 tb-served=2.0"
 check "all are offered" "($ids | sort | join(\" \")) == \"$all\" and $result == \"ok\""
 apt Install --update tb-lying=2.0 --update tb-served=2.0
 check "what was not staged is not installed" \
-    "$result == \"failed\" and (.[-1].text | test(\"not downloaded.*: tb-served_2.0_all.deb\"))"
+    "$result == \"failed\" and (.[-1].text | test(\": tb-served_2.0_all.deb\"))"
+record_said
 holds "nor what lies there" has tb-lying 1.0 installed
 set --
 for id in $all; do set -- "$@" --update "$id"; done
@@ -49,6 +51,7 @@ for kind in copied lying served; do holds "tb-$kind is there" has tb-$kind 2.0 i
 source_add disc "cdrom:[Debian GNU/Linux 12]/"
 apt Scan
 check "a disc that apt cannot read" \
-    "$result == \"failed\" and (.[-1].text | test(\"cdrom:.* needs its disc in the drive\"))"
+    "$result == \"failed\" and (.[-1].text | test(\"cdrom:\"))"
+record_said '.[-1].text | scan("[^(]*\"cdrom:\"[^)]*")' # without apt's message
 
-exit "$failed"
+finish_said

@@ -31,7 +31,7 @@ cases_of_restart_advisories
 
 dead_source on
 ask Scan
-fails "a repository is required unless it is marked" "repository dead cannot be read.*skip_if_unavailable"
+fails "a repository is required unless it is marked" " dead .*skip_if_unavailable"
 ask Scan DeadSource=skip
 notes "DeadSource overrides that" source ": dead$"
 echo skip_if_unavailable=True >>"$root/etc/dnf/dnf.conf"
@@ -39,10 +39,10 @@ ask Scan
 notes "so does dnf.conf" source ": dead$"
 echo skip_if_unavailable=False >>"$root/etc/yum.repos.d/dead.repo"
 ask Scan
-fails "but the repository has the last word" "repository dead"
+fails "but the repository has the last word" " dead .*skip_if_unavailable"
 dead_source off
 ask Scan DeadSource=maybe
-fails "another value" "must be auto, skip or fail"
+fails "another value" "auto.*skip.*fail"
 
 given near far
 build near 2
@@ -89,7 +89,7 @@ for each in kpatch-patch-5_1-1 driver; do needs='kernel-core = 5.1' build $each 
 how=-i by_hand kernel-core 5.1 kernel-core 5.2 kpatch-patch-5_1-1 1 driver 1
 publish
 ask Scan
-fails "a package that would go with the oldest kernel" "allow that.: driver$"
+fails "a package that would go with the oldest kernel" "AllowRemove.*: driver$"
 inside rpm -e driver 2>/dev/null
 ask Scan
 update kernel-core=5.3

@@ -94,7 +94,7 @@ ask Scan
 notes "a service that cannot be read is named" source "services.*: vendor$"
 offers "and the repositories are read all the same" free=3
 ask Scan DeadSource=fail
-fails "unless all sources are needed" "services cannot be read: vendor$"
+fails "unless all sources are needed" "services.*: vendor$"
 rm "$root/etc/zypp/services.d/vendor.service" "$root"/etc/yum.repos.d/vendor*
 
 cases_of_kernel_names

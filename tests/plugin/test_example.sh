@@ -52,5 +52,5 @@ echo >"$CAUCUS_NODE_ROOT/bad"
 expect "it installs" '.[0].update.outcome == "Succeeded" and .[0].update.restart' \
     --try Install --update card-1.7
 expect "then nothing is to do" 'length == 1 and .[0].result == "ok"' --try Scan
-expect "an argument that it does not have" '.[0].text | test("argument Level")' --try Scan Level=all
+expect "an argument that it does not have" '.[0].text | test("Level")' --try Scan Level=all
 exit $failed

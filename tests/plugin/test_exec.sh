@@ -46,7 +46,7 @@ done <<'END'
 1 Failed false 1
 END
 check "a failure comes with its cause and the end of its log" \
-    "$one | .description == \"it ended with exit code 1: last words\" and .log == \"talk\nlast words\""
+    "$one | (.description | test(\"^[^:]* 1: last words$\")) and .log == \"talk\nlast words\""
 try Install --update u Id=u 'Command=["/bin/sh","-c","echo x: No space left on device; echo gave up >&2; exit 2"]'
 check "the cause is the line that names it" "$one | .description | endswith(\": x: No space left on device\")"
 try Install --update u Id=u Command=/bin/cat 'Input=a secret'
@@ -56,7 +56,7 @@ check "and that of its check" "$none"
 try Install --update u Id=u "Command=$(ends 9)" Success=0,9
 check "Success is a list" "$one | .outcome == \"Succeeded\""
 try Install --update u Id=u Command=/no/such/program
-check "a command that is not there" "$one | .outcome == \"Failed\" and (.description | test(\"cannot be started: No such file\"))"
+check "a command that is not there" "$one | .outcome == \"Failed\" and (.description | test(\": No such file\"))"
 try Install --update u Id=u 'Command=["/bin/sleep","3600"]' Timeout=100ms
 check "a command that takes too long" "$one | .outcome == \"Failed\" and (.description | test(\"Timeout\"))"
 try Install --update u Id=u 'Command=["/bin/sh","-c","kill -9 $$"]'
@@ -105,7 +105,7 @@ check "Check says that it is done" "$none and .[-1].result == \"ok\""
 try Probe --update u Id=u Command=/bin/true Check=/bin/false
 check "probing" "$one | .outcome == \"Failed\""
 try Install --update other Id=u Command=/bin/true
-check "only what these arguments are is installed" '.[-1].text | test("a different one was requested")'
+check "only what these arguments are is installed" '.[-1] | .result == "failed" and (.text | test("\"u\""))'
 
 # ---- as a job of a session ----
 run=00000000-0000-0001-0000-000000000002
@@ -148,8 +148,8 @@ check "not offered again in this run, but told as installed" "$one | .outcome ==
 asked "{\"n\":1,\"verb\":\"Install\",\"key\":\"${key%5}4\",\"run\":\"$run\",$exec,\"updates\":[{\"id\":\"u\"}]}"
 check "an older epoch is stale" "$ended == \"Stale\""
 asked '{"n":1,"verb":"Scan","plugin":"nosuch"}'
-check "no such plug-in" "$ended == \"Failed\" and (.[-1].text | test(\"plug-in nosuch: there is no such program\"))"
+check "no such plug-in" "$ended == \"Failed\" and (.[-1].text | test(\"nosuch: .*/caucus/plugins\"))"
 asked '{"n":1,"verb":"Scan","plugin":"exec","arguments":[{"name":"Colour","value":"red"}]}'
-check "arguments are looked at first" "$ended == \"Failed\" and (.[-1].text | test(\"argument Colour\"))"
+check "arguments are looked at first" "$ended == \"Failed\" and (.[-1].text | test(\"Colour\"))"
 
 exit $failed

@@ -8,8 +8,10 @@ umask 022
 CAUCUS_NODE_ROOT=$(mktemp -d)
 export CAUCUS_NODE_ROOT
 trap 'rm -rf "$CAUCUS_NODE_ROOT"' EXIT
+said=$CAUCUS_NODE_ROOT/said
+. "$(dirname "$0")/said.sh"
 cd "$CAUCUS_NODE_ROOT"
-said=$PWD/said all=CAUHotfix_All rules=DefaultHotfixConfig.json
+all=CAUHotfix_All rules=DefaultHotfixConfig.json
 
 try() { # VERB WORDS...
     verb=$1
@@ -27,23 +29,25 @@ names="($ids | map(sub(\".*/\"; \"\") | sub(\"@.*\"; \"\")))"
 
 try Scan
 fails "no rules" $rules
-while IFS='|' read -r rule sentence; do
+while IFS='|' read -r rule fact; do
     echo "{\"rules\": [$rule]}" >$rules
     try Scan
-    fails "a wrong rule: $sentence" "$sentence"
+    fails "a wrong rule: $rule" "$fact"
+    record_said
 done <<'END'
-{"command": ["/bin/sh"]}|either an extension or a folder
+{"command": ["/bin/sh"]}|rules[0]
 {"folder": "a"}|rules[0].command
-{"folder": "a", "command": ["sh"]}|absolute path
+{"folder": "a", "command": ["sh"]}|rules[0].command
 {"folder": "a", "comand": []}|comand
-{"exit_codes": {"Fine": [0]}}|Fine: must be Success
-{"exit_codes": {"Success": [0], "Success": [1]}}|twice
+{"exit_codes": {"Fine": [0]}}|Fine
+{"exit_codes": {"Success": [0], "Success": [1]}}|Success
 {"exit_codes": {"Success": [-1]}}|exit_codes
 {"exit_codes": {"Success": [0 1]}}|exit_codes
 END
 for wrong in HotfixRootFolderPath=here HotfixInstallerTimeoutMinutes=0 DisableAclChecks=maybe; do
     try Scan $wrong
-    fails "a wrong argument" "${wrong%=*}: must be"
+    fails "a wrong argument" "${wrong%=*}: "
+    record_said
 done
 
 echo '{"rules": [{"extension": "sh", "command": ["/bin/sh", "$update$"], "exit_codes": {"Success_RebootRequired": [0]}}]}' >$rules
@@ -70,13 +74,14 @@ fix $all/bios/old f 3
 fix "$(uname -n)/0.sh" g 0
 for file in another-node/0.sh $all/README $all/.hidden.sh; do fix "$file" x 0; done
 try Scan
-fails "an installer that cannot be started is found by the scan" "bios/new cannot be started"
+fails "an installer that cannot be started is found by the scan" "bios/new"
+record_said
 chmod +x $all/bios/*
 
 for path in . $rules $all $all/bios $all/2.sh; do
     chmod o+w "$path"
     try Scan
-    fails "others can change $path" "writable by nobody else"
+    fails "others can change $path" "chmod "
     try Scan DisableAclChecks=True
     check "which can be allowed" "$result == \"ok\""
     chmod o-w "$path"
@@ -85,7 +90,7 @@ done
 ln -s ../another-node/0.sh $all/link.sh
 chmod g+w another-node
 try Scan
-fails "a link into a folder that others can change" "another-node must belong to root"
+fails "a link into a folder that others can change" "another-node "
 rm $all/link.sh
 
 try Scan
@@ -109,5 +114,6 @@ install_said
 check "a file that changes after the scan is not run" '[.[].update.description // empty | test("changed")] == [true, true, true]'
 try Scan
 install_said HotfixInstallerTimeoutMinutes=50ms
-check "an installer that takes too long" '.[0].update | .outcome == "Failed" and (.description | test("did not end"))'
-exit "$failed"
+check "an installer that takes too long" '.[0].update.outcome == "Failed"'
+record_said '.[0].update.description | split(":")[0]' # without its output
+finish_said

@@ -47,7 +47,7 @@ for plugin in exec hotfix; do
     begin "a disk that is full before" :
     eval "$fill"
     install
-    replied 'any(.[].update; .outcome == "Failed" and (.description | test("^not started.*-done: No space")))'
+    replied 'any(.[].update; .outcome == "Failed" and (.description | test("-done: No space")))'
     ran 0
     rm "$state/filler"
     install
@@ -61,7 +61,7 @@ for plugin in exec hotfix; do
 
     begin "a disk that becomes read-only" "mount -o remount,bind,ro '$state'"
     install
-    replied "$succeeded and (.[-1].text | test(\"cannot be recorded.*Read-only\"))"
+    replied "$succeeded and (.[-1].text | test(\"-done.*Read-only\"))"
     try Scan
     replied '.[-1].result == "failed"'
     mount -o remount,bind,rw "$state"

@@ -4,6 +4,7 @@ set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/apt_box.sh"
 . "$here/cases.sh"
+. "$here/said.sh"
 [ -n "${CAUCUS_BOX-}" ] || enter_namespaces "$here/test_release.sh"
 make_root
 manager=release-upgrade suffix=''
@@ -34,7 +35,7 @@ list=$root/etc/apt/sources.list part=$root/etc/apt/sources.list.d/security.sourc
 
 echo 'deb [trusted=yes] copy:/srv stable/' >"$list"
 trixie Scan
-fails "sources without a code name" "no source in /etc/apt has the suite bookworm"
+fails "sources without a code name" "/etc/apt .* bookworm"
 
 printf '# bookworm since May\ndeb [trusted=yes] copy:/srv\tbookworm/' >"$list"
 printf 'Types: deb\nURIs: copy:/srv\nSuites: bookworm-security/\nTrusted: yes\n' >"$part"
@@ -42,27 +43,30 @@ printf 'Types: deb\nURIs: copy:/srv\nSuites: bookworm-security/\nTrusted: yes\n'
 chmod 600 "$part"
 cp -a "$root/etc/apt" "$BOX/apt"
 trixie Scan
-fails "sources that do not lead to the release" "would not install the base-files of trixie"
+fails "sources that do not lead to the release" "base-files .* trixie"
 package trixie base-files 13-1 'Essential: yes' 'Conflicts: lvm2'
 publish trixie
 trixie Scan
-fails "what the node needs stays" "would remove lvm2"
+fails "what the node needs stays" lvm2
+record_said
 package trixie base-files 13-1
 publish trixie
 ask Scan Release=forky
-fails "no release is skipped" "must be trixie, which follows bookworm"
+fails "no release is skipped" "Release: .*trixie.*bookworm"
 ask Scan Release=trixie
-fails "removals must be allowed" "would remove packages.*libold"
+fails "removals must be allowed" "AllowRemove.*libold"
 inside apt-mark hold pacemaker >/dev/null
 trixie Scan
-fails "the cluster's software is not left behind" "keep pacemaker back"
+fails "the cluster's software is not left behind" pacemaker
+record_said
 inside apt-mark unhold pacemaker >/dev/null
 
 trixie Scan
 offers "both forms of sources are read" "base-files=13 libnew=1 pacemaker=3 tool=2"
 says "the feature set will change" pacemaker=3 '.feature_set and .cluster_stack and .restart'
 trixie Install base-files=13 libnew=1 pacemaker=3 tool=2
-fails "nothing is installed that was not staged" "not downloaded"
+fails "nothing is installed that was not staged" "[.]deb"
+record_said '.[-1].text | sub(": [^:]*$"; "")' # without the files
 trixie Stage base-files=13 libnew=1 pacemaker=3 tool=2
 succeeds "it is staged"
 untouched "and the node's sources are still as they were"
@@ -126,11 +130,12 @@ if [ -x "$CAUCUS_BUILD/bin/caucus-run" ]; then
     package trixie tool 3-1 'Pre-Depends: libnewer' 'Essential: yes'
     publish trixie
     run broken --max-retries-per-node 0 --cau-plugin-name $manager --cau-plugin-arguments 'Release=trixie;AllowRemove=true'
-    holds "a library is gone, and its replacement has failed" grep -q 'only a part of its packages.*lvm2' "$said"
+    holds "a library is gone, and its replacement has failed" grep -q 'apt [^:]*: .*lvm2' "$said"
     holds "so there is no restart" test ! -s "$root/srv/asked"
 fi
 
 runs ubuntu noble
 trixie Scan
-fails "another distribution" "only Debian"
-[ "$failed" = 0 ]
+fails "another distribution" Debian
+record_said
+finish_said

@@ -9,6 +9,8 @@ prepare_runs
 rm -f "$root/srv/bin/caucus-report"
 # shellcheck source=tests/cli/advice.sh
 . "$(dirname "$0")/../cli/advice.sh"
+. "$(dirname "$0")/said.sh"
+mask_wording 's/\b[0-9a-f]{8}\b/RUN/g'
 
 in_box() {
     inside CAUCUS_RUNS=/srv/runs CAUCUS_NODE_ROOT=/srv/node HOME=/tmp \
@@ -33,6 +35,12 @@ expect() {
     fi
 }
 
+# The same, and records the first line that matches.
+expect_worded() {
+    expect "$@"
+    grep -m 1 -e "$2" "$said" | record_wording "$*"
+}
+
 publish() { # VERSION: the only one in the repository
     rm -rf "$root/srv/main" "$root"/var/lib/apt/lists/_*
     package main app "$1"
@@ -45,17 +53,17 @@ package old app 1
 inside dpkg -i /srv/old/app_1_all.deb >/dev/null
 publish 2
 
-expect 4 'no selected node is marked' rollback
-expect 65 'no RunId starts with this' rollback 1234
-expect 64 'has no node nowhere' rollback --nodes nowhere
-expect 64 'cannot be combined' rollback --retry-suspects
+expect_worded 4 --nodes rollback
+expect_worded 65 1234 rollback 1234
+expect_worded 64 nowhere rollback --nodes nowhere
+expect_worded 64 'retry.suspects' rollback --retry-suspects
 expect 64 force_recovery rollback --force-recovery
-expect 64 'Undo is reserved' run --cau-plugin-arguments Undo=1234
+expect_worded 64 Undo run --cau-plugin-arguments Undo=1234
 
 expect 1 'Next  *.caucus rollback local --backend local' run --gate "$gate"
 record=$(echo "$root"/srv/node/var/lib/caucus/undo/*/record.json)
 chmod o+w "$record"
-expect 2 'would refuse a rollback' check --skip reachable,auto-updates,restart,room
+expect 2 'record.json.*\[undo-store\]' check --skip reachable,auto-updates,restart,room
 chmod o-w "$record"
 expect 0 'app=1' rollback --what-if
 holds "a dry run changes nothing" has app 2 installed
@@ -89,7 +97,7 @@ publish 6
 package main lib 2
 index main Test stable
 expect 1 GateStopped run --gate "$gate"
-expect 0 'a run with --keep-suspects NAME releases the others' rollback
+expect 0 "$(advice_pattern AFTER_ROLLBACK_OF_SEVERAL)" rollback
 package main app 7
 index main Test stable
 follow AFTER_ROLLBACK_OF_SEVERAL "$said" 1
@@ -106,7 +114,7 @@ cp "$said" "$said.refused"
 package old app 9
 inside dpkg -i /srv/old/app_9_all.deb >/dev/null
 printf '#!/bin/sh\n[ "$1" != --compare-versions ] && exec /usr/bin/dpkg "$@"\n' | install /dev/stdin "$root/usr/sbin/dpkg"
-expect 1 'dpkg cannot compare app=8' run --max-retries-per-node 0
+expect 1 'dpkg .* app=8' run --max-retries-per-node 0
 rm "$root/usr/sbin/dpkg"
 follow ROLLBACK_FAILED "$said.refused" 0
 
@@ -115,26 +123,26 @@ package main lib 3
 index main Test stable
 gate='command=grep -qvx 10 /usr/share/app/version'
 expect 1 'held back: app=10, lib=3' run --gate "$gate"
-while read -r code option value message; do
-    expect "$code" "$message" rollback --what-if "--$option=$value"
+while read -r code option value fact; do
+    expect_worded "$code" "$fact" rollback --what-if "--$option=$value"
 done <<'END'
-64 cau-plugin-arguments Select=security only by Query and Exclude
-64 cau-plugin-arguments Advisory=A-1 only by Query and Exclude
-64 cau-plugin-arguments Severity=low only by Query and Exclude
-64 cau-plugin-name exec only the updates of apt
-0 cau-plugin-arguments Select=all Select has no effect
-0 cau-plugin-arguments Repositories=a Repositories has no effect
-0 cau-plugin-arguments AllowRemove=false AllowRemove has no effect
-0 cau-plugin-arguments Conffiles=new Conffiles has no effect
-0 cau-plugin-arguments DeadSource=skip DeadSource has no effect
-0 cau-plugin-arguments AgreeToLicenses=true AgreeToLicenses has no effect
-0 keep-old-packages false keep_old_packages: has no effect
+64 cau-plugin-arguments Select=security Query.*Exclude
+64 cau-plugin-arguments Advisory=A-1 Query.*Exclude
+64 cau-plugin-arguments Severity=low Query.*Exclude
+64 cau-plugin-name exec --cau-plugin-name: .* apt
+0 cau-plugin-arguments Select=all Select
+0 cau-plugin-arguments Repositories=a Repositories
+0 cau-plugin-arguments AllowRemove=false AllowRemove
+0 cau-plugin-arguments Conffiles=new Conffiles
+0 cau-plugin-arguments DeadSource=skip DeadSource
+0 cau-plugin-arguments AgreeToLicenses=true AgreeToLicenses
+0 keep-old-packages false keep_old_packages:
 END
 echo '{"cau_plugin_arguments": [{"Select": "security"}]}' >"$root/srv/profile"
-expect 0 'Select has no effect' rollback --what-if --profile /srv/profile
+expect_worded 0 Select rollback --what-if --profile /srv/profile
 for selection in '"Exclude": "app"' '"Query": "lib"'; do
     echo "{\"cau_plugin_arguments\": [{$selection}]}" >"$root/srv/profile"
-    expect 0 "the profile's [A-Za-z]* has no effect" rollback --what-if --profile /srv/profile
+    expect_worded 0 'Exclude\|Query' rollback --what-if --profile /srv/profile
     holds "a profile with $selection does not narrow a rollback" grep 'app=9' "$said"
 done
 echo n | inside CAUCUS_RUNS=/srv/runs CAUCUS_NODE_ROOT=/srv/node \
@@ -145,4 +153,4 @@ holds "the wrong package is undone, and both stay suspect" has lib 2 installed
 inside dpkg -i /srv/main/lib_3_all.deb >/dev/null
 expect 0 'undone and held back: app=10$' rollback --cau-plugin-arguments Query=app --gate "$gate"
 holds "the right one is undone, and is the only suspect" has lib 3 installed
-exit "$failed"
+finish_said

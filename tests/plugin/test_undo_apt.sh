@@ -7,6 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/deb_box.sh"
 . "$here/cases.sh"
 . "$here/undo_cases.sh"
+. "$here/said.sh"
 repository_name=main
 make_deb_root "$here/test_undo_apt.sh"
 
@@ -20,7 +21,7 @@ cases_of_approval
 printf 'Package: other\nPin: version 1-1\nPin-Priority: 1001\n' >"$root/etc/apt/preferences.d/other"
 scan_approved other=2
 offers "a pin keeps an approved version away" ""
-notes "like a hold" held "approved version.*other"
+notes "like a hold" held "apt-cache policy.*other"
 rm "$root/etc/apt/preferences.d/other"
 
 # ---- a whole run, limited by a scan and then by its report ----
@@ -40,7 +41,7 @@ run second --retry-suspects --approved /srv/first/report.json --cau-plugin-name 
 holds "a report approves what it installed, for any plug-in" eval 'is other 2 && is web 1 && test ! -e "$root/srv/ran"'
 jq '.ClusterResult.Status = "Failed"' "$root/srv/first/report.json" >"$root/srv/ticket"
 run third --approved /srv/ticket
-holds "unless its run failed" grep 'this one is Failed' "$said"
+holds "unless its run failed" grep '^caucus.* Failed' "$said"
 
 given user obsolete
 replaces=obsolete build user 2
@@ -67,7 +68,7 @@ holds "completely" eval 'is server 1 && is client 1'
 
 pending mariadb-server
 packages='"keep_old":true,"keep_earlier":true' stage 4
-notes "a database is announced" no-undo "unable to read the data"
+notes "a database is announced" no-undo UndoAnyway=mariadb-server
 holds "a marked node keeps all files" test -e "$(store 2)"
 forward Install 4
 backward Scan 4
@@ -81,7 +82,8 @@ refuses "a hold is respected" "[Hh]eld"
 pending pacemaker
 upgrade 5
 backward Scan 5 '"UndoAnyway":"*"'
-refuses "Pacemaker never goes back a release" "cannot go back"
+refuses "Pacemaker never goes back a release" pacemaker
+record_said
 
 given meta
 place=boot/vmlinuz-$(uname -r) build image 2
@@ -89,7 +91,8 @@ needs=image build meta 2
 publish
 upgrade 6
 backward Scan 6
-refuses "the running kernel stays" "image 2-1 is the running kernel"
+refuses "the running kernel stays" "image 2-1"
+record_said
 
 given kernel-meta
 build linux-image-9.9 2
@@ -98,13 +101,15 @@ publish
 upgrade 0
 mv "$root/var/lib/dpkg/info/linux-image-9.9.list" "$root/srv/"
 backward Scan 0
-fails "so does a kernel whose files are not known" "may be the running kernel"
+fails "so does a kernel whose files are not known" "linux-image-9.9 2-1"
+record_said
 mv "$root/srv/linux-image-9.9.list" "$root/var/lib/dpkg/info/"
 
 pending unkept
 packages='' upgrade 7
 backward Scan 7
-refuses "keep_old_packages=false" "was not kept"
+refuses "keep_old_packages=false" " 1-1"
+record_said
 
 # ---- files that dpkg does not bring back ----
 
@@ -190,7 +195,7 @@ withdraw
 build queried 2
 publish
 while_failing md5sum '*' stage 30
-notes "no package is rebuilt without its checksums" no-undo "obtained: queried"
+notes "no package is rebuilt without its checksums" no-undo ": queried"
 while_failing apt-cache '*" show "*' forward Stage 31
 notes "unknown replacements are announced" no-undo "apt-cache"
 for tool in apt-cache apt-mark; do
@@ -231,7 +236,8 @@ holds "nothing more is kept for a run that cannot be undone" test ! -e "$(store 
 mount -t tmpfs -o mode=700,size=1m tmpfs "$root/var/lib/caucus/undo"
 pending small
 stage 8
-notes "too little space is announced" no-undo "too little space"
+notes "too little space is announced" no-undo /var/lib/caucus/undo
+record_note no-undo
 cat /dev/zero >"$root/var/lib/caucus/undo/full" 2>/dev/null || true
 packages='"keep_old":true,"keep_earlier":true' stage 9
 notes "and so is none at all" no-undo "No space left"
@@ -247,4 +253,4 @@ pending tight
 forward Scan 11
 offers "old packages give way to an update" tight=2
 holds "they are deleted" test ! -e "$(store 10)/old.deb"
-[ "$failed" = 0 ]
+finish_said
