@@ -13,7 +13,9 @@ static bool has_bad_update(const struct cau_core *core, const struct cau_node *n
     if (node->mark.changed && cau_node_was_updated(core, node)) {
         return true;
     }
-    if (node->status == CAU_STATUS_SUCCEEDED && cau_trial_has_fix(node)) {
+    /* With a doubtful mark, any update of an earlier run may have been the fix. */
+    if (node->status == CAU_STATUS_SUCCEEDED &&
+        (cau_trial_has_fix(node) || node->facts.mark_doubtful)) {
         return false; /* its mark only waits for the service, and a rollback would undo the fix */
     }
     /* A rollback of selected packages may have repaired a node that keeps other suspects. */

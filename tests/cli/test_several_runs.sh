@@ -48,6 +48,20 @@ END
 ends 0 simulate "$tmp/mixed.json" --engine heap --no-charts --out "$tmp/mixed"
 expect_json "$tmp/mixed/context.json" '.Simulation.HiddenFailures == 1'
 
+# The second run blames the wrong updates, and the third installs the fix. The fourth must not undo that.
+cat >"$tmp/doubt.json" <<'END'
+{"caucus": 1, "cluster": {"name": "c"}, "nodes": 8,
+ "roles": [{"name": "files", "node": "node8", "start": "7s", "migration_threshold": 3, "failure_timeout": "10m"},
+           {"count": 8, "name": "web%", "node": "node%", "clone": true, "service": "web", "start": "17s"}],
+ "updates": [{"id": "app", "destabilizes": ["files"], "failure_interval": "133s"}, {"id": "old"},
+             {"id": "tls", "appears": "29d"}, {"id": "library", "appears": "29d"},
+             {"id": "fix", "appears": "59d", "replaces": ["app"]}],
+ "policy": {"auto_rollback": true},
+ "coordinators": [{"name": "a"}, {"name": "b", "start": "30d"}, {"name": "c", "start": "60d"}, {"name": "d", "start": "90d"}]}
+END
+ends 1 simulate "$tmp/doubt.json" --engine heap --no-charts --out "$tmp/doubt"
+expect_json "$tmp/doubt/context.json" '.Marks | map(.Undone) == [false]'
+
 # No run can see failures that begin hours later, but a simulation knows of them.
 jq '.updates[0].failure_interval = "2h"' "$tmp/clone.json" >"$tmp/late.json"
 ends 0 simulate "$tmp/late.json" --engine heap --auto-rollback

@@ -220,6 +220,7 @@ static bool run_rare_years(void)
         {YEAR_ROLLBACK, 81536}, /* the same, and its innocent update is rolled back */
         {YEAR_ROLLBACK, 90674}, /* a node was rolled back with only the innocent suspect */
         {YEAR_ROLLBACK, 90953}, /* single failures have left the service down before the run */
+        {YEAR_BAD, 101086},     /* a service that could not start keeps failing with its fix */
     };
     bool passed = true;
 
