@@ -10,7 +10,7 @@ prints() {
 
 echo "how many nodes may fail?"
 ends 0 forecast $clinic --assume typical --vary max_failed_nodes=0..3
-prints '^Keep max_failed_nodes=2'
+prints '^Flags  *--max-failed-nodes 1 ' # as many runs finish as with 2, and a bad update harms fewer nodes
 
 echo "which site first?"
 ends 0 forecast $clinic --vary site_aware_updating_order=all
@@ -29,9 +29,9 @@ ends 0 plan $clinic --max-failed-nodes 2 --max-lost-nodes 1 --max-parallel-nodes
     --window 'Sat 22:00-02:00' --set start=2027-01-04 --out "$tmp/plan"
 prints '^Ready: takes about 2h'
 prints "^$in_time: PASS"
-prints "90th percentile $slow\$"
+expect_match "$tmp/plan/index.html" "90th percentile $slow"
 prints 'site fra'
-prints '^Redundancy'
+expect_no_match "$tmp/out" Redundancy # only one of the three copies of pg is out at a time
 want "it must fit a screen: $(cat "$tmp/out")" awk 'length > 80 || NR > 24 { exit 1 }' "$tmp/out"
 for text in firmware 'Sat 2027-01-09 22:00' 'vm-licence for 5m30s' 'site fra loses power' 'caucus rollback' max_parallel_nodes=2; do
     want "the page must have '$text'" grep -q "$text" "$tmp/plan/index.html"
