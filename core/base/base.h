@@ -46,8 +46,10 @@ bool cau_drains_guarded(const struct cau_core *core);
 /* Would its drain never end, because a resource on it cannot move? */
 bool cau_service_fixed(const struct cau_core *core, const struct cau_node *node);
 /* If the node has a promoted role: a promotable service with a replica on another node that is out
- * or recovering, and whose scores therefore prove nothing. Else 0. */
+ * or recovering or has just failed, and whose scores therefore prove nothing. Else 0. */
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node);
+/* When to ask that again because only time has to pass, or CAU_NEVER. */
+cau_msec cau_service_settles_at(const struct cau_core *core, const struct cau_node *node);
 /* Was its last suspend refused with LastSpare [SPEC 9.14]? */
 bool cau_service_waits_for_spare(const struct cau_node *node);
 bool cau_service_others_out(const struct cau_core *core, const struct cau_node *node);

@@ -102,6 +102,36 @@ static bool may_be_out_or_returning(const struct cau_node *node)
     return is_out_or_returning(node) || (node->epoch.in_turn && cau_is_suspended(node) && !refused);
 }
 
+/* The time in the node's state bounds the wait, whatever the clocks say and however often it fails.
+ */
+static cau_msec score_trusted_at(const struct cau_node *node, const struct cau_node *peer)
+{
+    return cau_msec_min(peer->facts.monitor_failed_at, node->since) + CAU_PROOF_MS;
+}
+
+/* A replica that the cluster has just restarted may still have its old score. On a node that the
+ * run has changed, the period of observation covers that. */
+static const struct cau_node *find_restarted_replica(const struct cau_core *core,
+                                                     const struct cau_node *node)
+{
+    for (uint32_t i = 0; node->facts.roles_promoted > 0 && core->plan.policy.recover_limit_ms > 0 &&
+                         i < core->plan.node_count;
+         i++) {
+        const struct cau_node *peer = cau_node_at(core, i);
+        if (peer != node && peer->facts.monitor_failed != 0 && peer->facts.replica_rank != 0 &&
+            !peer->stored.begun && core->now < score_trusted_at(node, peer)) {
+            return peer;
+        }
+    }
+    return NULL;
+}
+
+cau_msec cau_service_settles_at(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node *peer = find_restarted_replica(core, node);
+    return peer != NULL ? score_trusted_at(node, peer) : CAU_NEVER;
+}
+
 uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_node *node)
 {
     if (node->facts.roles_promoted == 0 || !cau_drains_guarded(core)) {
@@ -118,7 +148,8 @@ uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_nod
             return other->service;
         }
     }
-    return 0;
+    const struct cau_node *peer = find_restarted_replica(core, node);
+    return peer != NULL ? peer->facts.monitor_failed : 0;
 }
 
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node)

@@ -57,6 +57,7 @@ static void suspend_again(struct cau_core *core, struct cau_node *node, enum cau
 
 static void suspend(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    node->step.limit = cau_service_settles_at(core, node);
     if (cau_node_yields(core, node) || cau_postpone_if_late(core, node, ret)) {
         return;
     }

@@ -87,7 +87,7 @@ static uint64_t repeat_findings(void)
     static const uint64_t clusters[] = {81006342, 82002506, 83002207, 87000632, 87001785,
                                         87007566, 88000949, 88001508, 88001525, 89000237,
                                         89001723, 89002323, 90000622, 90005295, 90009660,
-                                        90016529, 90016929, 90017295, 90019226};
+                                        90016529, 90016929, 90017295, 90019226, 92003399};
     uint64_t broken = 0;
     for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
         broken += series(ENGINE_HEAP, clusters[i], 1, 25);
