@@ -102,8 +102,7 @@ static bool may_be_out_or_returning(const struct cau_node *node)
     return is_out_or_returning(node) || (node->epoch.in_turn && cau_is_suspended(node) && !refused);
 }
 
-/* The time in the node's state bounds the wait, whatever the clocks say and however often it fails.
- */
+/* `since` bounds the wait, even with a wrong clock or further failures. */
 static cau_msec score_trusted_at(const struct cau_node *node, const struct cau_node *peer)
 {
     return cau_msec_min(peer->facts.monitor_failed_at, node->since) + CAU_PROOF_MS;
@@ -114,9 +113,10 @@ static cau_msec score_trusted_at(const struct cau_node *node, const struct cau_n
 static const struct cau_node *find_restarted_replica(const struct cau_core *core,
                                                      const struct cau_node *node)
 {
-    for (uint32_t i = 0; node->facts.roles_promoted > 0 && core->plan.policy.recover_limit_ms > 0 &&
-                         i < core->plan.node_count;
-         i++) {
+    if (node->facts.roles_promoted == 0 || core->plan.policy.recover_limit_ms == 0) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *peer = cau_node_at(core, i);
         if (peer != node && peer->facts.monitor_failed != 0 && peer->facts.replica_rank != 0 &&
             !peer->stored.begun && core->now < score_trusted_at(node, peer)) {

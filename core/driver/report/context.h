@@ -2,10 +2,13 @@
  * Every member is optional, and the whole context may be NULL.
  *
  *     "Sites": {"n1": "east", "n2": ""}               of all nodes
- *     "Marks": [{Node, Reason, Undone, Suspects}]     as in `caucus status --format json`; a
- * simulation may add UndoRefused "Warnings": ["..."] "Simulation": { "Faults": ["site west lost
- * power at 40m"], "BadUpdates": ["the update kernel does not boot"],      those that a node has
- * tried "Symptoms": ["RebootTimeout"],                          the reasons that they can cause
+ *     "Marks": [{Node, Reason, Undone, Suspects}]     as in `caucus status --format json`;
+ *                                                     a simulation may add UndoRefused
+ *     "Warnings": ["..."]
+ *     "Simulation": {
+ *         "Faults": ["site west lost power at 40m"],
+ *         "BadUpdates": ["the update kernel does not boot"],      those that a node has tried
+ *         "Symptoms": ["RebootTimeout"],                          the reasons that they can cause
  *         "HardwareDefect": true,                                 one has kept a node from booting
  *         "OtherRuns": ["night1: Succeeded"],
  *         "HiddenFailures": 1,                                    of those, if any did not succeed
