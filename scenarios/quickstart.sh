@@ -1,5 +1,5 @@
 #!/bin/sh
-# quickstart.sh [SCENARIO] - from a clean Debian 12 to a first report: installs what is missing, builds
+# quickstart.sh [SCENARIO] - from a clean Debian 12 or 13 to a first report: installs what is missing, builds
 # the program, updates the simulated cluster of the scenario (shop.json beside this file when
 # none is named), shows what happened and where the pictures are.
 #
