@@ -4,8 +4,8 @@
 . tests/cli/paper.sh
 released=$PWD/tests/released
 cluster 2 ''
-cp -r "$released/255a3ab3" "$tmp/work"
-cd "$tmp/work" || exit 1
+cp -r "$released/255a3ab3" "$tmp/files"
+cd "$tmp/files" || exit 1
 mkdir d4bfd33 1bbd10a
 cp -r "$released/d4bfd33/run-taken-over" "$released/d4bfd33/tuned" d4bfd33/
 cp -r "$released/1bbd10a/run-rested" "$released/1bbd10a/tuned" 1bbd10a/
