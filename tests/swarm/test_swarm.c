@@ -142,6 +142,7 @@ static int run_arguments(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
+    setvbuf(stdout, NULL, _IOLBF, 0); /* so that the log of a long series shows findings at once */
     if (argc > 1) {
         return run_arguments(argc, argv);
     }
