@@ -14,7 +14,7 @@ PATH=$PATH:/usr/sbin command -v crm_simulate >/dev/null || cannot "crm_simulate 
 make_rpm_root "$here/plan_rpm.sh" "${family:?}"
 prepare_runs
 mkdir "$root/srv/tests"
-cp -r "$here/../cli" "$here/../golden" "$root/srv/tests"
+cp -r "$here/../cli" "$here/../golden" "$here/../lib" "$root/srv/tests"
 inside CAUCUS_PAPER=1 CAUCUS=/srv/bin/caucus unshare --uts sh <<'END'
 cd /srv
 . tests/cli/paper.sh
