@@ -146,7 +146,10 @@ static void see_startup(struct watch *watch, cau_msec now, struct node_tool *beg
     if (degraded && *texts->failed == '\0') {
         cau_replace(&texts->startup, NULL); /* no answer: an empty list would pass as harmless */
     }
-    watch->startup_at = now + (starting || texts->apart ? STARTUP_MS : STEADY_MS);
+    /* A slow machine needs its processor to finish starting. */
+    cau_msec ended = clock_monotonic_ms();
+    cau_msec pause = cau_msec_max(STARTUP_MS, pace_pause((uint64_t)(ended - now) * 1000, true));
+    watch->startup_at = ended + (starting || texts->apart ? pause : STEADY_MS);
 }
 
 /* Looks at the node; true when something differs from what was told. `begun`: the tool that tells
