@@ -287,8 +287,10 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
     if (owes_failback(core, node)) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
     }
-    core->paused |=
-        core->plan.policy.step && (node->epoch.in_turn || node->state == CAU_NODE_RESUMING);
+    /* A node that was lost has left its turn, and ends that attempt when it is back. */
+    bool had_turn = node->epoch.in_turn || node->state == CAU_NODE_RESUMING ||
+                    cau_state_part(node->state) == CAU_PART_AFTER;
+    core->paused |= core->plan.policy.step && had_turn;
     node->epoch.dropped = false;
     leave_turn(core, node);
     bool excluded = why == CAU_WHY_EXCLUDED;

@@ -69,7 +69,9 @@ static bool is_alike(const struct cau_core *core, const struct cau_node *node,
     if (cau_work_left(core, other)) {
         return true;
     }
-    return !node->stored.begun && other->facts.suspects == node->facts.suspects &&
+    /* A live plug-in has installed them before the drain that brings the service. */
+    bool has_fix_too = other->stored.begun && other->facts.fix_installed;
+    return (!node->stored.begun || has_fix_too) && other->facts.suspects == node->facts.suspects &&
            other->facts.evidence == CAU_EVIDENCE_UNTRIED;
 }
 
@@ -297,6 +299,9 @@ void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
     bool at_rest = core->idle && core->quorate && core->settled && core->observer_count > 0;
     if (!at_rest || core->now < visit_end(core, node)) {
         return;
+    }
+    if (cau_mark_of(node).why == CAU_WHY_SERVICE_FAILED && !cau_lacks_foreign_suspect(core, node)) {
+        share_evidence(core, node);
     }
     clear_mark(core, node);
     clear_waiting_marks(core, node);

@@ -395,6 +395,9 @@ static void on_refused(struct cau_core *core, const struct cau_lock *value, stru
     if (core->lock.step == CAU_LOCKS_RELEASING) {
         if (value->phase != CAU_LOCK_FREE) {
             core->notes |= CAU_NOTE_UNLOCK_FAILED;
+        } else if (value->epoch != core->lock.want.epoch) {
+            /* Another coordinator has had the lock meanwhile [SPEC 10.7]. */
+            core->notes &= ~(uint32_t)CAU_NOTE_ROLLBACK_DUE;
         }
         step(core, CAU_LOCKS_RELEASED, CAU_NEVER);
         return;

@@ -45,6 +45,9 @@ static void close_window(struct cau_core *core)
             cau_wait_carry(node, (uint8_t)why,
                            why != CAU_WHY_NONE ? core->now - node->step.blocked_since : 0);
             node->step.blocked_since = CAU_NEVER;
+        } else if (node->state == CAU_NODE_WAITING && core->degraded_count > 0 &&
+                   node->epoch.repair_ms + node->epoch.refusal_ms > 0) {
+            cau_storage_carry(core, node); /* its attempt has failed during the wait */
         }
         if (node->stored.watch == CAU_WATCH_ON) {
             node->stored.watch = CAU_WATCH_RESTED;

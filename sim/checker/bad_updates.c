@@ -171,6 +171,18 @@ static bool is_suspect_for_same_cause(const struct sim_checker *c, const struct 
     return false;
 }
 
+/* A fix counts for other nodes even after its node has lost the mark [SPEC 10.7]. */
+static void note_fix(struct sim_checker *c, const struct sim_world *world,
+                     const struct sim_event *event)
+{
+    const struct scenario_update *fix = &c->scenario->updates[event->value];
+    for (uint32_t i = 0; i < fix->replace_count && !c->harms[event->value].undone; i++) {
+        if (sim_world_is_suspect(world, event->node, fix->replaces[i])) {
+            c->run.fixed_service = actual_node(world, event->node).mark_service;
+        }
+    }
+}
+
 /* With auto_rollback, a marked node tries its suspects again once one has a later version. */
 static bool has_second_try(const struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *event)
@@ -178,6 +190,10 @@ static bool has_second_try(const struct sim_checker *c, const struct sim_world *
     if (!policy_of(c, event->coordinator)->auto_rollback ||
         !sim_world_is_suspect(world, event->node, event->value)) {
         return false;
+    }
+    if (c->run.fixed_service != 0 &&
+        c->run.fixed_service == actual_node(world, event->node).mark_service) {
+        return true;
     }
     for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         const struct scenario_update *fix = &c->scenario->updates[u];
@@ -213,6 +229,7 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     if (event->code != CAU_UPDATE_SUCCEEDED) {
         return;
     }
+    note_fix(c, world, event);
     if (c->harms[event->value].installer == 0) {
         c->harms[event->value].installer = 1 + event->coordinator;
     }

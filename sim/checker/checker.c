@@ -92,6 +92,9 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     if (event->kind == SIM_INELIGIBLE) { /* the world shows it already to the rules below */
         c->nodes[event->node].ineligible_at = event->at;
     }
+    if (event->kind == SIM_RESOURCE_ADDED && c->run.scanning_began && !c->run.any_turn) {
+        c->run.roles_may_move = true;
+    }
     bool moves = event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_ROLE_STOPPED;
     if (moves && c->run.scanning_began && !c->run.any_turn) {
         c->run.services_moved = run_options(c)->policy.canary == CAU_CANARY_AUTO;

@@ -199,6 +199,7 @@ struct run_state {
     uint32_t first_turns;    /* of nodes with updates */
     uint32_t auto_canaries;  /* as the run last reported it */
     uint64_t tried_services; /* of the nodes with updates that have had a turn */
+    uint32_t fixed_service;  /* in the mark of a node that has got a fix, or 0 */
     uint32_t first_canary;
     uint64_t canary_rank; /* its rank, or 0 */
     uint32_t moved_back;  /* 1 + a role that should have stayed where it was, or 0 */

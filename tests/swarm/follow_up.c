@@ -234,10 +234,15 @@ static bool needs_upgrade_by_hand(const struct follow_up *f, const struct sim_wo
 }
 
 /* A mark stays until a drain brings its service to the node. No drain is directed there after mere
- * failed monitors, or under a forced pause [SPEC 10.4, 10.8]. */
+ * failed monitors, under a forced pause, or by a run that is told to do without evidence
+ * [SPEC 10.4, 10.8]. */
 static bool has_mark_without_service(const struct follow_up *f, const struct sim_world *w)
 {
     bool drains = f->coordinators[f->first].options.policy.pause == CAU_PAUSE_AUTO;
+    for (uint32_t i = 0; i < f->first; i++) {
+        const struct cau_policy *policy = &f->coordinators[i].options.policy;
+        drains &= policy->recover_limit_ms > 0 && !policy->retry_suspects;
+    }
     for (uint32_t n = 0; n < f->scenario.node_count; n++) {
         bool runs = nodes(w)[n].mark.service != 0;
         for (uint32_t i = 0; i < f->scenario.service_count; i++) {

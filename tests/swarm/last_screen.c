@@ -53,6 +53,9 @@ void screen_judge_record(struct screen_judge *judge, uint32_t coordinator,
     }
     judge->has_result[coordinator] = true;
     const struct scenario *scenario = sim_world_scenario(judge->world);
+    if (!scenario->coordinators[coordinator].automatic) {
+        judge->update_began = sim_world_moment(judge->world, coordinator, record->run_start);
+    }
     for (uint32_t n = 0; n < scenario->node_count; n++) {
         for (uint32_t u = 0; u < scenario->update_count; u++) {
             sim_nsec appears = scenario->updates[u].appears;
@@ -60,8 +63,7 @@ void screen_judge_record(struct screen_judge *judge, uint32_t coordinator,
                 sim_world_update_offered(judge->world, n, u) &&
                 is_selected(&scenario->coordinators[coordinator].options,
                             scenario->plugins[scenario->updates[u].plugin].name) &&
-                (appears == 0 ||
-                 appears < sim_world_moment(judge->world, coordinator, record->run_start));
+                (appears == 0 || appears < judge->update_began);
         }
     }
 }

@@ -13,6 +13,7 @@
 struct screen_judge {
     struct sim_history history;
     const struct sim_world *world;
+    sim_nsec update_began; /* of the latest result; its automatic rollback sees no new updates */
     bool has_result[SWARM_COORDINATORS_MAX];
     bool had_lock[SWARM_COORDINATORS_MAX]; /* else it repeats the account of a predecessor */
     struct screen_facts {

@@ -80,17 +80,21 @@ static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
     return series(ENGINE_HEAP, strtoull(hash, NULL, 16), clusters, runs);
 }
 
-/* Clusters that once broke L9, L10 or the last screen. A stored scenario is not checked for these.
- */
+/* Clusters that once broke a rule. Stored scenarios would miss L9, L10 and the last screen. */
 static uint64_t repeat_findings(void)
 {
     static const uint64_t clusters[] = {81006342, 82002506, 83002207, 87000632, 87001785,
                                         87007566, 88000949, 88001508, 88001525, 89000237,
                                         89001723, 89002323, 90000622, 90005295, 90009660,
                                         90016529, 90016929, 90017295, 90019226, 92003399};
+    static const uint64_t of_long_series[] = {1094, 1201, 1868, 3367, 3455, 3528,
+                                              4592, 4791, 4828, 5831, 5887, 7007};
     uint64_t broken = 0;
     for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
         broken += series(ENGINE_HEAP, clusters[i], 1, 25);
+    }
+    for (size_t i = 0; i < sizeof of_long_series / sizeof *of_long_series; i++) {
+        broken += series(ENGINE_HEAP, of_long_series[i], 1, LONG_RUNS);
     }
     return broken;
 }

@@ -198,8 +198,9 @@ static void check_disturbance(struct service_checker *c, const struct sim_world 
 /* ---- S17 and S19 ---- */
 
 /* True when nothing is left to watch. */
-static bool note_recovery(struct drain *drain, const struct sim_world *world)
+static bool note_recovery(struct service_checker *c, const struct sim_world *world, uint32_t node)
 {
+    struct drain *drain = &c->nodes[node].drain;
     bool whole = true;
 
     for (uint32_t i = 0; drain->returned && i < drain->entry_count; i++) {
@@ -218,7 +219,11 @@ static bool note_recovery(struct drain *drain, const struct sim_world *world)
             struct sim_role_truth own;
 
             sim_world_role(world, e->own, &own);
-            if (own.state == SIM_ROLE_RUNNING && (own.in_sync || !e->own_in_sync)) {
+            /* In an administrator's standby, the instance can only come back on another node. */
+            bool moved = now.running >= e->before.running &&
+                         actual_node(world, node).standby == CAU_STANDBY_OTHER;
+
+            if (moved || (own.state == SIM_ROLE_RUNNING && (own.in_sync || !e->own_in_sync))) {
                 e->own = CAU_NO_NODE;
             }
         }
@@ -323,16 +328,21 @@ static void list_hosts(struct entry *entry, const struct sim_world *world, uint3
     }
 }
 
+static bool is_declared_late(const struct service_checker *c, uint32_t coordinator,
+                             const struct scenario_role *role)
+{
+    const struct cau_options *options = options_of(c, coordinator);
+
+    return scenario_service_is_named(c->scenario, role->service, options->elects_late,
+                                     options->elects_late_count);
+}
+
 /* Is there neither a measurement of the replica, nor a score that the run may trust? */
 static bool lacks_evidence(const struct service_checker *c, uint32_t coordinator,
                            const struct scenario_role *role)
 {
-    const struct cau_options *options = options_of(c, coordinator);
-
     return !role->probed &&
-           (role->unmeasured || role->elects_late ||
-            scenario_service_is_named(c->scenario, role->service, options->elects_late,
-                                      options->elects_late_count));
+           (role->unmeasured || role->elects_late || is_declared_late(c, coordinator, role));
 }
 
 static void list_services(struct service_checker *c, const struct sim_world *world,
@@ -368,7 +378,9 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
                           !(actual.promoted && entry->before.ready == 1);
 
             entry->own_in_sync = role->promotable && actual.in_sync && (role->probed || scored);
-            entry->before.ready = blind ? 0 : entry->before.ready;
+            if (blind || (role->elects_late && !is_declared_late(c, event->coordinator, role))) {
+                entry->before.ready = 0; /* the replicas of other nodes are not promotable */
+            }
             list_hosts(entry, world, event->node);
             entry->changed = sim_world_is_banned(world, role->service, event->node);
             for (uint32_t k = 0; k < entry->host_count;
@@ -416,7 +428,7 @@ static void on_resumed(struct service_checker *c, const struct sim_world *world,
     c->nodes[event->node].away_at = event->at;
     drain->out = false;
     drain->returned = true;
-    if (!note_recovery(drain, world) && !c->nodes[event->node].recovering) {
+    if (!note_recovery(c, world, event->node) && !c->nodes[event->node].recovering) {
         c->nodes[event->node].recovering = true;
         c->recovering[c->recovering_count++] = event->node;
     }
@@ -447,7 +459,7 @@ static void on_service(struct service_checker *c, const struct sim_world *world,
     c->down_count += (uint32_t)!actual.up - (uint32_t)(*since != SIM_NEVER);
     *since = actual.up ? SIM_NEVER : *since < event->at ? *since : event->at;
     for (uint32_t k = 0; k < c->recovering_count;) {
-        if (note_recovery(&c->nodes[c->recovering[k]].drain, world)) {
+        if (note_recovery(c, world, c->recovering[k])) {
             c->nodes[c->recovering[k]].recovering = false;
             c->recovering[k] = c->recovering[--c->recovering_count];
         } else {
