@@ -26,6 +26,16 @@ static void continue_work(struct cau_core *core, struct cau_node *node, struct c
     }
 }
 
+/* Its failed updates may have failed in the download, so the restart would be the first change. */
+static bool only_owes_restart(const struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t succeeded, failed;
+    bool retryable;
+    cau_count_rows(core, node, &succeeded, &failed, &retryable);
+    return succeeded == 0 && !node->attempt.install_unknown &&
+           node->stored.restart_for == CAU_FOR_EARLIER_RUN;
+}
+
 /* One node that was out when its coordinator was lost: what is true now, and so what comes next. */
 void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -68,7 +78,8 @@ void cau_recover_node(struct cau_core *core, struct cau_node *node, struct cau_a
         if (ordered != counted) {
             node->stored.reboot = ordered ? CAU_REBOOT_ORDERED : CAU_REBOOT_NONE;
         }
-        node->attempt.touched |= ordered || cau_node_was_changed(core, node);
+        node->attempt.touched |=
+            ordered || (cau_node_was_changed(core, node) && !only_owes_restart(core, node));
         node->restarts += (uint32_t)ordered - (uint32_t)counted;
         if (ordered) { /* else it is given again, only for the same boot */
             node->step.limit = cau_msec_add(core->now, core->plan.policy.reboot_timeout_ms);
