@@ -1,7 +1,6 @@
 #!/bin/sh
 # scenarios.sh [PAIRS [FILE...]] - `caucus verify` on each scenario of the project with up to 8 nodes: all single faults
 # and at least PAIRS pairs (500) break no invariant. A failure prints the command that repeats it.
-# The cost grows with the square of a run's length, so the few scenarios that poll for many hours get only crashes.
 . tests/golden/rig.sh
 pairs=${1:-500}
 [ $# = 0 ] || shift
@@ -12,11 +11,8 @@ scenarios=0 runs=0
 for file; do
     nodes=$("$CAUCUS" scenario expand "$file" 2>/dev/null | jq '.nodes | length')
     [ "${nodes:-9}" -le 8 ] || continue # a plan or a profile has no nodes
-    steps=$("$CAUCUS" simulate "$file" --engine heap --progress 2>&1 >/dev/null | wc -l)
-    kinds=
-    [ "$steps" -le 2000 ] || kinds=crash
     # Some numbers of each draw have no placement: a third or more in a very short run.
-    ends 0 verify "$file" ${kinds:+"--fault-kinds=$kinds"} --budget $((2 * pairs)) --jobs "${JOBS:-$(nproc)}" --format json
+    ends 0 verify "$file" --budget $((2 * pairs)) --jobs "${JOBS:-$(nproc)}" --format json
     jq -r --argjson least "$pairs" '
         (.Covered | "\(.Singles.Tried + .Pairs.Tried) \(.Singles.All and (.Pairs | .All or .Tried >= $least))"),
         (.Defects[] | "    \(.Text): \(.Violation)")' "$tmp/out" >"$tmp/summary"
