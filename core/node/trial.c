@@ -69,9 +69,7 @@ static bool is_alike(const struct cau_core *core, const struct cau_node *node,
     if (cau_work_left(core, other)) {
         return true;
     }
-    /* A live plug-in has installed them before the drain that brings the service. */
-    bool has_fix_too = other->stored.begun && other->facts.fix_installed;
-    return (!node->stored.begun || has_fix_too) && other->facts.suspects == node->facts.suspects &&
+    return !node->stored.begun && other->facts.suspects == node->facts.suspects &&
            other->facts.evidence == CAU_EVIDENCE_UNTRIED;
 }
 
@@ -286,6 +284,21 @@ static cau_msec visit_end(const struct cau_core *core, const struct cau_node *no
                                             : CAU_NEVER;
 }
 
+/* The node whose drain has brought the service may be marked for it too, and never get it back. */
+static void share_with_drained_node(struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; i < core->trial_count && !cau_lacks_foreign_suspect(core, node); i++) {
+        struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
+        struct cau_node_mark mark = cau_mark_of(other);
+        bool gets_fix = other->local.fix_offered || other->facts.fix_installed;
+        if (other->epoch.in_turn && gets_fix && other->facts.suspects == CAU_SUSPECTS_INSTALLED &&
+            mark.why == CAU_WHY_SERVICE_FAILED && mark.service == cau_mark_of(node).service) {
+            mark.service = 0;
+            cau_mark_amend(core, other, mark);
+        }
+    }
+}
+
 void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
@@ -300,9 +313,7 @@ void cau_trial_follow_up(struct cau_core *core, struct cau_node *node)
     if (!at_rest || core->now < visit_end(core, node)) {
         return;
     }
-    if (cau_mark_of(node).why == CAU_WHY_SERVICE_FAILED && !cau_lacks_foreign_suspect(core, node)) {
-        share_evidence(core, node);
-    }
+    share_with_drained_node(core, node);
     clear_mark(core, node);
     clear_waiting_marks(core, node);
     release_witnesses(core);

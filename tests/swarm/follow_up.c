@@ -95,6 +95,10 @@ void follow_up_record(struct follow_up *f, const struct cau_record *record)
         f->report.why[record->node] = record->why;
     } else if (record->type == CAU_REC_NODE_STATUS && record->conditions != 0) {
         f->report.conditions[record->node] = record->conditions;
+    } else if (record->type == CAU_REC_NODE_STATUS && record->state == CAU_NODE_SUSPENDING) {
+        for (uint32_t n = 0; n < f->scenario.node_count; n++) {
+            f->report.drain_followed[n] |= f->report.status[n] == CAU_STATUS_SUCCEEDED;
+        }
     }
 }
 
@@ -239,9 +243,10 @@ static bool needs_upgrade_by_hand(const struct follow_up *f, const struct sim_wo
 static bool has_mark_without_service(const struct follow_up *f, const struct sim_world *w)
 {
     bool drains = f->coordinators[f->first].options.policy.pause == CAU_PAUSE_AUTO;
+    bool evidence_skipped = false;
     for (uint32_t i = 0; i < f->first; i++) {
         const struct cau_policy *policy = &f->coordinators[i].options.policy;
-        drains &= policy->recover_limit_ms > 0 && !policy->retry_suspects;
+        evidence_skipped |= policy->recover_limit_ms == 0 || policy->retry_suspects;
     }
     for (uint32_t n = 0; n < f->scenario.node_count; n++) {
         bool runs = nodes(w)[n].mark.service != 0;
@@ -249,8 +254,9 @@ static bool has_mark_without_service(const struct follow_up *f, const struct sim
             runs &= !sim_mark_has_service(w, n, i) ||
                     (sim_baseline_instance(w, i, n) & CAU_INSTANCE_RUNNING);
         }
+        bool no_drain_left = evidence_skipped && !f->report.drain_followed[n];
         if ((f->report.conditions[n] & CAU_CONDITION_MARKED) &&
-            (nodes(w)[n].mark.by_monitor || !drains) && !runs) {
+            (nodes(w)[n].mark.by_monitor || !drains || no_drain_left) && !runs) {
             return true;
         }
     }
