@@ -84,7 +84,8 @@ machine_on() { # NUMBER
     debugfs -w -f "$work/commands" "$disk?offset=1048576" >/dev/null 2>&1
     ip -n vms tuntap add "tap$1" mode tap
     ip -n vms link set "tap$1" master br0 up
-    ip netns exec vms qemu-system-x86_64 -name "$name" -machine q35 -accel tcg,tb-size=1024 -cpu Nehalem -smp 1 -m 768 \
+    # With a larger tb-size, translated code survives from earlier boots, and GRUB stalls when it overwrites that memory.
+    ip netns exec vms qemu-system-x86_64 -name "$name" -machine q35 -accel tcg,tb-size=256 -cpu Nehalem -smp 1 -m 768 \
         -nodefaults -display none -daemonize -pidfile "$work/$name.pid" \
         -monitor "unix:$work/$name.monitor,server=on,wait=off" -serial "file:$work/$name.console" -device virtio-rng-pci \
         -drive "file=$disk,format=raw,if=virtio,cache=unsafe" \
