@@ -15,6 +15,7 @@ static char *prepare_platform(const char *text, const struct scn_index *nodes)
     check_outages(&outages, 2, error);
     free(platform.loaded);
     free(platform.ignored);
+    free(platform.traced);
     return platform.xml;
 }
 
