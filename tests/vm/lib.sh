@@ -23,10 +23,20 @@ skip() {
     echo "skipped: $*"
     exit 77
 }
+print_evidence() { # before the folder is removed
+    local trace
+    for trace in "$work"/*/trace.txt; do
+        echo "--- $trace"
+        grep -sv 'Observe\|LockWrite' "$trace" | tail -n 30
+    done
+    echo "--- fencing and boots"
+    grep -sa 'reboot n\|Command line:\|Kernel panic' "$work/power.log" "$work"/n?.console
+}
 finish() {
     local code=$? pid
     trap - EXIT
     for pid in "${started[@]}"; do kill "$pid" 2>/dev/null || true; done
+    [ "$code" = 0 ] || [ "$code" = 77 ] || print_evidence >&2 || true
     [ -n "${CAUCUS_MACHINES-}" ] || "$vm/down.sh" "$work"
     exit "$code"
 }

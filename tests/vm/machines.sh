@@ -9,9 +9,10 @@
 #   ordinary  as plain, by an ordinary user with sudo
 #   soft      as plain, by kexec
 #   kernel    a new kernel that GRUB cannot load, then one that panics: the old one comes back, and the run stops.
-#             Then one that boots, and stays
+#   good      a new kernel that boots, and stays
 #
-# Shows that are joined by + share one run, except kernel. The default is ordinary+soft+storage busy+frozen kernel.
+# Shows that are joined by + share one run, except the last two.
+# The default is ordinary+soft+storage busy+frozen kernel good.
 # Exit 77 and a sentence where it cannot run.
 set -euo pipefail
 # shellcheck source=tests/vm/lib.sh
@@ -130,11 +131,16 @@ kernel() {
         say "kernel: damaged $part: the old kernel is back, and the run has stopped"
     done
     grep -q 'Kernel panic' "$work/n1.console" || fail "kernel: there was no panic"
+}
+good() {
+    local old
+    old=$(on n1 uname -r)
     offer_kernel true
     run_start kernel --exclude n2,n3
     wait "$pid" || fail "kernel: the run with a good kernel failed"
     [ "$(on n1 uname -r)" != "$old" ] || fail "kernel: n1 runs its old kernel"
-    on n1 'grep -q panic= /proc/cmdline && ! grep caucus /boot/grub/grubenv' || fail "kernel: no trial, or it is not over"
+    [[ $(on n1 cat /proc/cmdline) == *panic=* ]] || fail "kernel: the current boot of n1 was no trial"
+    on n1 '! grep caucus /boot/grub/grubenv' || fail "kernel: the trial is not over"
     say "kernel: a good one stays"
 }
 
@@ -227,12 +233,15 @@ after_storage() { # or each later restart would cost a slow resync
     for m in n1 n2; do on $m systemctl --quiet disable --now vm-write; done
 }
 
-[ $# -gt 0 ] || set -- ordinary+soft+storage busy+frozen kernel
+[ $# -gt 0 ] || set -- ordinary+soft+storage busy+frozen kernel good
 up true
 resources
 until_true "caucus does not reach the cluster" knows # the first time it copies its helper
 say "caucus reaches them"
 for shows; do
-    if [ "$shows" = kernel ]; then kernel; else run_shows "$shows"; fi
+    case $shows in
+    kernel | good) "$shows" ;;
+    *) run_shows "$shows" ;;
+    esac
 done
 say "all well"
