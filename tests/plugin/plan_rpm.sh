@@ -58,7 +58,7 @@ follows() {
 }
 
 # Like a kernel, it is installed beside its old version; but it needs no restart.
-module() { header='Provides: installonlypkg(kernel-module)' place=usr/share/module/$1 build module "$1"; }
+module() { header='Provides: installonlypkg(vm)' place=usr/share/module/$1 build module "$1"; }
 echo "multiversion = module" >>"$root/etc/zypp/zypp.conf"
 given app dated other
 module 1
