@@ -28,7 +28,7 @@
 #define CAU_QUIET_MS        15000  /* a wait for a measurement that is shorter is not reported */
 #define CAU_FAILOVER_MS     600000 /* at the closing look, for a failover that is under way */
 #define CAU_OBSERVATION_MS  600000 /* for a service that has recovered to fail again */
-#define CAU_LEFT_TRIES      3      /* resumes of a node that failed while it was out */
+#define CAU_LEFT_TRIES      6      /* resumes of a node that failed while it was out */
 
 /* An irreversible action passes the barrier: guard, lock write, fresh view, guard again. */
 enum cau_barrier { CAU_BARRIER_SHUT, CAU_BARRIER_WANTED, CAU_BARRIER_WRITING, CAU_BARRIER_OPEN };

@@ -40,30 +40,40 @@ static bool should_defer(const struct cau_core *core, const struct cau_node *nod
     return false;
 }
 
-/* Suspends can overtake each other, so each one is judged as a further node's. That ends once it
- * was refused for a copy that no node in its turn will bring back. */
-bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *node)
-{
-    return cau_service_others_may_be_out(core, node) ||
-           (core->plan.policy.max_parallel_nodes > 1 && !node->step.refused_alone);
-}
-
 static bool is_asking_to_drain(const struct cau_node *node)
 {
     return node->state == CAU_NODE_SUSPENDING && node->facts.standby != CAU_STANDBY_OURS &&
            (node->step.phase == CAU_PHASE_SENT || node->step.barrier != CAU_BARRIER_SHUT);
 }
 
-/* If their suspends kept overlapping, each node would be refused for the other's sake forever. */
-bool cau_service_extend_pause(struct cau_core *core, struct cau_node *node)
+static bool is_other_asking(const struct cau_core *core, const struct cau_node *node)
 {
-    for (uint32_t i = 0; cau_service_waits_for_spare(node) && i < core->active_count; i++) {
-        if (is_asking_to_drain(cau_node_at(core, cau_active(core)[i]))) {
-            cau_op_retry_after(core, node, POLL_MIN_MS);
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other != node && is_asking_to_drain(other)) {
             return true;
         }
     }
     return false;
+}
+
+/* Suspends can overtake each other, so each one is judged as a further node's. That ends once it
+ * was refused for a copy that no node in its turn will bring back, unless another is about to be
+ * sent. */
+bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *node)
+{
+    return cau_service_others_may_be_out(core, node) || is_other_asking(core, node) ||
+           (core->plan.policy.max_parallel_nodes > 1 && !node->step.refused_alone);
+}
+
+/* If their suspends kept overlapping, each node would be refused for the other's sake forever. */
+bool cau_service_extend_pause(struct cau_core *core, struct cau_node *node)
+{
+    if (!cau_service_waits_for_spare(node) || !is_other_asking(core, node)) {
+        return false;
+    }
+    cau_op_retry_after(core, node, POLL_MIN_MS);
+    return true;
 }
 
 void cau_service_refused(struct cau_core *core, struct cau_node *node,

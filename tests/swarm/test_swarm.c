@@ -87,8 +87,8 @@ static uint64_t repeat_findings(void)
                                         87007566, 88000949, 88001508, 88001525, 89000237,
                                         89001723, 89002323, 90000622, 90005295, 90009660,
                                         90016529, 90016929, 90017295, 90019226, 92003399};
-    static const uint64_t of_long_series[] = {1094, 1201, 1868, 3367, 3455, 3528, 4592,
-                                              4791, 4828, 5831, 5887, 7007, 7687};
+    static const uint64_t of_long_series[] = {1094, 1201, 1868, 3367, 3455, 3528, 4592, 4791,
+                                              4828, 5831, 5887, 7007, 7687, 9107, 9459, 9788};
     uint64_t broken = 0;
     for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
         broken += series(ENGINE_HEAP, clusters[i], 1, 25);

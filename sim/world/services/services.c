@@ -97,11 +97,15 @@ static bool is_serving(const struct sim_world *w, uint32_t service)
 void sim_service_update_availability(struct sim_world *w, uint32_t index)
 {
     struct service *service = &services(w)[index];
+    bool was_available = service->available;
 
     w->services_available -= service->available;
     service->available =
         w->scenario->services[index].guarded && (service->absent || is_serving(w, index));
     w->services_available += service->available;
+    if (was_available && !service->available) {
+        sim_touch_cluster(w); /* the start of a stop may change nothing else in a view */
+    }
 }
 
 void sim_service_recount(struct sim_world *w, uint32_t role)
