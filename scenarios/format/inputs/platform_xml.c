@@ -47,10 +47,9 @@ static bool is_tag(struct span tag, const char *name)
     return rest != NULL && strchr(BLANKS "/>", *rest) != NULL;
 }
 
-/* Finds NAME="VALUE" in a tag. */
-static struct span find_attribute(struct span tag, const char *name)
+/* Finds NAME="VALUE" in the rest of a tag. */
+static struct span find_attribute_from(const char *at, const char *name)
 {
-    const char *at = tag.begin + strcspn(tag.begin, BLANKS "\"'>");
     for (const char *quote; (quote = strpbrk(at, "\"'>")) != NULL && *quote != '>';) {
         const char *begin = at + strspn(at, BLANKS), *rest = skip_prefix(begin, name);
         at = strchr(quote + 1, *quote) + 1;
@@ -59,6 +58,11 @@ static struct span find_attribute(struct span tag, const char *name)
         }
     }
     return (struct span){0};
+}
+
+static struct span find_attribute(struct span tag, const char *name)
+{
+    return find_attribute_from(tag.begin + strcspn(tag.begin, BLANKS "\"'>"), name);
 }
 
 /* Returns the value of an attribute (malloc'd), which is "" if the tag does not have it. */
@@ -163,6 +167,9 @@ static char *embed_attributes(struct editor *editor, struct span tag)
         }
         if (name == NULL) {
             return NULL;
+        }
+        if (find_attribute_from(first.end, name).begin != NULL) {
+            return xasprintf("the attribute %s is given twice; expected it once", name);
         }
         CAU_OWNED char *file = attribute(tag, name);
         bool is_link = is_tag(tag, "link");
