@@ -72,9 +72,6 @@ static void on_restarting(struct sim_checker *c, const struct sim_world *world,
 static void on_installing(struct sim_checker *c, const struct sim_world *world,
                           const struct sim_event *event)
 {
-    struct node_history *state = &c->nodes[event->node];
-    state->installing_at =
-        state->installing_at > c->run.began_at ? state->installing_at : event->at;
     if (violates(c, RULE_S5, sim_world_disturbing(world, event->node) > 1)) {
         checker_violation(c, event->at, "S5: two disruptive operations on %s at the same time",
                           node_name(c, event->node));
@@ -86,7 +83,6 @@ static void on_installed(struct sim_checker *c, const struct sim_world *world,
 {
     (void)world;
     c->nodes[event->node].installed_at = event->at;
-    c->nodes[event->node].installed_by = event->coordinator;
     c->nodes[event->node].install_failed |= event->code != CAU_UPDATE_SUCCEEDED;
 }
 

@@ -20,7 +20,6 @@ static void list_node_times(const struct sim_checker *c, uint32_t node, struct s
     sim_nsec *times[] = {&history->restarted_at,
                          &history->stack_stopped_at,
                          &history->stack_started_at,
-                         &history->installing_at,
                          &history->up_at,
                          &history->installed_at,
                          &history->ineligible_at,

@@ -62,13 +62,6 @@ static bool is_dead(const struct sim_checker *c, const struct sim_world *world, 
            at < back_at + c->scenario->join + checker_slack(c);
 }
 
-/* Where both sides of a partition can have quorum, the other side counts as dead. */
-static bool is_apart(const struct sim_checker *c, uint32_t node, uint32_t other)
-{
-    const struct scenario *s = c->scenario;
-    return c->partitions > 0 && s->nodes[node].site != s->nodes[other].site && quorum_can_split(s);
-}
-
 static void check_lost(struct sim_checker *c, const struct sim_world *world,
                        const struct sim_event *event)
 {
@@ -89,7 +82,7 @@ void check_suspend(struct sim_checker *c, const struct sim_world *world,
 {
     const struct scenario *s = c->scenario;
     struct coordinator_state *state = &c->coordinators[event->coordinator];
-    uint32_t out = 0, alive = 0, count = 0;
+    uint32_t out = 0, alive = 0;
     for (uint32_t n = 0; n < s->node_count; n++) {
         if (n == event->node || !checker_is_out(c, n, event->owner)) {
             continue;
@@ -98,18 +91,16 @@ void check_suspend(struct sim_checker *c, const struct sim_world *world,
         uint32_t groups = s->nodes[event->node].conflict_groups;
         out++;
         alive += !dead;
-        count += !dead && !is_apart(c, n, event->node);
         if (groups != 0 && violates(c, RULE_S3, (s->nodes[n].conflict_groups & groups) != 0)) {
             checker_violation(c, event->at, "S3: %s and %s are out of service at the same time",
                               node_name(c, n), node_name(c, event->node));
         }
     }
     uint32_t slots = policy_of(c, event->coordinator)->max_parallel_nodes;
-    enum sim_exemption exemption = exempt_if(
-        out >= slots && count < slots, alive < slots ? EXEMPT_DEAD_NODE : EXEMPT_OTHER_PARTITION);
+    enum sim_exemption exemption = exempt_if(out >= slots && alive < slots, EXEMPT_DEAD_NODE);
     if (!c->is_rival && violates_unless(c, RULE_S1, out >= slots, exemption)) {
         checker_violation(c, event->at, "S1: %u nodes are out of service at the same time",
-                          count + 1);
+                          alive + 1);
     }
     uint32_t may_fail = policy_of(c, event->coordinator)->max_failed_nodes;
     bool too_many = state->failed_count > may_fail;

@@ -110,21 +110,6 @@ static void check_left(struct sim_checker *c, const struct sim_world *world, uin
                       node_name(c, node));
 }
 
-/* Both sides of a split may have quorum, and a successor reads the progress of only one. */
-static bool installed_apart(const struct sim_checker *c, const struct sim_world *world,
-                            uint32_t node)
-{
-    const struct node_history *state = &c->nodes[node];
-    uint32_t reporter = c->turns[node].claim.coordinator, writer = reporter;
-    while (writer != state->installed_by && c->scenario->coordinators[writer].resumes) {
-        writer = c->scenario->coordinators[writer].predecessor;
-    }
-    bool has_journal = writer == state->installed_by;
-    bool on_both_sides = state->installing_at < c->split_at - c->in_flight;
-    return quorum_can_split(c->scenario) && c->splits > 0 && !on_both_sides && !has_journal &&
-           !sim_has_way(world, reporter, node);
-}
-
 static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     struct turn_state *turn = &c->turns[node];
@@ -140,10 +125,7 @@ static void judge(struct sim_checker *c, const struct sim_world *world, uint32_t
         check_admission_wait(c, world, node);
     }
     bool installed = turn->worked && c->nodes[node].installed_at > c->run.began_at;
-    if (turn->claim.status == CAU_STATUS_CANCELED &&
-        violates_unless(
-            c, RULE_S30, installed,
-            exempt_if(installed && installed_apart(c, world, node), EXEMPT_OTHER_PARTITION))) {
+    if (turn->claim.status == CAU_STATUS_CANCELED && violates(c, RULE_S30, installed)) {
         checker_violation(c, turn->claim.at,
                           "S30: %s is Canceled although an installation ran on it",
                           node_name(c, node));

@@ -33,8 +33,6 @@ struct node_history {
     bool was_switched_off; /* at lost_at, in an orderly way */
     bool install_failed;   /* or was canceled: the risk that the last old member has to take */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
-    uint32_t installed_by;        /* the coordinator */
-    sim_nsec installing_at;       /* its first installation in a run began */
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec ineligible_at;       /* by a fault */
     sim_nsec standby_ended_at;    /* an administrator's */

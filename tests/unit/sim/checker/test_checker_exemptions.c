@@ -1,6 +1,6 @@
-/* The checker's exemptions from S1, S27 and S30 end where they should. The core runs a scenario up
- * to a chosen moment, and the checker is then shown what a defective core would do at that moment.
- * Each case that expects a violation lies just outside the exemption. */
+/* The checker's exemptions from S1 and S27 end where they should, and S30 has none. The core runs a
+ * scenario up to a chosen moment, and the checker is then shown what a defective core would do at
+ * that moment. Each case that expects a violation lies just outside the exemption. */
 #include "sim/checker/checker.h"
 #include "tests/lib/unit.h"
 
@@ -214,47 +214,17 @@ static void test_lost_in_its_turn(void)
             "'coordinators':[{'name':'c1'}," successors "],"                                       \
             "'faults':[{'kind':'coordinator_death','coordinator':'c1','at':'1m'}," faults "]"
 #define TAKES_OVER          "{'name':'c2','start':'5m','takeover':'now'}"
-#define RESUMES             "{'name':'c2','start':'5m','resumes':'c1'}"
-#define THEN_C3             ",{'name':'c3','start':'310s','resumes':'c2'}"
 #define ISOLATE(node, when) "{'kind':'isolate','nodes':['" node "']," when "}"
 #define INSTALLING(after)   "'when':{'node':'node1','state':'Installing','after':'" after "'}"
 /* The split begins with node2, so that the order to install still gets to node1 afterwards. */
 #define EARLY_SPLIT         ISOLATE("node2", INSTALLING("0s") ",'lasts':'2m'")
 #define APART               EARLY_SPLIT "," ISOLATE("node1", "'at':'90s'")
-/* c2 resumes before the installation and dies during it. */
-#define C2_INSTALLS         "{'name':'c2','start':'2s','resumes':'c1'}"
-#define DIES(who, at)       "{'kind':'coordinator_death','coordinator':'" who "','at':'" at "'},"
 
-/* Each case that is not excused fails exactly one condition. Progress has 2 s to spread. */
 static void test_installed_apart(void)
 {
     static const struct edge edges[] = {
-        {"begun after the split", SPLIT(PAIR, TAKES_OVER, APART), SIM_INSTALLING, 330, 1, true},
-        {"only one side can have quorum", SPLIT(TRIO, TAKES_OVER, APART), SIM_INSTALLING, 330, 1,
-         false},
-        {"the split is over", SPLIT(PAIR, TAKES_OVER, EARLY_SPLIT "," CUT("c2", "'at':'310s'")),
-         SIM_INSTALLING, 330, 1, false},
-        {"begun just before the split", SPLIT(PAIR, TAKES_OVER, ISOLATE("node1", INSTALLING("1s"))),
-         SIM_INSTALLING, 330, 1, true},
-        {"begun long enough before the split",
-         SPLIT(PAIR, TAKES_OVER, ISOLATE("node1", INSTALLING("3s"))), SIM_INSTALLING, 330, 1,
-         false},
-        {"ended before the split", SPLIT(PAIR, TAKES_OVER, ISOLATE("node1", "'at':'4m'")),
-         SIM_INSTALLING, 330, 1, false},
-        {"the reporter installed it", SPLIT(PAIR, TAKES_OVER, APART), SIM_INSTALLING, 210, 0,
-         false},
-        {"the reporter has the journal", SPLIT(PAIR, RESUMES, APART), SIM_INSTALLING, 330, 1,
-         false},
-        {"the journal was handed on twice", SPLIT(PAIR, RESUMES THEN_C3, APART), SIM_INSTALLING,
-         330, 2, false},
-        {"the installer had resumed too",
-         SPLIT(PAIR, C2_INSTALLS THEN_C3, DIES("c1", "1s") DIES("c2", "1m") APART), SIM_INSTALLING,
-         330, 2, false},
-        {"the journal begins after the installer", SPLIT(PAIR, TAKES_OVER THEN_C3, APART),
-         SIM_INSTALLING, 330, 2, true},
-        {"the reporter reaches the node",
-         SPLIT(PAIR, TAKES_OVER, ISOLATE("node2", INSTALLING("0s"))), SIM_INSTALLING, 330, 1,
-         false},
+        {"both sides have quorum", SPLIT(PAIR, TAKES_OVER, APART), SIM_INSTALLING, 330, 1, false},
+        {"only one side has quorum", SPLIT(TRIO, TAKES_OVER, APART), SIM_INSTALLING, 330, 1, false},
     };
 
     for (size_t i = 0; i < COUNT(edges); i++) {
@@ -265,7 +235,7 @@ static void test_installed_apart(void)
 static const struct unit_test tests[] = {
     {"S1: a node whose stack is stopped", test_stopped_stack},
     {"S27: a node that is lost in its turn", test_lost_in_its_turn},
-    {"S30: an installation during a split", test_installed_apart},
+    {"S30: a split excuses no installation on a Canceled node", test_installed_apart},
 };
 
 int main(void)
