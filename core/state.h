@@ -172,6 +172,7 @@ struct cau_node_epoch {
     cau_msec repair_ms;      /* how long its next drain has waited for the repair of storage */
     cau_msec refusal_ms;     /* how long storage has refused its suspends, in all attempts */
     cau_msec doubt_since; /* the watch has been able to judge its doubt since then, or CAU_NEVER */
+    cau_msec observed_ms; /* of its period of observation, before doubt_since */
     uint8_t doubt;        /* enum cau_doubt */
     uint8_t doubt_reported; /* enum cau_reason */
     uint8_t resume_tries;   /* since it was left suspended */

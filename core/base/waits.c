@@ -50,7 +50,8 @@ cau_msec cau_doubt_end(const struct cau_core *core, const struct cau_node *node)
         limit =
             cau_msec_min(policy->recover_limit_ms, cau_stopping(core) ? CAU_PROOF_MS : CAU_NEVER);
     } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING) {
-        limit = cau_stopping(core) ? 0 : cau_observation_ms(core);
+        cau_msec left = cau_observation_ms(core) - node->epoch.observed_ms;
+        limit = cau_stopping(core) ? 0 : cau_msec_max(left, 0);
     }
     return cau_msec_add(node->epoch.doubt_since, limit);
 }

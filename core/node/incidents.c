@@ -96,8 +96,9 @@ static void count_failure(struct cau_core *core, struct cau_node *node, struct c
         }
         seen->observing |= !was_observed_before(core, seen->failed_at);
         if (node->epoch.doubt == CAU_DOUBT_OBSERVING || node->epoch.doubt == CAU_DOUBT_SERVICES) {
-            node->epoch.doubt_since =
-                CAU_NEVER; /* the time for its repair and observation restarts */
+            /* The time for its repair and observation restarts. */
+            node->epoch.doubt_since = CAU_NEVER;
+            node->epoch.observed_ms = 0;
         }
     }
     if (!seen->repeated) {

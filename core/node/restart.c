@@ -12,7 +12,9 @@ static void skip_restart(struct cau_core *core, struct cau_node *node, struct ca
     cau_count_rows(core, node, &succeeded, &failed, &retryable);
     node->stored.restart_need = CAU_NEED_POSTPONED;
     node->stored.no_retry = !too_old || !retryable;
-    bool needs_repair = too_old || node->why == CAU_WHY_ROLE_FIXED; /* no further run would help */
+    /* No further run would help. */
+    bool needs_repair =
+        too_old || node->why == CAU_WHY_ROLE_FIXED || node->why == CAU_WHY_SBD_DISK_LOST;
     cau_node_error(core, node, needs_repair ? (enum cau_reason)node->why : CAU_WHY_RESTART_PENDING,
                    ret);
     cau_node_wind_down(core, node, ret);

@@ -356,6 +356,7 @@ static void test_failures(void)
         {"as before", {WEB(1)}, {NO_START(9), .noted_failures = NO_START(4)}, NOT_NEW},
         {"starts now", {WEB(1)}, {CRASHED(1, 9), .noted_failures = NO_START(4)}, ONCE},
         {"was down", {WEB(0)}, {NO_START(9), .was_down = true}, NOT_NEW},
+        {"was down, runs now", {WEB(1)}, {CRASHED(2, 9), .was_down = true}, FAILED},
         {"added", {WEB(0)}, {NO_START(9), .added = true}, NOT_NEW},
         {"may stop", {WEB(0), .may_stop = true}, {.failures = NO_START(9)}, FAILED},
         {"stopped", {WEB(0), .stopped = true}, {.failures = NO_START(9)}, NOT_NEW},
