@@ -152,7 +152,7 @@ bool cau_feature_set_bars_for_good(const struct cau_core *core, const struct cau
     }
     for (uint32_t i = 0; i < core->active_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
-        if (other != node && cau_restart_ordered(other)) {
+        if ((other != node && cau_restart_ordered(other)) || relies_on(core, other, node)) {
             return false;
         }
     }

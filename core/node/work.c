@@ -455,7 +455,10 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         node->mark.checks &= (uint8_t)~CAU_CHECK_AFTER_UNDO; /* this one may reach the cause */
     }
     if (!cau_node_barrier(core, node, cau_guard_install, CAU_INTENT_INSTALL, ret)) {
-        if (cau_node_wait_expired(core, node)) {
+        bool is_last_old = node->step.barrier == CAU_BARRIER_SHUT &&
+                           node->why == CAU_WHY_FEATURE_SET_DOOR &&
+                           cau_feature_set_bars_for_good(core, node);
+        if (is_last_old || cau_node_wait_expired(core, node)) {
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
         }
         return;
