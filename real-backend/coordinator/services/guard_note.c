@@ -13,7 +13,7 @@
  *     ~NAME/COUNT/TIME   it had other failures on record there
  *     *DIGESTS           four hexadecimal digits for each guarded service that existed
  *     %NODE=TIME,...     the latest live migration that each node had on record, in seconds
- *     -NAME              it was down
+ *     -NAME/f            it was down. Without /f, as in older releases, its failures were not noted
  *     =NAME              its replication had been measured in this run
  *     ^KIND:NAME=STATE   the node's baseline: see readings.h and capabilities.h
  *
@@ -185,10 +185,9 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
             cau_text_printf(&text, " =%s", service->name);
         }
         if (cau_note_is_down(&guard->rows[i])) {
-            cau_text_printf(&text, " -%s", service->name);
-        } else {
-            append_failures(guard, i, node->name, &text);
+            cau_text_printf(&text, " -%s/f", service->name);
         }
+        append_failures(guard, i, node->name, &text);
     }
     append_digests(&snapshot->services, &text);
     guard_migrations_print(snapshot, &text);
@@ -330,6 +329,9 @@ static void parse_word(struct guard *guard, uint32_t node, char *word)
     struct guard_noted *noted = &guard->notes[node].services[service - services->list];
     if (sign == '-') {
         noted->was_down = true;
+        if (word == NULL) {
+            noted->failures = cau_note_failures_of_kind(CAU_FAILURE_MONITOR);
+        }
     } else if (sign == '=') {
         noted->measured = true;
     } else if (sign == '!' || sign == '~') {

@@ -76,7 +76,29 @@ static void test_the_note(void)
     CU_ASSERT_FATAL(digests != NULL && strcmp(digests + 2 + 20, " %") == 0);
     *digests = '\0';
     CU_ASSERT_STRING_EQUAL(
-        note, RUN " @1 aside/1/0/0 ~aside/1/0 pushed/1/0/0 !still/1/0 -off c/1/0/0/n1 +c/r/n2,n3");
+        note,
+        RUN " @1 aside/1/0/0 ~aside/1/0 pushed/1/0/0 !still/1/0 -off/f c/1/0/0/n1 +c/r/n2,n3");
+}
+
+/* [SPEC 9.17] */
+static void test_failures_of_a_service_that_was_down(void)
+{
+    struct cluster cluster = {.now = STOPPED("off", ""), .status = CRASH("n1", "off")};
+    CAU_AT_END(services_clear) struct services after;
+    load(cluster);
+    parse_what_if(&after, STOPPED("off", ""));
+    CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[0], &after);
+    cluster.notes[0] = strchr(note, '@');
+    load(cluster);
+    CU_ASSERT_EQUAL(facts("").monitor_failed, 0);
+
+    cluster.notes[0] = "-off"; /* of an older release */
+    load(cluster);
+    CU_ASSERT_EQUAL(facts("").monitor_failed, 0);
+
+    cluster.notes[0] = "-off/f";
+    load(cluster);
+    CU_ASSERT_EQUAL(facts("").monitor_failed, cau_service_id("off"));
 }
 
 static const struct unit_test tests[] = {
@@ -84,6 +106,7 @@ static const struct unit_test tests[] = {
     {"promotions", test_promotions},
     {"replication", test_replication},
     {"the note", test_the_note},
+    {"failures of a service that was down", test_failures_of_a_service_that_was_down},
 };
 
 int main(void)
