@@ -5,6 +5,7 @@
 #    present policy, within the confidence interval.
 # 2. For each cluster of scenarios/campaigns/clusters it prints the gain in the 90th percentile of the duration, with one
 #    node at a time (max_parallel_nodes held) and without that bound. Sixteen and forty-eight nodes must gain 40 %.
+#    If the present policy aborts too many runs to have that percentile, its median takes that place.
 set -eu
 top=$(cd "$(dirname "$0")/../.." && pwd)
 caucus=${CAUCUS:-${CAUCUS_BUILD:-$top/build}/bin/caucus}
@@ -42,6 +43,11 @@ for file in "$top"/scenarios/campaigns/clusters/*.json; do
         [ $hold = free ] || set -- --hold max_parallel_nodes
         tune "$file" --out "$out" "$@"
         gain=$(sed -n 's/^Gain  *\([0-9.]* %\).*: \(.*\))$/\1 (\2)/p' "$out/report.txt")
+        if [ -z "$gain" ] && jq -e .Recommended.DurationSeconds "$out/tune.json" >"$work/seconds"; then
+            gain=$("$caucus" forecast "$file" --jobs "$jobs" --format json |
+                jq -r --argjson new "$(cat "$work/seconds")" '100 - 100 * $new / .DurationSeconds["0.5"]')
+            gain=$(LC_ALL=C printf '%.1f %% (of the median)' "$gain")
+        fi
         printf '%-26s %-5s %-24s %s\n' "$name" $hold "${gain:--}" "$(head -n 1 "$out/report.txt")"
         case $name-$hold in
         sixteen-*-free | forty-eight-*-free)

@@ -220,10 +220,20 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
     struct stats_interval ratio = tune_ratio_interval(
         best->samples[TUNE_TEST], tune->trials[0].samples[TUNE_TEST], tune->quantile);
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
-    output_banner(out, OUTPUT_NEUTRAL,
-                  "Use %s: runs take %s instead of %s (%s), within all limits.", flags,
-                  tune_format_figure(tune, MEASURE_DURATION, tune->best, a),
-                  tune_format_figure(tune, MEASURE_DURATION, 0, b), tune_objective_name(tune));
+    bool has_duration =
+        isfinite(tune_duration(tune->trials[0].samples[TUNE_TEST], tune->quantile).value);
+    const char *duration = tune_format_figure(tune, MEASURE_DURATION, tune->best, a);
+    if (has_duration) {
+        output_banner(out, OUTPUT_NEUTRAL,
+                      "Use %s: runs take %s instead of %s (%s), within all limits.", flags,
+                      duration, tune_format_figure(tune, MEASURE_DURATION, 0, b),
+                      tune_objective_name(tune));
+    } else {
+        output_banner(out, OUTPUT_NEUTRAL,
+                      "Use %s: runs take %s (%s), within all limits. The current policy aborts too "
+                      "many runs to have such a figure.",
+                      flags, duration, tune_objective_name(tune));
+    }
     required_output(out, tune->required, &best->assessment);
     if (tune->trials[0].assessment.verdict != SIM_PASS) {
         output_paragraph(out, "With the current policy:");
@@ -231,7 +241,7 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
     }
     tune_output_differences(out, tune);
     output_command(out, "Flags", flags);
-    if (ratio.high < 1) {
+    if (has_duration && ratio.high < 1) {
         output_field(out, "Gain",
                      "%.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)",
                      100 * (1 - ratio.value), 100 * (1 - ratio.high), 100 * (1 - ratio.low));

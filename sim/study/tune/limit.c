@@ -116,20 +116,54 @@ double tune_mean(const struct tune_limit *limit, struct tune_sample sample)
     return count > 0 ? sum / count : NAN;
 }
 
-struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sample a,
-                                  struct tune_sample b, double factor)
+static bool is_aborted(const struct result *row)
+{
+    return isinf(measure_of(MEASURE_DURATION, row));
+}
+
+/* Returns the mean of the finished runs if every update of a node adds to the measure, else 0. */
+static double cost_of_finishing(const struct tune_limit *limit, struct tune_sample sample)
+{
+    if (limit->measure != MEASURE_DOWNTIME && limit->measure != MEASURE_TOTAL_DOWNTIME &&
+        limit->measure != MEASURE_NO_SPARE_COPY && limit->measure != MEASURE_NO_SPARE_VOTE) {
+        return 0;
+    }
+    double sum = 0, count = 0;
+    for (uint32_t i = 0; i < sample.runs; i++) {
+        double value = measured(limit, &sample.rows[i]);
+        if (!is_aborted(&sample.rows[i]) && !isnan(value)) {
+            sum += value;
+            count++;
+        }
+    }
+    return count > 0 ? sum / count : 0;
+}
+
+/* Like tune_excess(), but where only b is aborted, its value is at least `finishing`. */
+static struct stats_interval paired_excess(const struct tune_limit *limit, struct tune_sample a,
+                                           struct tune_sample b, double factor, double finishing)
 {
     uint32_t runs = tune_first(a, b.runs).runs;
     CAU_OWNED double *excess = xcalloc(runs, sizeof *excess);
     uint64_t only_a = 0, only_b = 0;
     for (uint32_t i = 0; i < runs; i++) {
-        excess[i] = value_of(limit, &a.rows[i]) - factor * value_of(limit, &b.rows[i]);
+        double of_b = value_of(limit, &b.rows[i]);
+        if (of_b < finishing && is_aborted(&b.rows[i]) && !is_aborted(&a.rows[i])) {
+            of_b = finishing;
+        }
+        excess[i] = value_of(limit, &a.rows[i]) - factor * of_b;
         excess[i] = isnan(excess[i]) ? 0 : excess[i]; /* one of the runs has no such figure */
         only_a += excess[i] > 0;
         only_b += excess[i] < 0;
     }
     return limit->measure == MEASURES ? stats_paired_proportions(only_a, only_b, runs, CONFIDENCE)
                                       : stats_mean(excess, runs, CONFIDENCE);
+}
+
+struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sample a,
+                                  struct tune_sample b, double factor)
+{
+    return paired_excess(limit, a, b, factor, 0);
 }
 
 enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample sample,
@@ -142,14 +176,16 @@ enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample
         const struct sim_count count = {.low = p.low, .high = p.high};
         return sim_verdict_of(&count, limit->requirement.below);
     }
+    /* An abort only postpones the downtime of the remaining nodes to another run. */
+    double finishing = cost_of_finishing(limit, tune_first(present, sample.runs));
     if (limit->rule == TUNE_NOT_BEATEN) {
-        struct stats_interval more = tune_excess(limit, sample, present, 1);
+        struct stats_interval more = paired_excess(limit, sample, present, 1, finishing);
         double than = tune_mean(limit, tune_first(present, sample.runs));
         return more.low > 0 && measure_matters(limit->measure, more.value, than) ? SIM_FAIL
                                                                                  : SIM_PASS;
     }
     double factor = 1 + (limit->measure < MEASURES ? measures[limit->measure].share : 0);
-    struct stats_interval excess = tune_excess(limit, sample, present, factor);
+    struct stats_interval excess = paired_excess(limit, sample, present, factor, finishing);
     if (excess.low > 0) {
         return SIM_FAIL;
     }

@@ -253,6 +253,23 @@ static void test_fewer_aborts_are_no_worse(void)
                     SIM_FAIL);
 }
 
+static void test_aborts_save_no_downtime(void)
+{
+    static struct result a[RUNS], b[RUNS];
+    const struct tune_limit limit = {.measure = MEASURE_TOTAL_DOWNTIME, .rule = TUNE_NOT_MORE};
+    struct tune_sample finishes = sample_of(a, RESULT_SERVICE_DOWN, 1000, RUNS);
+    struct tune_sample aborts = sample_of(b, RESULT_SERVICE_DOWN, 1000, RUNS / 2);
+    CU_ASSERT_EQUAL(tune_verdict(&limit, finishes, aborts), SIM_FAIL);
+    for (uint32_t i = RUNS / 2; i < RUNS; i++) {
+        b[i].of[RESULT_OUTCOME] = RESULT_CANCELED;
+    }
+    CU_ASSERT_EQUAL(tune_verdict(&limit, finishes, aborts), SIM_PASS);
+    for (uint32_t i = RUNS / 2; i < RUNS; i++) { /* the aborts have prevented an outage */
+        a[i].of[RESULT_SERVICE_DOWN] = 2000;
+    }
+    CU_ASSERT_EQUAL(tune_verdict(&limit, finishes, aborts), SIM_FAIL);
+}
+
 static void test_quorum_and_downtime_have_none(void)
 {
     CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_QUORUM_LOSSES, 1, 1, 1), SIM_PASS);
@@ -398,6 +415,7 @@ int main(void)
         {"other measures count as with --vary", test_other_measures_count_as_with_vary},
         {"delayed harm needs confidence", test_delayed_harm_needs_confidence},
         {"fewer aborts are no worse", test_fewer_aborts_are_no_worse},
+        {"aborts save no downtime", test_aborts_save_no_downtime},
         {"quorum and downtime have none", test_quorum_and_downtime_have_none},
         {"aborted runs never finish", test_aborted_runs_never_finish},
         {"a fault may not cost quorum", test_a_fault_may_not_cost_quorum},
