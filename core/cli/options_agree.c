@@ -53,6 +53,11 @@ int cau_options_check_sets(const struct cau_options *options, char **reterr_why)
             }
         }
     }
+    if (options->plugin_name_count > CAU_PLUGINS_MAX) {
+        return refuse(reterr_why,
+                      xasprintf("cau_plugin_name: expected at most %u plug-ins, got %" PRIu32,
+                                CAU_PLUGINS_MAX, options->plugin_name_count));
+    }
     return check_contradictions(options, reterr_why);
 }
 
