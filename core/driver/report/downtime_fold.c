@@ -17,7 +17,6 @@
 #define FORECAST_FACTOR    2
 #define FORECAST_MARGIN_MS 30000
 
-#define ADDRESSES_MAX  16 /* of one service, that are down at once */
 #define NOTE_NAMES_MAX 3u
 
 enum cause {
@@ -60,8 +59,8 @@ struct service {
     const struct cau_course *course;
     cJSON *outages, *no_spare, *operations;
     const struct cau_service_change *own; /* its last one, or NULL */
-    const char *addresses_down[ADDRESSES_MAX];
-    size_t addresses_down_count;
+    struct cau_service_change *addresses; /* the latest change of each, during a sweep */
+    size_t address_count;
     struct outage outage;    /* from is NONE while there is none */
     cau_msec no_spare_since; /* or NONE */
     cau_msec down_ms, no_spare_ms;
@@ -236,23 +235,40 @@ static void apply(struct service *service, const struct cau_service_change *chan
 
 static void remember(struct service *service, const struct cau_service_change *change)
 {
-    size_t kept = 0;
     if (change->via == NULL) {
         service->own = change;
         return;
     }
-    for (size_t i = 0; i < service->addresses_down_count; i++) {
-        if (strcmp(service->addresses_down[i], change->via) != 0) {
-            service->addresses_down[kept++] = service->addresses_down[i];
+    for (size_t i = 0; i < service->address_count; i++) {
+        if (streq(service->addresses[i].via, change->via)) {
+            service->addresses[i] = *change;
+            return;
         }
     }
-    if (change->state == CAU_SERVICE_DOWN && kept < ADDRESSES_MAX) {
-        service->addresses_down[kept++] = change->via;
-    }
-    service->addresses_down_count = kept;
+    *ARRAY_APPEND(service->addresses, service->address_count) = *change;
 }
 
-/* Its own state, unless an address of it is down. */
+/* In a switchover, an address may stay on the former primary's node until after the promotion. */
+static bool is_left_behind(const struct service *service, const struct cau_service_change *address)
+{
+    const char *from = service->outage.node, *to = service->own->node;
+    return service->state == CAU_SERVICE_DOWN && !service->outage.failed &&
+           address->state >= CAU_SERVICE_UP && from != NULL && to != NULL &&
+           address->node != NULL && streq(address->node, from) && !streq(to, from);
+}
+
+static bool lacks_address(const struct service *service)
+{
+    for (size_t i = 0; i < service->address_count; i++) {
+        const struct cau_service_change *address = &service->addresses[i];
+        if (address->state == CAU_SERVICE_DOWN || is_left_behind(service, address)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Its own state, unless an address does not lead to it. */
 static void apply_state(struct service *service, cau_msec at,
                         const struct cau_service_change *cause)
 {
@@ -260,7 +276,7 @@ static void apply_state(struct service *service, cau_msec at,
         return;
     }
     struct cau_service_change seen = *service->own;
-    if (seen.state != CAU_SERVICE_IGNORED && service->addresses_down_count > 0) {
+    if (seen.state != CAU_SERVICE_IGNORED && lacks_address(service)) {
         seen.state = CAU_SERVICE_DOWN;
     }
     seen.failed = cause->failed;
@@ -282,7 +298,6 @@ static void sweep(struct service *service, const struct cau_service_change *chan
 {
     size_t i = 0;
     service->own = NULL;
-    service->addresses_down_count = 0;
     for (; i < count && changes[i].at <= active->from; i++) {
         if (changes[i].operation == NULL) {
             remember(service, &changes[i]);
@@ -300,6 +315,9 @@ static void sweep(struct service *service, const struct cau_service_change *chan
     }
     end_outage(service, active->to, NULL, false);
     end_no_spare(service, active->to);
+    free(service->addresses);
+    service->addresses = NULL;
+    service->address_count = 0;
 }
 
 static cau_msec seconds_of(const cJSON *object, const char *name)

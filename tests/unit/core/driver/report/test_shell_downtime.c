@@ -197,6 +197,28 @@ static void floating_address(void)
     expect("Drain 8, down 8, no spare 198");
 }
 
+static void address_follows_late(void)
+{
+    const struct cau_service_change address[] = {
+        {.at = T0, .state = UP, .node = "n1"},
+        {.at = T0 + 110000, .state = DOWN, .node = "n1"},
+        {.at = T0 + 111000, .state = UP, .node = "n2"},
+    };
+    begin();
+    turn();
+    end(300);
+    change(0, REDUNDANT, "n1");
+    change(102, DOWN, "n1");
+    change(107, UP, "n2");
+    for (size_t i = 0; i < COUNT(address); i++) {
+        struct cau_service_change what = address[i];
+        what.service = "ip";
+        what.address_of = "db";
+        CU_ASSERT_EQUAL(cau_service_change_write(&changes.sink, &what), 0);
+    }
+    expect("Drain 9, down 9, no spare 198");
+}
+
 /* What happens between two windows is not the run's, even where it is known. */
 static void rests(void)
 {
@@ -337,6 +359,7 @@ int main(void)
         {"a floating address", floating_address},
         {"anomalies", anomalies},
         {"rests", rests},
+        {"an address that follows late", address_follows_late},
         {"a take-over", takeover},
         {"against the forecast", forecasts},
         {"damaged lines", damaged_lines},
