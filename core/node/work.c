@@ -458,6 +458,8 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         bool is_last_old = node->step.barrier == CAU_BARRIER_SHUT &&
                            node->why == CAU_WHY_FEATURE_SET_DOOR &&
                            cau_feature_set_bars_for_good(core, node);
+        /* Unless something else has failed, a retry would only drain the node again. */
+        node->stored.no_retry |= is_last_old && node->error == CAU_WHY_NONE;
         if (is_last_old || cau_node_wait_expired(core, node)) {
             cau_node_fail_attempt(core, node, (enum cau_reason)node->why, ret);
         }

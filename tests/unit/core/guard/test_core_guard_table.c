@@ -365,7 +365,10 @@ static void feature_sets(void)
         {5, NEW OLD(0) OLD(1), DOWN(1), BARRED "!"},
         {5, NEW OLD(0) OLD(1), DOWN(1) AWAY, BARRED},
         {5, NEW OLD(0) OLD(1), "1:unsure", YES}, /* no update can have changed its set */
-        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:unsure", BARRED},
+        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:turn 1:unsure", BARRED},
+        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:unsure n1.busy", BARRED},
+        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:unsure n1.reachable=0", BARRED},
+        {5, NEW OLD(0) OLD(1) "n1.update.brings=3017000", "1:unsure", YES}, /* it has ended */
         {5, NEW OLD(0) OLD(1), "1:unsure 1:inherited", BARRED},
         {5, NEW OLD(0) OLD(1), "1:stack_stopped 1:renewed", BARRED},
         {5, NEW OLD(0) OLD(1), "1:installing", YES},
