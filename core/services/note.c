@@ -4,6 +4,7 @@
 bool cau_note_is_down(const struct cau_service *service)
 {
     return !cau_service_is_up(service, &service->now) &&
+           !cau_service_is_up(service, &service->planned) &&
            !cau_service_is_up(service, &service->held);
 }
 

@@ -191,7 +191,7 @@ enum cau_host_level cau_note_add_host(struct cau_service_note *note,
                                       const struct cau_service *service,
                                       const struct cau_note_host *host);
 
-/* Is the service down, and not merely on its way from another drained node? */
+/* Is the service down, and not merely in a failover or on its way from another drained node? */
 bool cau_note_is_down(const struct cau_service *service);
 
 /* ---- recovery.c: a service against a node's note [SPEC 9.3, 9.4] ---- */

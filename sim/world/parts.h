@@ -251,6 +251,7 @@ enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint3
                                 bool others_out, uint32_t *ret_service);
 /* Adds the fact service_waiting of a node in standby. */
 void sim_what_if_in(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts);
+struct cau_counts sim_what_if_planned_counts(const struct sim_world *w, uint32_t service);
 uint32_t sim_what_if_planned_node(const struct sim_world *w, uint32_t role); /* or NONE */
 void sim_what_if_renew(struct sim_world *w); /* after the roles were looked at */
 

@@ -378,6 +378,9 @@ static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t no
         struct cau_service row;
 
         sim_baseline_describe(w, coordinator, i, &row);
+        if (!sim_service_up(w, i)) {
+            row.planned = sim_what_if_planned_counts(w, i);
+        }
         struct cau_failures noted = cau_note_failures(&row, sim_baseline_instance(w, i, node),
                                                       sim_failures_on_record(w, i, node));
         struct service_record *record = sim_record_of(w, i, node);

@@ -142,6 +142,13 @@ uint32_t sim_what_if_planned_node(const struct sim_world *w, uint32_t role)
     return future_node(w, &q, role);
 }
 
+struct cau_counts sim_what_if_planned_counts(const struct sim_world *w, uint32_t service)
+{
+    const struct question q = no_change(w);
+
+    return predict(w, &q, service).after;
+}
+
 /* ---- before a drain ---- */
 
 static void add_service_of(struct sim_world *w, uint32_t role)
@@ -192,9 +199,7 @@ static void judge(struct sim_world *w, uint32_t coordinator, const struct questi
 
     sim_baseline_describe(w, coordinator, service, &row);
     if (!sim_service_up(w, service)) {
-        const struct question present = no_change(w);
-
-        row.planned = predict(w, &present, service).after;
+        row.planned = sim_what_if_planned_counts(w, service);
     }
     struct cau_hosts all = sim_baseline_hosts(w, coordinator, service, &row);
 

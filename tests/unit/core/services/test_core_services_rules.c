@@ -43,6 +43,7 @@ static void test_states(void)
         {"being stopped", {WEB(1), .stopped = true}, .guarded = false},
         {"does without its base", {WEB(1), .stopped = true, .planned.running = 1}, .guarded = true},
         {"on its way", {WEB(0), .held.running = 1}, .guarded = true},
+        {"in a failover", {WEB(0), .planned.running = 1}, .guarded = true},
         {"no primary", {DB(1, 0, 0)}, .guarded = true, .down = true},
         {"electing", {DB(1, 0, 1), .elects_late = true}, true, true, true},
         {"elected", {DB(1, 1, 1), .elects_late = true}, .guarded = true},
