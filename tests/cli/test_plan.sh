@@ -58,7 +58,7 @@ contains_all p/index.html '"row">Sat 2027-01-09 22:0' '<td>web</td><td>30s</td>'
 
 echo "a run that is aborted in its first window does not show that one is enough"
 jq '.updates = [{id: "slow", install: "20m", failure: 0.1}]' pair.json >slow.json
-ends 0 plan slow.json --runs 40 --window 'Sat 22:00-22:35' --max-retries-per-node 0 --max-failed-nodes 0
+ends 0 plan slow.json --runs 40 --window 'Sat 22:00-22:35' --set start=2027-01-04 --max-retries-per-node 0 --max-failed-nodes 0
 screen_wording '^Window.* 2 .* 0 %'
 
 echo "a long summary still fits a screen, and a replaced plan is named"
@@ -96,9 +96,13 @@ jq '.nodes = 5 | del(.cluster.quorum) | .roles = [range(1; 4) | {name: "db\(.)",
 ends 0 plan held.json --runs 10 --max-parallel-nodes 2 --nodes node1,node2 --out held
 ! command -v gnuplot >/dev/null || contains_all held/index.html '>held back<' '>drain<'
 
+echo "a start that is given is used, even if it equals the default"
+ends 0 plan pair.json --runs 10 --window 'Sat 01:00-23:00 UTC' --set start=2030-01-01
+screen_wording 2030-01-05
+
 echo "a dead node blocks every window"
 jq '.nodes = [{name: "node1"}, {name: "node2"}, {name: "node3", online: false}] | del(.cluster.quorum)' pair.json >dead.json
-ends 1 plan dead.json --runs 10 --window 'Sat 22:00-22:15'
+ends 1 plan dead.json --runs 10 --window 'Sat 22:00-22:15' --set start=2027-01-04
 screen_wording node2
 want "a longer window would not help: $(cat out)" [ "$(grep -c '441d\|long enough' out)" = 0 ]
 

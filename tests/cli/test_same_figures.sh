@@ -92,7 +92,7 @@ same() {
 # one_run NAME FILTER [KIND]: five nodes, changed by the filter. `verify` tries the same update as a fault of KIND.
 one_run() {
     name=$1
-    echo '{"caucus": 1, "cluster": {"name": "c"}, "start": "2030-01-01T00:00:00Z", "nodes": [{"name": "node%", "count": 5}],
+    echo '{"caucus": 1, "cluster": {"name": "c"}, "start": "2030-01-02T00:00:00Z", "nodes": [{"name": "node%", "count": 5}],
            "roles": [{"name": "web", "node": "node1"}],
            "updates": [{"id": "kernel", "size": "30MB", "install": "3m", "restart": true}]}' | jq "$2" >"$name.json"
     engine=$(jq -r 'if .platform then "simgrid" else "heap" end' "$name.json")

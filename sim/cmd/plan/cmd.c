@@ -81,6 +81,17 @@ static int check_skipped_rules(const struct plan *plan)
     return 0;
 }
 
+/* Captured and saved scenarios contain the default, so in a file that date is nobody's choice. */
+static bool has_start(const struct question *question)
+{
+    for (size_t i = 0; i < question->over.count; i++) {
+        if (starts_with(question->over.settings[i], "start=")) {
+            return true;
+        }
+    }
+    return question->scenario->start_ms != SCENARIO_DEFAULT_START_MS;
+}
+
 static int load_scenario(struct plan *plan)
 {
     struct question *question = &plan->question;
@@ -96,7 +107,7 @@ static int load_scenario(struct plan *plan)
         return cau_usage_error(PLAN_COMMAND, "--skip: needs a real cluster, but %s is a scenario",
                                question->subject);
     }
-    if (scenario->options.window_count > 0 && scenario->start_ms == SCENARIO_DEFAULT_START_MS) {
+    if (scenario->options.window_count > 0 && !has_start(question)) {
         scenario->start_ms = clock_wall_ms(); /* so that the page shows the next window */
     }
     cau_options_note_warnings(PLAN_COMMAND, &scenario->options, scenario->plugin_count);
