@@ -169,7 +169,7 @@ if(TARGET rr)
     target_link_libraries(rr PRIVATE PkgConfig::SIMGRID)
     target_link_libraries(plain_download PRIVATE PkgConfig::SIMGRID)
 endif()
-add_dependencies(tests_bench caucus caucus-sim caucus-report caucus-run caucus-node)
+add_dependencies(tests_bench caucus caucus-sim caucus-report caucus-run caucus-node caucus-testbed)
 
 # Each option by a test of its own: tests/options/cases.json.
 file(READ options/cases.json cases)
