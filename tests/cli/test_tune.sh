@@ -150,4 +150,10 @@ ends 0 tune vms.json --candidates 1 --runs 64 --held-out 400 --min-spare-votes 1
     --hold node_order --hold reboot_timeout_minutes --hold quorum_wait_minutes --max-harmed-nodes 7 --format json
 want "two at once: $(cat out)" [ "$(jq -r .Flags out)" = '--min-spare-votes 1 --max-parallel-nodes 2' ]
 
+# Without retries, so many runs are aborted that there is no duration to gain on.
+jq '.policy = {max_retries_per_node: 0, max_failed_nodes: 0}' three.json >no-retries.json
+small 0 no-retries.json --hold node_order --hold max_failed_nodes --vary max_retries_per_node=0,5
+answer '--max-retries-per-node 5'
+want "there is no gain over runs that never finish: $(cat out)" [ "$(grep -c ^Gain out)" = 0 ]
+
 finish "tune: $checks checks"

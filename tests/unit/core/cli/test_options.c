@@ -320,6 +320,19 @@ static void test_parameter_sets(void)
     cau_options_done(&o);
 }
 
+static void test_plugin_limit(void)
+{
+    struct cau_options o = defaults();
+    char *why = NULL;
+
+    expect_set(&o, "cau_plugin_name", "a,b,c,d,e,f,g,h", "");
+    CU_ASSERT_EQUAL(cau_options_check_sets(&o, &why), 0);
+    expect_set(&o, "cau_plugin_name", "a,b,c,d,e,f,g,h,i", "");
+    CU_ASSERT_EQUAL(cau_options_check_sets(&o, &why), -EINVAL);
+    free(why);
+    cau_options_done(&o);
+}
+
 static void test_warnings(void)
 {
     struct cau_options o = defaults();
@@ -390,6 +403,7 @@ int main(void)
         {"tables", test_tables},
         {"pause", test_pause},
         {"parameter sets", test_parameter_sets},
+        {"plug-in limit", test_plugin_limit},
         {"warnings", test_warnings},
         {"copy and read back", test_copy_and_read_back},
     };
