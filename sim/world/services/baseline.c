@@ -370,6 +370,31 @@ static void note_service(struct sim_world *w, uint32_t coordinator, uint32_t ser
     }
 }
 
+static bool is_down_for_note(struct sim_world *w, uint32_t coordinator, uint32_t service)
+{
+    struct cau_service row;
+
+    sim_baseline_describe(w, coordinator, service, &row);
+    if (!sim_service_up(w, service)) {
+        row.planned = sim_what_if_planned_counts(w, service);
+    }
+    return cau_note_is_down(&row);
+}
+
+/* A service that is in a failover counts as having gone down after the note. */
+static void note_failovers(struct sim_world *w, uint32_t coordinator)
+{
+    uint32_t all = w->scenario->role_count;
+
+    for (uint32_t i = 0; (i = sim_set_next(restless(w), all, i)) < all; i++) {
+        uint32_t service = w->scenario->roles[i].service;
+
+        if (!sim_service_up(w, service) && !is_down_for_note(w, coordinator, service)) {
+            services(w)[service].down_at = ++w->sequence;
+        }
+    }
+}
+
 static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     uint8_t *marks = sim_failures_of(w, node);
@@ -378,9 +403,6 @@ static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t no
         struct cau_service row;
 
         sim_baseline_describe(w, coordinator, i, &row);
-        if (!sim_service_up(w, i)) {
-            row.planned = sim_what_if_planned_counts(w, i);
-        }
         struct cau_failures noted = cau_note_failures(&row, sim_baseline_instance(w, i, node),
                                                       sim_failures_on_record(w, i, node));
         struct service_record *record = sim_record_of(w, i, node);
@@ -393,9 +415,9 @@ static void note_failures(struct sim_world *w, uint32_t coordinator, uint32_t no
         record->noted_count = noted.count;
         record->noted_kind = noted.kind;
         marks[i] = (uint8_t)((marks[i] & (LISTED_IN_MARK | START_FAILED)) |
-                             (!sim_service_exists(w, i) ? NOTED_ABSENT
-                              : cau_note_is_down(&row)  ? NOTED_DOWN
-                                                        : 0));
+                             (!sim_service_exists(w, i)             ? NOTED_ABSENT
+                              : is_down_for_note(w, coordinator, i) ? NOTED_DOWN
+                                                                    : 0));
     }
 }
 
@@ -418,6 +440,7 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
     for (uint32_t i = 0; (i = sim_set_next(affected(w), all, i)) < all; i++) {
         note_service(w, o->coordinator, i, o->node);
     }
+    note_failovers(w, o->coordinator);
     if (w->starts_can_fail) {
         note_failures(w, o->coordinator, o->node);
     }

@@ -101,12 +101,24 @@ static void test_failures_of_a_service_that_was_down(void)
     CU_ASSERT_EQUAL(facts("").monitor_failed, cau_service_id("off"));
 }
 
+static void test_service_in_a_failover_is_not_down(void)
+{
+    CAU_AT_END(services_clear) struct services after;
+    load((struct cluster){.now = STOPPED("web", "") STOPPED("off", ""),
+                          .planned = RUNS("web", "n2") STOPPED("off", "")});
+    parse_what_if(&after, RUNS("web", "n2") STOPPED("off", ""));
+    CAU_OWNED char *note = guard_note_print(&guard, &snapshot.nodes[0], &after);
+    CU_ASSERT_PTR_NULL(strstr(note, " -web"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(note, " -off"));
+}
+
 static const struct unit_test tests[] = {
     {"last instances", test_last_instances},
     {"promotions", test_promotions},
     {"replication", test_replication},
     {"the note", test_the_note},
     {"failures of a service that was down", test_failures_of_a_service_that_was_down},
+    {"a service in a failover is not down", test_service_in_a_failover_is_not_down},
 };
 
 int main(void)
