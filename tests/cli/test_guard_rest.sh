@@ -10,11 +10,6 @@ kill -KILL "$coordinator"
 wait "$coordinator" || :
 touch "$tmp/go"
 
-# hours FROM TO: a daily window, in hours from now.
-hours() {
-    echo "$(date -u -d "$1 hours" +%H:%M)-$(date -u -d "$2 hours" +%H:%M) UTC"
-}
-
 echo "a successor finishes the first node, and rests as the second does not fit"
 start --node-order n1,n2 --take-over --no-wait --turn-time 3h --window "$(hours -1 1)" --window "$(hours 3 9)"
 exits 5

@@ -33,7 +33,6 @@ left_out() {
     found=$(jq -c '.ClusterResult.NodeResults | sort_by(.Node) | map(.LeftOut | map(.Kind))' "$tmp/out")
     want "left out must be $1, is $found" [ "$found" = "$1" ]
 }
-hours() { echo "$(date -u -d "$1 hours" +%H:%M)-$(date -u -d "$2 hours" +%H:%M) UTC"; }
 kill_at() {
     rm -f "$tmp/go" "$paper/$1/done"
     : >"$paper/updated"

@@ -8,10 +8,6 @@ have() {
     want "$1 must have $2, has $(xargs <"$paper/$1/installed")" [ "$(sort -u "$paper/$1/installed" | xargs)" = "$2" ]
 }
 
-hours() {
-    echo "$(date -u -d "$1 hours" +%H:%M)-$(date -u -d "$2 hours" +%H:%M) UTC"
-}
-
 echo "a take-over, after the first coordinator died in its first installation"
 cluster_with_repo 2
 echo 1.1 >"$paper/n1/old"

@@ -154,6 +154,6 @@ want "two at once: $(cat out)" [ "$(jq -r .Flags out)" = '--min-spare-votes 1 --
 jq '.policy = {max_retries_per_node: 0, max_failed_nodes: 0}' three.json >no-retries.json
 small 0 no-retries.json --hold node_order --hold max_failed_nodes --vary max_retries_per_node=0,5
 answer '--max-retries-per-node 5'
-want "there is no gain over runs that never finish: $(cat out)" [ "$(grep -c ^Gain out)" = 0 ]
+want "there is no gain over runs that never finish: $(cat out)" [ "$(grep -c '100\.0 %' out)" = 0 ]
 
 finish "tune: $checks checks"

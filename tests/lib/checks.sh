@@ -72,6 +72,11 @@ fail_with_file() {
     fail "$1 $2, but contains: $(head -c 6000 "$1")"
 }
 
+# hours FROM TO: prints a daily window, in hours from now.
+hours() {
+    echo "$(date -u -d "$1 hours" +%H:%M)-$(date -u -d "$2 hours" +%H:%M) UTC"
+}
+
 # finish SUMMARY...: exits with 1 if a check has failed, and with 3 if only the wording differs.
 finish() {
     if [ "$failures" -gt 0 ]; then

@@ -57,11 +57,6 @@ await logged 'n2 .*pauses before the next node'
 kill -KILL "$coordinator"
 store soaking 'n1 n2' 'n1 n2'
 
-# hours FROM TO: a daily window, in hours from now.
-hours() {
-    echo "$(date -u -d "$1 hours" +%H:%M)-$(date -u -d "$2 hours" +%H:%M) UTC"
-}
-
 # The successor finishes n1, and then waits for a window that is long enough for n2.
 new_cluster
 kill_at installer n1
