@@ -27,7 +27,7 @@ static const char *const list_note_sentence[] = {
     "the cluster's feature level was raised; older nodes can no longer join",
     "the cluster's feature level was not raised: some node did not succeed, or it was refused",
     "the cluster's feature level may have been raised, but there was no answer; check it",
-    "the cluster had no quorum for a time",
+    "the cluster lost quorum during the run",
     "a node is marked, and its suspect updates are held back; see caucus status",
     "a node's mark was cleared",
     "this was a rollback: it restores packages, but no data",

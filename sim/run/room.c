@@ -139,7 +139,8 @@ char *sim_room_note(const struct scenario *scenario)
     }
     if (room == 0) {
         return xasprintf(
-            "quorum does not let any node go out of service, so no node will be updated");
+            "quorum does not let any node go out of service, so no node will be updated%s",
+            scenario->node_count == 2 ? "; a pair needs two_node or a witness" : "");
     }
     if (most <= room) {
         return NULL;

@@ -363,7 +363,8 @@ static void output_unknowns(struct output *out, const struct plan *plan)
     output_paragraph(
         out,
         "All times are predictions from %u simulated runs. A simulation cannot tell whether the "
-        "new versions work, and does not model lost writes. Two faults at once were not tried.%s",
+        "new versions work, and does not model lost writes. The fault search does not try two "
+        "faults at once, or an update that crashes its nodes later.%s",
         plan->answer.forecast.estimate.runs,
         scenario->platform.given ? " The fault search " SIM_WITHOUT_PLATFORM "."
         : plan->answer.options.engine == ENGINE_HEAP

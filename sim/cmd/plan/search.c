@@ -220,11 +220,12 @@ void plan_output_coverage(struct output *out, const struct plan *plan)
     } else if (plan->faults_tried < plan->fault_count) {
         output_field(out, "Searched",
                      "%" PRIu64 " of %" PRIu64
-                     " single faults: every kind, but not at every moment, so worse cases may "
+                     " single faults: not at every moment, so worse cases may "
                      "exist; `--full-search` tries the rest",
                      plan->faults_tried, plan->fault_count);
     } else if (plan->fault_count > 0) {
-        output_field(out, "Searched", "all %" PRIu64 " single faults, counted over all timings",
+        output_field(out, "Searched",
+                     "all %" PRIu64 " single faults, except updates that crash nodes later",
                      plan->fault_count);
     } else if (plan->answer.forecast.order_count > 0) {
         output_field(out, "Worst case",
