@@ -86,6 +86,7 @@ want "a plan that is not ready has no line to sign on" [ "$(grep -c Signature sh
 contains_all db/index.html 'after the start</th><td>db'
 ends 0 plan db.json --runs 10 --nodes node1 --failback-mode NoFailback --out db
 contains_all db/index.html 'db</th><td>node1</td><td>node2<'
+contains_all db/index.html update_crashes # among the kinds that were not searched
 
 echo "the wait for the first window is no part of the duration"
 ends 0 plan pair.json --runs 10 --window 'Sat 01:00-23:00 UTC' --set start=2027-01-04 --require 'duration<=1d'

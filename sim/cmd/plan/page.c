@@ -4,6 +4,7 @@
 #include "sim/cmd/plan/plan.h"
 #include "sim/cmd/verify/answer.h"
 #include "sim/run/inputs.h"
+#include "sim/study/verify/coverage.h"
 
 #include <sys/param.h>
 
@@ -363,13 +364,17 @@ static void output_unknowns(struct output *out, const struct plan *plan)
     output_paragraph(
         out,
         "All times are predictions from %u simulated runs. A simulation cannot tell whether the "
-        "new versions work, and does not model lost writes. The fault search does not try two "
-        "faults at once, or an update that crashes its nodes later.%s",
+        "new versions work, and does not model lost writes. Two faults at once were not tried.%s",
         plan->answer.forecast.estimate.runs,
         scenario->platform.given ? " The fault search " SIM_WITHOUT_PLATFORM "."
         : plan->answer.options.engine == ENGINE_HEAP
             ? ""
             : " The worst cases ignore delays on shared network links.");
+    if (plan->fault_count > 0) {
+        CAU_AT_END(strv_clear) struct strv kinds = {0};
+        verify_list_uncovered(plan->worst.timings.search.space, &kinds);
+        output_not_covered(out, &kinds);
+    }
     output_unchecked_rules(out, plan);
     if (scenario->captured && scenario->note != NULL) {
         output_field(out, "Assumed", "%s", scenario->note);

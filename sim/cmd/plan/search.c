@@ -225,7 +225,7 @@ void plan_output_coverage(struct output *out, const struct plan *plan)
                      plan->faults_tried, plan->fault_count);
     } else if (plan->fault_count > 0) {
         output_field(out, "Searched",
-                     "all %" PRIu64 " single faults, except updates that crash nodes later",
+                     "all %" PRIu64 " single faults; the page lists the kinds left out",
                      plan->fault_count);
     } else if (plan->answer.forecast.order_count > 0) {
         output_field(out, "Worst case",
