@@ -66,8 +66,7 @@ static bool is_steady(const struct cau_core *core, const struct cau_node *node)
     bool installing = node->state == CAU_NODE_INSTALLING && node->epoch.op != 0;
     /* An installation without a result cannot change it once the installer has ended, or if no
      * scan has offered such an update. */
-    bool is_over = !node->epoch.in_turn && !node->attempt.inherited && node->facts.reachable &&
-                   !node->facts.busy;
+    bool is_over = !node->epoch.in_turn && node->facts.reachable && !node->facts.busy;
     bool in_doubt = node->attempt.install_unknown && !is_over &&
                     (core->feature_offered || node->attempt.inherited || node->facts.busy);
     return !cau_restart_ordered(node) && !node->step.stack_stopped && !in_doubt &&
