@@ -29,7 +29,7 @@ enum op_step {
     OP_WHAT_IF, /* SUSPEND: asked what would become of the roles */
     OP_SENT,
     OP_WATCHED, /* SUSPEND, RESUME: written, and what comes of it is looked at; GATE; SCAN: its pins
-                   are being stored */
+                   are being stored, or it awaits those of other nodes */
     OP_DONE,    /* its result waits to be taken */
 };
 
@@ -53,13 +53,15 @@ struct op {
     bool pending;        /* and whether its END is still to come */
     uint64_t first_n;    /* of the request that gave first_offer */
     uint32_t update_count, asked_count, first_count;
+    uint32_t pin_count;      /* SCAN: in its latest request */
     struct real_child child; /* GATE: asks Prometheus and commands */
     enum op_step step;
     bool canceled;
-    bool measuring; /* it is queued behind a measurement of its node */
-    bool probed;    /* SUSPEND: its node was asked about replication */
-    bool ends_run;  /* LOCK_WRITE: frees the lock, and not for a rest */
-    bool pinned;    /* SCAN: asked again, with pins */
+    bool measuring;   /* it is queued behind a measurement of its node */
+    bool probed;      /* SUSPEND: its node was asked about replication */
+    bool ends_run;    /* LOCK_WRITE: frees the lock, and not for a rest */
+    bool pinned;      /* SCAN: asked again, with pins */
+    bool awaits_pins; /* SCAN: it found nothing, and waits for the scans of other nodes */
 };
 
 /* The state of needed.c for one node. */
@@ -255,6 +257,7 @@ bool request_plugin_send(struct real_backend *backend, struct op *op);
 void request_plugin_update(struct real_backend *backend, struct op *op,
                            const struct wire_update *update);
 void request_scanned(struct real_backend *backend, struct op *op);
+void request_watch_scan(struct real_backend *backend, struct op *op, cau_msec now);
 void request_staged(struct real_backend *backend, struct op *op);
 
 /* ---- marks/requests.c ---- */

@@ -10,7 +10,6 @@
 
 #include "core/caucus.h"
 #include "core/util/alloc.h"
-#include "real-backend/coordinator/pins.h"
 
 #include <stdlib.h>
 
@@ -256,9 +255,7 @@ static void watch(struct real_backend *backend, struct op *op, cau_msec now)
     if (op->action.kind == CAU_ACT_GATE) {
         gate_watch(backend, op, now);
     } else if (op->action.kind == CAU_ACT_SCAN) {
-        if (now >= op->wait_until || !upload_pending(backend, PINS_PREFIX)) {
-            op_finish(op, CAU_RC_OK, 0);
-        }
+        request_watch_scan(backend, op, now);
     } else if (op->action.kind == CAU_ACT_RESUME) {
         watch_return(op, node, now);
     } else if (node != NULL) {

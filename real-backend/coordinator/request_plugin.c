@@ -66,6 +66,7 @@ bool request_plugin_send(struct real_backend *backend, struct op *op)
     CAU_AT_END(withhold_clear) struct withheld_scan narrowed = {0};
     if (scan) {
         request.pin_count = real_texts_pins(options->texts, action->plugin, &request.pins);
+        op->pin_count = request.pin_count;
         real_texts_prepare_scan(options->texts, action->plugin, &request);
         withhold_prepare_scan(backend, op, &request, &narrowed);
     }
@@ -279,6 +280,70 @@ static bool refuse_former_suspect(struct real_backend *backend, struct op *op)
     return false;
 }
 
+static void finish_scan(struct real_backend *backend, struct op *op)
+{
+    offer(backend, op, CAU_UPDATE_OFFERED);
+    withhold_finish(backend, op);
+    if (store_pins(backend, op)) {
+        op->step = OP_WATCHED;
+    } else {
+        op_finish(op, CAU_RC_OK, 0);
+    }
+}
+
+static bool is_first_scan(const struct real_backend *backend, const struct op *op)
+{
+    return op->action.kind == CAU_ACT_SCAN && !op->pinned &&
+           !backend->links[op->action.node].measure.updated;
+}
+
+/* With run_plugins_serially, a node that is at an earlier plug-in has yet to begin this one. */
+static bool pins_may_follow(const struct real_backend *backend, uint8_t plugin)
+{
+    bool serial = backend->options.plan->policy.run_plugins_serially;
+    for (const struct op *op = backend->ops; op != NULL; op = op->next) {
+        bool is_running = op->step == OP_QUEUED || op->step == OP_SENT;
+        if ((is_first_scan(backend, op) && op->action.plugin == plugin && is_running) ||
+            (serial && op->action.kind == CAU_ACT_SCAN && op->action.plugin < plugin)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void request_watch_scan(struct real_backend *backend, struct op *op, cau_msec now)
+{
+    const struct wire_pair *pins;
+    uint8_t plugin = op->action.plugin;
+    if (!op->awaits_pins) {
+        if (now >= op->wait_until || !upload_pending(backend, PINS_PREFIX)) {
+            op_finish(op, CAU_RC_OK, 0);
+        }
+        return;
+    }
+    if (now < op->wait_until && pins_may_follow(backend, plugin)) {
+        return;
+    }
+    op->awaits_pins = false;
+    if (real_texts_pins(backend->options.texts, plugin, &pins) > op->pin_count) {
+        op->pinned = true;
+        scan_again(backend, op);
+    } else {
+        finish_scan(backend, op);
+    }
+}
+
+/* A node that is offered nothing gets no later scan, yet its mirror may only be out of date. Its
+ * plug-in can report that only if it knows what the other nodes are offered. */
+static void await_pins(struct real_backend *backend, struct op *op)
+{
+    cau_msec now = backend_now(backend);
+    op->step = OP_WATCHED;
+    op->awaits_pins = true;
+    op->wait_until = now + (op->action.deadline - now) / 2; /* the rest is for a second scan */
+    request_watch_scan(backend, op, now);
+}
+
 void request_scanned(struct real_backend *backend, struct op *op)
 {
     if (refuse_former_suspect(backend, op)) {
@@ -293,12 +358,10 @@ void request_scanned(struct real_backend *backend, struct op *op)
         scan_again(backend, op);
         return;
     }
-    offer(backend, op, CAU_UPDATE_OFFERED);
-    withhold_finish(backend, op);
-    if (store_pins(backend, op)) {
-        op->step = OP_WATCHED;
+    if (op->update_count == 0 && op->first_offer == NULL && is_first_scan(backend, op)) {
+        await_pins(backend, op);
     } else {
-        op_finish(op, CAU_RC_OK, 0);
+        finish_scan(backend, op);
     }
 }
 

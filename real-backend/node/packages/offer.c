@@ -29,8 +29,7 @@ void pkg_drift_add(struct pkg_drift *drift, const char *name, const char *versio
 
 void pkg_drift_report(const struct pkg_drift *drift)
 {
-    pkg_say_names("blocked", "the version of the other nodes is not available",
-                  &drift->unavailable);
+    pkg_say_names("blocked", PLUGIN_PIN_UNAVAILABLE, &drift->unavailable);
     pkg_say_names("blocked", "these need another version of a package than the other nodes have",
                   &drift->dependents);
     pkg_say_names("drift", "not the version of the other nodes", &drift->others);

@@ -1,0 +1,34 @@
+#!/bin/sh
+# A node whose mirror offers nothing, while the other nodes get an update, does not count as updated. Uses real apt.
+. tests/cli/paper_apt.sh
+
+# states_are JSON: of each node's last update.
+states_are() {
+    ends 0 status root@n1 --format json
+    expect_json "$tmp/out" "[.Nodes[].Update.State] == $1"
+}
+
+cluster_with_apt 2
+cp -r "$paper/archive" "$paper/mirror"
+sed -i 's|/archive |/mirror |' "$paper/n2/apt/etc/sources.list"
+
+echo "n2's mirror lacks the update, and n2 answers first"
+echo 'APT::Update::Pre-Invoke {"sleep 2";};' >"$paper/n1/apt/etc/apt.conf.d/slow"
+release app 2
+night 0
+versions_are app '2 1'
+states_are '["Complete", "Incomplete"]'
+expect_json "$tmp/out" '[.LeftOut[] | [.Node, .Kind]] == [["n2", "blocked"]]'
+
+echo "a night without any update does not hide that"
+rm "$paper/n1/apt/etc/apt.conf.d/slow"
+night 0
+states_are '["Complete", "Incomplete"]'
+
+echo "the mirror catches up, and n1, which has the update already, lacks nothing"
+cp "$paper"/archive/* "$paper/mirror"
+night 0
+versions_are app '2 2'
+states_are '["Complete", "Complete"]'
+
+finish "$checks checks"
