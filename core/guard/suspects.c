@@ -76,7 +76,8 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
     bool retries = core->plan.policy.auto_rollback &&
                    (node->local.fix_offered || are_proven_elsewhere(core, node) ||
                     (peer != NULL && peer->status == CAU_STATUS_SUCCEEDED));
-    return (interrupted || cleared ? CAU_ALLOW_OTHERS : 0) | (retries ? CAU_ALLOW_OWN : 0);
+    return (uint8_t)((interrupted || cleared ? CAU_ALLOW_OTHERS : 0) |
+                     (retries ? CAU_ALLOW_OWN : 0));
 }
 
 bool cau_lacks_foreign_suspect(const struct cau_core *core, const struct cau_node *node)

@@ -343,7 +343,7 @@ static bool read_scenario(struct campaign *campaign, char **reterr_why)
     if (scenario->trace.given || scenario->platform.given) {
         embed_files(campaign, scenario);
     }
-    campaign->simgrid |= scenario->platform.given && !names_engine(campaign);
+    campaign->simgrid |= (uint8_t)(scenario->platform.given && !names_engine(campaign));
     campaign->scenario = scenario;
     return true;
 }

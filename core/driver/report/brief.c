@@ -494,10 +494,10 @@ static void add_notes(struct builder *b, const struct cau_report *report)
 {
     const uint32_t minor = CAU_NOTE_WARN_AFTER | CAU_NOTE_TAKEN_OVER | CAU_NOTE_POLICY_DIFFERS |
                            CAU_NOTE_MARK_CLEARED | CAU_NOTE_SINGLE_NODE | CAU_NOTE_FEATURE_SET;
-    const uint32_t stated = CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM | CAU_NOTE_UNSETTLED |
-                            CAU_NOTE_LEFT_SUSPENDED | CAU_NOTE_SUSPECT |
-                            (b->last != b->report ? CAU_NOTE_ROLLBACK_DUE | CAU_NOTE_ROLLBACK : 0) |
-                            (report->standing.no_quorum ? CAU_NOTE_QUORUM_LOST : 0);
+    const uint32_t stated =
+        CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM | CAU_NOTE_UNSETTLED | CAU_NOTE_LEFT_SUSPENDED |
+        CAU_NOTE_SUSPECT | (b->last != b->report ? CAU_NOTE_ROLLBACK_DUE | CAU_NOTE_ROLLBACK : 0u) |
+        (report->standing.no_quorum ? CAU_NOTE_QUORUM_LOST : 0u);
     for (size_t i = 0; i < report->note_count; i++) {
         const char *id = report->notes[i].id;
         int number = cau_word_value(&cau_words_note, id);

@@ -104,8 +104,8 @@ static void read_standing(struct cau_report *report, const cJSON *result)
     read_strings(&locked_out, result, "StillLockedOut");
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
-        uint32_t earlier = (node->left_suspended ? CAU_CONDITION_SUSPENDED : 0) |
-                           (node->restart_pending ? CAU_CONDITION_RESTART_NEEDED : 0);
+        uint32_t earlier = (node->left_suspended ? CAU_CONDITION_SUSPENDED : 0u) |
+                           (node->restart_pending ? CAU_CONDITION_RESTART_NEEDED : 0u);
         uint32_t lockout = strv_contains(&locked_out, node->name) ? CAU_CONDITION_LOCKED_OUT : 0;
         cau_standing_add_node(standing, node->name,
                               node->conditions | lockout | (standing->observed ? 0 : earlier));

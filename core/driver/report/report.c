@@ -360,9 +360,9 @@ static bool has_closing_look(const struct fold *fold)
 static void set_last_known_conditions(cJSON *result, const cJSON *facts)
 {
     int standby = cau_word_value(&cau_words_standby, json_get_string(facts, "Standby", ""));
-    uint32_t conditions = (json_get_bool(facts, "Down") ? CAU_CONDITION_DOWN : 0) |
-                          (standby == CAU_STANDBY_OURS ? CAU_CONDITION_SUSPENDED : 0) |
-                          (standby == CAU_STANDBY_OTHER ? CAU_CONDITION_STANDBY : 0);
+    uint32_t conditions = (json_get_bool(facts, "Down") ? CAU_CONDITION_DOWN : 0u) |
+                          (standby == CAU_STANDBY_OURS ? CAU_CONDITION_SUSPENDED : 0u) |
+                          (standby == CAU_STANDBY_OTHER ? CAU_CONDITION_STANDBY : 0u);
     cJSON *list = conditions != 0 ? json_set(result, "Conditions", cJSON_CreateArray()) : NULL;
     for (uint32_t i = 0; i < cau_words_condition.count; i++) {
         if (conditions & 1u << i) {

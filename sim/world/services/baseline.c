@@ -432,7 +432,7 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
     struct node *n = &nodes(w)[o->node];
 
     /* What an earlier attempt has broken is still expected. */
-    n->noted_impaired = n->impaired & (n->noted_at != 0 ? n->noted_impaired : UINT8_MAX);
+    n->noted_impaired = (uint8_t)(n->impaired & (n->noted_at != 0 ? n->noted_impaired : UINT8_MAX));
     forget(w, o->node);
     w->noted_run = run;
     w->notes_count = true;

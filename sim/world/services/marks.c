@@ -32,8 +32,9 @@ void sim_marks_init(struct sim_world *w)
         for (uint32_t u = 0; u < s->update_count; u++) {
             if (s->updates[u].suspect) {
                 sim_have_of(w, n)[u] |=
-                    HAVE_SUSPECT |
-                    (given->mark_state == MARK_UNDONE ? 0 : HAVE_INSTALLED | HAVE_STAGED);
+                    (uint16_t)(HAVE_SUSPECT |
+                               (given->mark_state == MARK_UNDONE ? 0
+                                                                 : HAVE_INSTALLED | HAVE_STAGED));
             }
         }
     }
