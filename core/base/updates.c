@@ -298,7 +298,9 @@ void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plu
         if (!staging) {
             row->tried = false;
             cau_node_want_restart(node, update->restart_required);
-            node->stored.restart_for |= (uint8_t)(update->restart_required ? CAU_FOR_THIS_RUN : 0);
+            if (update->restart_required) {
+                node->stored.restart_for |= CAU_FOR_THIS_RUN;
+            }
         }
     }
 }

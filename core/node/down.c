@@ -46,7 +46,8 @@ void cau_down_seen(struct cau_core *core, struct cau_node *node)
         /* It has restarted, whoever caused that. */
         node->stored.restart_need = CAU_NEED_NONE;
         /* Our own restart keeps the benefit of the doubt until the node has joined [SPEC 5.8]. */
-        node->stored.restart_for &= (uint8_t)(cau_restart_ordered(node) ? CAU_FOR_EARLIER_RUN : 0);
+        uint8_t kept = cau_restart_ordered(node) ? CAU_FOR_EARLIER_RUN : 0;
+        node->stored.restart_for &= kept;
         /* Further updates may be offered now. */
         node->epoch.scanned &= node->epoch.in_turn || !node->stored.begun;
     }

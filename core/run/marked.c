@@ -121,7 +121,9 @@ static struct cau_node_mark mark_for_result(const struct cau_node *node, uint8_t
         mark.why = CAU_WHY_CANARY_FAILED;
         mark.checks = node->error == CAU_WHY_POST_SCRIPT_FAILED ? CAU_CHECK_POST_SCRIPT : 0;
     }
-    mark.checks |= (uint8_t)(node->stored.unchecked ? node->stored.checks_due : 0);
+    if (node->stored.unchecked) {
+        mark.checks |= node->stored.checks_due;
+    }
     return mark;
 }
 

@@ -343,7 +343,9 @@ static bool read_scenario(struct campaign *campaign, char **reterr_why)
     if (scenario->trace.given || scenario->platform.given) {
         embed_files(campaign, scenario);
     }
-    campaign->simgrid |= (uint8_t)(scenario->platform.given && !names_engine(campaign));
+    if (scenario->platform.given && !names_engine(campaign)) {
+        campaign->simgrid = 1;
+    }
     campaign->scenario = scenario;
     return true;
 }

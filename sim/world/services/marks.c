@@ -31,10 +31,10 @@ void sim_marks_init(struct sim_world *w)
         nodes(w)[n].as_given = true;
         for (uint32_t u = 0; u < s->update_count; u++) {
             if (s->updates[u].suspect) {
-                sim_have_of(w, n)[u] |=
-                    (uint16_t)(HAVE_SUSPECT |
-                               (given->mark_state == MARK_UNDONE ? 0
-                                                                 : HAVE_INSTALLED | HAVE_STAGED));
+                sim_have_of(w, n)[u] |= HAVE_SUSPECT;
+                if (given->mark_state != MARK_UNDONE) {
+                    sim_have_of(w, n)[u] |= HAVE_INSTALLED | HAVE_STAGED;
+                }
             }
         }
     }

@@ -188,7 +188,9 @@ static void undo(struct sim_world *w, uint32_t node, uint32_t index)
     uint16_t *flags = sim_have_of(w, node);
 
     flags[index] &= (uint16_t)~HAVE_INSTALLED;
-    flags[index] |= (uint16_t)(update->undo == UNDO_STAYS_BROKEN ? HAVE_DAMAGE : 0);
+    if (update->undo == UNDO_STAYS_BROKEN) {
+        flags[index] |= HAVE_DAMAGE;
+    }
     end_harm(w, node, update);
     for (uint32_t i = 0; i < update->replace_count; i++) {
         if (has_successor(w, node, update->replaces[i], NONE)) {
