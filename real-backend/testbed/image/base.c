@@ -64,8 +64,8 @@ static int check_programs(unsigned needs, char **reterr_why)
 
 int tb_need_programs(bool rootless, enum tb_packages packages, char **reterr_why)
 {
-    return check_programs(NEED_ALWAYS | (rootless ? NEED_ROOTLESS : 0) |
-                              (packages != TB_APT ? NEED_RPM : 0),
+    return check_programs(NEED_ALWAYS | (rootless ? NEED_ROOTLESS : 0u) |
+                              (packages != TB_APT ? NEED_RPM : 0u),
                           reterr_why);
 }
 
