@@ -327,7 +327,9 @@ void request_watch_scan(struct real_backend *backend, struct op *op, cau_msec no
     op->awaits_pins = false;
     if (real_texts_pins(backend->options.texts, plugin, &pins) > op->pin_count) {
         op->pinned = true;
-        scan_again(backend, op);
+        op->step = OP_QUEUED;
+        op->wait_until = op->action.deadline;
+        (void)request_send(backend, op); /* it stays queued if the session has broken meanwhile */
     } else {
         finish_scan(backend, op);
     }
@@ -340,7 +342,8 @@ static void await_pins(struct real_backend *backend, struct op *op)
     cau_msec now = backend_now(backend);
     op->step = OP_WATCHED;
     op->awaits_pins = true;
-    op->wait_until = now + (op->action.deadline - now) / 2; /* the rest is for a second scan */
+    /* Leave time for a second scan that is as long as the first, and half of the rest. */
+    op->wait_until = now + (op->action.deadline - now - (now - op->begun)) / 2;
     request_watch_scan(backend, op, now);
 }
 

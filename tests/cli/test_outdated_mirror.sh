@@ -31,4 +31,16 @@ night 0
 versions_are app '2 2'
 states_are '["Complete", "Complete"]'
 
+echo "a hold or a preference on one node is its administrator's choice"
+release app 3
+release tls 2
+cp "$paper"/archive/* "$paper/mirror"
+"$paper/n2/enter" apt-mark hold app
+printf '%s\n' 'Package: tls' 'Pin: version 2' 'Pin-Priority: -1' >"$paper/n2/apt/etc/preferences.d/tls"
+night 0
+versions_are app '3 2'
+versions_are tls '2 1'
+states_are '["Complete", "Complete"]'
+expect_json "$tmp/out" '[.LeftOut[].Kind] | unique == ["held"]'
+
 finish "$checks checks"

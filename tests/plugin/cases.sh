@@ -69,6 +69,8 @@ cases_of_choice() {
     notes "a held package is named" held ": held$"
     notes "so is one whose dependency is missing" kept ": stuck$"
     says "the cluster's own software says so" pacemaker=2 '.feature_set and .cluster_stack'
+    scan_pinned held=2
+    check "a hold is no difference of the repositories" 'all(.[]; .note != "blocked" and .note != "drift")'
     ask Scan Select=security
     offers "security only" fixed=2
     ask Scan 'Query=nee*,ap'

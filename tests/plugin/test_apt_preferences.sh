@@ -31,7 +31,7 @@ notes "a fix is not missing if a newer version is installed" held "preferences.*
 ask Scan Exclude=ahead=3 Query=ahead,driver=2
 offers "neither Exclude nor Query reaches a version of lower priority" ""
 scan_pinned driver=2
-notes "nor does the version of the other nodes" blocked ": driver$"
+notes "nor does the version of the other nodes" held "other nodes.*: driver$"
 
 pin '*' 'release a=stable-security' -1 >"$root/etc/apt/preferences.d/security"
 ask Scan Select=security

@@ -46,8 +46,12 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
     if (strcmp(here, pin) == 0 || !pkg_allows(&scan->options.common, name, pin)) {
         return;
     }
-    if (*here != '\0' && (!apt_older(here, pin) || strcmp(package->want, "hold") == 0)) {
+    if (*here != '\0' && !apt_older(here, pin)) {
         pkg_drift_add(&scan->drift, name, here, pin);
+    } else if ((*here != '\0' && strcmp(package->want, "hold") == 0) ||
+               apt_policy_rejects(&scan->policy, name, pin) ||
+               apt_policy_withholds(&scan->policy, name, pin)) {
+        strv_add_once(&scan->drift.held, name);
     } else if (apt_policy_permits(&scan->policy, name, pin)) {
         strv_addf(&scan->chosen, "%s=%s", name, pin);
         scan->narrowed = true;

@@ -32,12 +32,15 @@ void pkg_drift_report(const struct pkg_drift *drift)
     pkg_say_names("blocked", PLUGIN_PIN_UNAVAILABLE, &drift->unavailable);
     pkg_say_names("blocked", "these need another version of a package than the other nodes have",
                   &drift->dependents);
+    pkg_say_names("held", "the node's settings keep the version of the other nodes away",
+                  &drift->held);
     pkg_say_names("drift", "not the version of the other nodes", &drift->others);
 }
 
 void pkg_drift_clear(struct pkg_drift *drift)
 {
     strv_clear(&drift->unavailable);
+    strv_clear(&drift->held);
     strv_clear(&drift->dependents);
     strv_clear(&drift->others);
 }

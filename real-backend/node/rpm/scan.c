@@ -139,7 +139,7 @@ static bool breaks_pin(const struct rpm_task *task, const struct rpm_package *pa
 
 /* Where this node will not end up with the run's version. */
 static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
-                       struct pkg_drift *drift)
+                       const struct strv *held, struct pkg_drift *drift)
 {
     for (uint32_t i = 0; i < task->state.installed.count; i++) {
         const struct rpm_package *here = &task->state.installed.list[i];
@@ -150,7 +150,9 @@ static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
             strv_contains(&drift->dependents, here->name)) {
             continue;
         }
-        if (order < 0 && !strv_contains(&task->frozen, here->name)) {
+        if (order < 0 && strv_contains(held, here->name)) {
+            strv_add_once(&drift->held, here->name);
+        } else if (order < 0 && !strv_contains(&task->frozen, here->name)) {
             strv_add_once(&drift->unavailable, here->name);
         } else {
             pkg_drift_add(drift, here->name, here->version, pin);
@@ -491,7 +493,7 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
         return false;
     }
     report_unmatched(task, ret);
-    find_drift(task, ret, &drift);
+    find_drift(task, ret, &held, &drift);
     pkg_drift_report(&drift);
     rpm_plan_losses(&losses, ret);
     return rpm_check(task, pkg_check_removals(&losses, &task->options));
