@@ -34,6 +34,7 @@ static void list_node_times(const struct sim_checker *c, uint32_t node, struct s
                          &turn->degraded_at,
                          &turn->suspending_at,
                          &turn->claim.at,
+                         &turn->finished_at,
                          &turn->since,
                          &turn->seen_at,
                          &turn->worked_at,

@@ -137,6 +137,7 @@ struct turn_state {
     sim_nsec gate_asked_at;        /* before a drain */
     uint8_t failback_before_retry; /* enum failback_time of a failed attempt, until the next one */
     sim_nsec waited;               /* in its last state before its result */
+    sim_nsec finished_at;          /* the end of that state; a resume can delay the result */
     sim_nsec degraded_at;          /* storage first refused its drain, or 0 */
     sim_nsec suspending_at;        /* it was first about to be drained, or 0 */
     bool held_up;                  /* it has reported a reason for waiting */

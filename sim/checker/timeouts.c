@@ -259,6 +259,7 @@ void check_admission_wait(struct sim_checker *c, const struct sim_world *world, 
         for (uint32_t n = 0; n < c->scenario->node_count; n++) {
             struct sim_node_truth other = actual_node(world, n);
             bool lost = c->nodes[n].lost_at > c->nodes[n].up_at &&
+                        c->nodes[n].lost_at <= c->turns[node].finished_at &&
                         (c->nodes[n].lost_at > 0 || !c->scenario->nodes[n].online);
             may_help |= !other.running && lost && c->scenario->nodes[n].votes > 0 &&
                         other.feature_set >= actual_node(world, node).feature_set;

@@ -134,6 +134,7 @@ static void on_finished(struct sim_checker *c, const struct cau_record *record)
     struct turn_state *turn = &c->turns[record->node];
     if (!turn->finished && record->why != CAU_WHY_LOCK_LOST) {
         turn->finished = true;
+        turn->finished_at = c->now;
         turn->waited = c->now - turn->since;
         check_node_finished(c, record);
     }
