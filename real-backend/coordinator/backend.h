@@ -40,6 +40,7 @@ struct op {
     struct cau_update *updates;
     struct cau_update *first_offer; /* SCAN: before suspects were left out, or NULL */
     struct strv unapproved; /* SCAN: the ids that the list of approved updates has left out */
+    struct strv printed;    /* SCAN: its notes, which a repeated request would print again */
     struct cau_mark_change *marks; /* LOCK_WRITE */
     struct wire_update *asked;     /* STAGE, INSTALL: what it is about */
     char *progress;                /* LOCK_WRITE: base64; LOCK_READ: what came, bytes */

@@ -22,6 +22,7 @@ static void op_free(struct op *op)
     real_child_end(&op->child);
     free(op->updates);
     strv_clear(&op->unapproved);
+    strv_clear(&op->printed);
     free(op->first_offer);
     free(op->marks);
     free(op->asked);

@@ -248,12 +248,12 @@ static bool store_pins(struct real_backend *backend, struct op *op)
     return upload_pending(backend, PINS_PREFIX);
 }
 
+/* If the session has broken meanwhile, the scan stays queued for as long as a new one would. */
 static void scan_again(struct real_backend *backend, struct op *op)
 {
     op->step = OP_QUEUED;
-    if (!request_send(backend, op)) {
-        op_finish(op, CAU_RC_UNKNOWN, 0);
-    }
+    op->wait_until = cau_msec_min(op->action.deadline, backend_now(backend) + LONG_WAIT_MS);
+    (void)request_send(backend, op);
 }
 
 /* Fails the scan of a rollback that would restore a former suspect. Returns whether it did. */
@@ -327,9 +327,7 @@ void request_watch_scan(struct real_backend *backend, struct op *op, cau_msec no
     op->awaits_pins = false;
     if (real_texts_pins(backend->options.texts, plugin, &pins) > op->pin_count) {
         op->pinned = true;
-        op->step = OP_QUEUED;
-        op->wait_until = op->action.deadline;
-        (void)request_send(backend, op); /* it stays queued if the session has broken meanwhile */
+        scan_again(backend, op);
     } else {
         finish_scan(backend, op);
     }
