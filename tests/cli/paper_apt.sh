@@ -56,12 +56,13 @@ END
 }
 
 # night CODE [OPTION]...: a run with the nodes in their order. PAPER/updated lists what it has installed.
+# $apt_arguments may have further arguments of the plug-in.
 night() {
     night_code=$1
     shift
     : >"$paper/updated"
     ends "$night_code" run root@n1 --force --no-forecast --node-order "$(paste -sd, "$paper/nodes")" \
-        --cau-plugin-name apt --cau-plugin-arguments NeedRestart=false "$@"
+        --cau-plugin-name apt --cau-plugin-arguments "NeedRestart=false${apt_arguments:+;$apt_arguments}" "$@"
 }
 
 # versions_are NAME VERSIONS: of that package, node by node.

@@ -15,7 +15,8 @@ sed -i 's|/archive |/mirror |' "$paper/n2/apt/etc/sources.list"
 echo "n2's mirror lacks the update, and n2 answers first"
 echo 'APT::Update::Pre-Invoke {"sleep 2";};' >"$paper/n1/apt/etc/apt.conf.d/slow"
 release app 2
-night 0
+apt_arguments='Query=app,typo1;Exclude=typo2' night 0 # each typo causes a note
+want "n2's second scan must not repeat its notes" [ "$(cat "$tmp/out" "$tmp/err" | grep -c 'n2: .*typo1')" = 1 ]
 versions_are app '2 1'
 states_are '["Complete", "Incomplete"]'
 expect_json "$tmp/out" '[.LeftOut[] | [.Node, .Kind]] == [["n2", "blocked"]]'
@@ -31,15 +32,39 @@ night 0
 versions_are app '2 2'
 states_are '["Complete", "Complete"]'
 
-echo "a hold or a preference on one node is its administrator's choice"
+echo "neither another package nor an older version makes up for the missing one"
 release app 3
 release tls 2
+cp -r "$paper/archive" "$paper/yesterday"
+release app 4
+night 0
+cp "$paper"/yesterday/* "$paper/mirror"
+night 0
+versions_are app '4 3'
+versions_are tls '2 2'
+night 0
+states_are '["Complete", "Incomplete"]'
+
+echo "an exclusion hides it for one run"
+apt_arguments=Exclude=app=4 night 0
+states_are '["Complete", "Complete"]'
+night 0
+states_are '["Complete", "Incomplete"]'
+
+echo "an installation by hand ends it"
+"$paper/n2/enter" dpkg -i "$paper/archive/app_4_all.deb" >/dev/null
+night 0
+states_are '["Complete", "Complete"]'
+
+echo "a hold or a preference on one node is its administrator's choice"
+release app 5
+release tls 3
 cp "$paper"/archive/* "$paper/mirror"
 "$paper/n2/enter" apt-mark hold app
-printf '%s\n' 'Package: tls' 'Pin: version 2' 'Pin-Priority: -1' >"$paper/n2/apt/etc/preferences.d/tls"
+printf '%s\n' 'Package: tls' 'Pin: version 3' 'Pin-Priority: -1' >"$paper/n2/apt/etc/preferences.d/tls"
 night 0
-versions_are app '3 2'
-versions_are tls '2 1'
+versions_are app '5 4'
+versions_are tls '3 2'
 states_are '["Complete", "Complete"]'
 expect_json "$tmp/out" '[.LeftOut[].Kind] | unique == ["held"]'
 

@@ -28,9 +28,10 @@ ask() { # VERB [name=VERSION | Argument=VALUE]...
 }
 update() { ask Stage "$@" && ask Install "$@"; }
 
-scan_pinned() { # NAME=VERSION...
+scan_pinned() { # NAME=VERSION...; with $run_id, as part of that run
     for word; do id_of "$word"; done |
-        jq -Rnc '{protocol: 1, verb: "Scan", run: "", node: "", pins: [inputs / "=" | {(.[0]): .[1]}] | add}' |
+        jq -Rnc --arg run "${run_id-}" \
+            '{protocol: 1, verb: "Scan", run: $run, node: "", pins: [{}, (inputs / "=" | {(.[0]): .[1]})] | add}' |
         inside caucus-node plugin "$manager" >"$said"
 }
 
@@ -140,6 +141,23 @@ cases_of_versions() {
     ask Scan
     check "a dead source is named" 'any(.[]; .text // "" | test("dead"))'
     dead_source off
+    cases_of_missing_versions
+}
+
+cases_of_missing_versions() {
+    run_id=00000000-0000-4000-8000-000000000001 scan_pinned lacking=4 pinned=11
+    run_id=00000000-0000-4000-8000-000000000002 scan_pinned
+    notes "a later run still lacks those versions" blocked "lacking=4-1.*pinned=11-1|pinned=11-1.*lacking=4-1"
+    ask Scan Exclude=pinned
+    notes "unless they are excluded" blocked ": lacking=4-1$"
+    build lacking 5
+    publish
+    ask Scan
+    notes "or a newer one is offered" blocked ": pinned=11-1$"
+    build pinned 11
+    by_hand pinned 11
+    run_id=00000000-0000-4000-8000-000000000003 scan_pinned
+    holds "the record ends with the last of them" [ -z "$(find "$root/var/lib/caucus" -name '*-missing')" ]
 }
 
 cases_of_conflicts() {

@@ -170,6 +170,17 @@ bool apt_policy_rejects(const struct apt_policy *policy, const char *name, const
     return found != NULL && !is_permitted(table, found);
 }
 
+bool apt_policy_reaches(const struct apt_policy *policy, const char *name, const char *version)
+{
+    const struct apt_version_table *table = find_table(policy, name);
+    if (table == NULL) {
+        return false;
+    }
+    const struct apt_version *candidate = find_version(table, table->candidate);
+    return find_version(table, version) != NULL ||
+           (candidate != NULL && apt_older(version, candidate->version));
+}
+
 bool apt_policy_is_restricted(const struct apt_policy *policy, const struct pkg_options *options,
                               const char *name)
 {

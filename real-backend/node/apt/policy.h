@@ -52,6 +52,9 @@ bool apt_policy_permits(const struct apt_policy *policy, const char *name, const
 /* Is the version available, but kept away by the node's preferences? */
 bool apt_policy_rejects(const struct apt_policy *policy, const char *name, const char *version);
 
+/* Is the version available, or is apt's candidate newer? */
+bool apt_policy_reaches(const struct apt_policy *policy, const char *name, const char *version);
+
 /* Is it a phased update that must not be installed? */
 bool apt_policy_withholds(const struct apt_policy *policy, const char *name, const char *version);
 

@@ -12,6 +12,7 @@
 #include "real-backend/node/apt/policy.h"
 #include "real-backend/node/apt/undo.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/packages/missing.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -56,8 +57,17 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
         strv_addf(&scan->chosen, "%s=%s", name, pin);
         scan->narrowed = true;
     } else {
-        strv_add_once(&scan->drift.unavailable, name);
+        pkg_missing_add(&scan->drift, name, pin);
     }
+}
+
+static bool is_missing(const void *context, const char *name, const char *version)
+{
+    const struct scan *scan = context;
+    const struct apt_package *package = apt_state_find(&scan->state, name);
+    return apt_is_present(package) && !streq(package->want, "hold") &&
+           !strv_contains(&scan->drift.held, name) && apt_older(package->version, version) &&
+           !apt_policy_reaches(&scan->policy, name, version);
 }
 
 static const struct apt_change *find_change(const struct apt_changes *changes, const char *name)
@@ -513,6 +523,8 @@ static char *look(struct scan *scan)
     say_unknown(scan);
     why = close_set(scan);
     pkg_drift_report(&scan->drift);
+    pkg_missing_load(&scan->drift, "apt", is_missing, scan);
+    pkg_missing_finish(&scan->drift, "apt", scan->request, &scan->options.common);
     report_missing_versions(scan);
     why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);

@@ -29,7 +29,8 @@ void pkg_drift_add(struct pkg_drift *drift, const char *name, const char *versio
 
 void pkg_drift_report(const struct pkg_drift *drift)
 {
-    pkg_say_names("blocked", PLUGIN_PIN_UNAVAILABLE, &drift->unavailable);
+    pkg_say_names("blocked", "the version of the other nodes is not available",
+                  &drift->unavailable);
     pkg_say_names("blocked", "these need another version of a package than the other nodes have",
                   &drift->dependents);
     pkg_say_names("held", "the node's settings keep the version of the other nodes away",
@@ -40,6 +41,7 @@ void pkg_drift_report(const struct pkg_drift *drift)
 void pkg_drift_clear(struct pkg_drift *drift)
 {
     strv_clear(&drift->unavailable);
+    strv_clear(&drift->missing);
     strv_clear(&drift->held);
     strv_clear(&drift->dependents);
     strv_clear(&drift->others);

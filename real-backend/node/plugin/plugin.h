@@ -29,9 +29,6 @@
 #define PKG_RESTART_ID "pending-restart" /* see packages/restart.h */
 #define PLUGIN_UNDO    "Undo"            /* the argument that names a run to roll back */
 
-/* Begins a note "blocked". Stored reports are searched for it, so it must not change. */
-#define PLUGIN_PIN_UNAVAILABLE "the version of the other nodes is not available"
-
 enum plugin_verb {
     PLUGIN_SCAN,
     PLUGIN_STAGE,

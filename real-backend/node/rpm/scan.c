@@ -6,6 +6,7 @@
  * The second dry run adds what the chosen ones need. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "real-backend/node/packages/missing.h"
 #include "real-backend/node/packages/restart.h"
 #include "real-backend/node/packages/room.h"
 
@@ -153,7 +154,7 @@ static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
         if (order < 0 && strv_contains(held, here->name)) {
             strv_add_once(&drift->held, here->name);
         } else if (order < 0 && !strv_contains(&task->frozen, here->name)) {
-            strv_add_once(&drift->unavailable, here->name);
+            pkg_missing_add(drift, here->name, pin);
         } else {
             pkg_drift_add(drift, here->name, here->version, pin);
         }
@@ -165,6 +166,32 @@ static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
                           pkg_pin(task->request, change->key));
         }
     }
+}
+
+/* What the node has, what it could get, and the names of what it keeps back. */
+struct versions {
+    const struct rpm_list *installed, *updates;
+    const struct strv *held;
+};
+
+/* Does the list have the package in at least that version? NULL matches any. */
+static bool has_version(const struct rpm_list *packages, const char *name, const char *version)
+{
+    for (uint32_t i = 0; i < packages->count; i++) {
+        if (streq(packages->list[i].name, name) &&
+            (version == NULL || rpm_compare(packages->list[i].version, version) >= 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_missing(const void *context, const char *name, const char *version)
+{
+    const struct versions *versions = context;
+    return has_version(versions->installed, name, NULL) && !strv_contains(versions->held, name) &&
+           !has_version(versions->installed, name, version) &&
+           !has_version(versions->updates, name, version);
 }
 
 static void say_not_replaced(const struct strv *replaced, const struct rpm_plan *plan)
@@ -488,13 +515,19 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
         !plan_all(task, ret, &examined) || !say_held(task, ret, &examined, &held) ||
-        !check_approved(task, ret, &held) || !narrow(task, ret, &drift) ||
-        !check_versions(task, &ret->changes) || !spares_excluded(task, &ret->removed)) {
+        !check_approved(task, ret, &held)) {
+        return false;
+    }
+    const struct versions versions = {&task->state.installed, &ret->changes, &held};
+    pkg_missing_load(&drift, "rpm", is_missing, &versions);
+    if (!narrow(task, ret, &drift) || !check_versions(task, &ret->changes) ||
+        !spares_excluded(task, &ret->removed)) {
         return false;
     }
     report_unmatched(task, ret);
     find_drift(task, ret, &held, &drift);
     pkg_drift_report(&drift);
+    pkg_missing_finish(&drift, "rpm", task->request, &task->options);
     rpm_plan_losses(&losses, ret);
     return rpm_check(task, pkg_check_removals(&losses, &task->options));
 }

@@ -3,13 +3,13 @@
  *     {"Options": see commands.h, "TakeOverOptions": " ...", "RunId": of those options,
  *      "Command": "caucus run ...",
  *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
- *                       LockedOut, RollbackFailed, Before, Involved, Unavailable}},
+ *                       LockedOut, RollbackFailed, Before, Involved}},
  *      "Copies": [{Node, RunId, UpdateId, Package, Installed}]}
  *
  * Only a run has "Command", which repeats it. "Before" has a LastComplete for each run that
  * installed something, to which a rollback returns. "Copies" are the suspects that nodes without a
  * failure have; "Installed" counts all that their run installed there. "Involved" has the updates
- * that a marked node got in the run of its mark. "Unavailable" says what its mirror lacked.
+ * that a marked node got in the run of its mark.
  *
  * A run keeps this in its directory, for `--resume` and for the process that writes the metrics. */
 #ifndef RUN_PAST_H

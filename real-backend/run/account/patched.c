@@ -2,7 +2,6 @@
 #include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
 #include "core/util/plain.h"
-#include "real-backend/node/plugin/plugin.h"
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/holder.h"
 
@@ -82,27 +81,6 @@ static void add_missing_updates(struct gap *gap, const cJSON *result)
     add_items(gap, "LeftOut", "left out", &omitted);
 }
 
-/* A mirror that lacked the other nodes' versions may simply offer nothing the next time. Only an
- * installed update shows that it has caught up. */
-static void track_outdated_mirror(cJSON *entry, const struct cau_node_result *node, struct gap *gap)
-{
-    JSON_FOR_EACH (omission, json_get_array(node->json, "LeftOut")) {
-        const char *message = json_get_string(omission, "Message", "");
-        if (starts_with(message, PLUGIN_PIN_UNAVAILABLE)) {
-            json_set_string(entry, "Unavailable", message);
-            return;
-        }
-    }
-    const char *earlier = json_get_string(entry, "Unavailable", NULL);
-    if (node->succeeded > 0) {
-        cJSON_DeleteItemFromObjectCaseSensitive(entry, "Unavailable");
-    } else if (earlier != NULL) {
-        CAU_OWNED char *message =
-            xasprintf("no update has arrived since a run found that %s", earlier);
-        add_gap(gap, "LeftOut", message);
-    }
-}
-
 static void set_state(cJSON *entry, const char *state, const char *reason, const char *message)
 {
     json_set_string(entry, "State", state);
@@ -136,7 +114,6 @@ static void add_update(cJSON *entry, const struct cau_node_result *node, const c
     struct gap gap = {.message = &message};
     add_error(&gap, node);
     add_missing_updates(&gap, node->json);
-    track_outdated_mirror(entry, node, &gap);
     if (node->succeeded > 0) {
         cJSON_InsertItemInArray(
             get_before(entry), 0,
