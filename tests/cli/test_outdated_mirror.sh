@@ -45,11 +45,23 @@ versions_are tls '2 2'
 night 0
 states_are '["Complete", "Incomplete"]'
 
-echo "an exclusion hides it for one run"
-apt_arguments=Exclude=app=4 night 0
+echo "a hold hides it only while it lasts"
+"$paper/n2/enter" apt-mark hold app
+night 0
+"$paper/n2/enter" apt-mark unhold app
 states_are '["Complete", "Complete"]'
 night 0
 states_are '["Complete", "Incomplete"]'
+
+echo "a backport is no substitute"
+release app 9
+cp -r "$paper/archive" "$paper/backports"
+release app 4
+echo "deb [trusted=yes] copy:$paper/backports ./" >"$paper/n2/apt/etc/sources.list.d/backports.list"
+printf '%s\n' 'Package: app' 'Pin: version 9' 'Pin-Priority: 100' >"$paper/n2/apt/etc/preferences.d/backports"
+night 0
+states_are '["Complete", "Incomplete"]'
+rm "$paper/n2/apt/etc/sources.list.d/backports.list"
 
 echo "an installation by hand ends it"
 "$paper/n2/enter" dpkg -i "$paper/archive/app_4_all.deb" >/dev/null

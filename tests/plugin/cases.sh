@@ -145,18 +145,22 @@ cases_of_versions() {
 }
 
 cases_of_missing_versions() {
-    run_id=00000000-0000-4000-8000-000000000001 scan_pinned lacking=4 pinned=11
-    run_id=00000000-0000-4000-8000-000000000002 scan_pinned
-    notes "a later run still lacks those versions" blocked "lacking=4-1.*pinned=11-1|pinned=11-1.*lacking=4-1"
-    ask Scan Exclude=pinned
-    notes "unless they are excluded" blocked ": lacking=4-1$"
-    build lacking 5
+    given gap lag
     publish
-    ask Scan
-    notes "or a newer one is offered" blocked ": pinned=11-1$"
-    build pinned 11
-    by_hand pinned 11
-    run_id=00000000-0000-4000-8000-000000000003 scan_pinned
+    run_id=00000000-0000-4000-8000-000000000001
+    scan_pinned gap=4 lag=11
+    scan_pinned lag=12
+    notes "a version is still missing when it is no longer pinned" blocked ": gap=4-1$"
+    ask Scan Exclude=gap
+    notes "the newest one is reported, unless it is excluded" blocked ": lag=12-1$"
+    build gap 5
+    publish
+    scan_pinned
+    notes "or a newer one is offered" blocked ": lag=12-1$"
+    build lag 12
+    by_hand lag 12 gap 5
+    scan_pinned
+    run_id=
     holds "the record ends with the last of them" [ -z "$(find "$root/var/lib/caucus" -name '*-missing')" ]
 }
 

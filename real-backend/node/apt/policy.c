@@ -173,12 +173,17 @@ bool apt_policy_rejects(const struct apt_policy *policy, const char *name, const
 bool apt_policy_reaches(const struct apt_policy *policy, const char *name, const char *version)
 {
     const struct apt_version_table *table = find_table(policy, name);
-    if (table == NULL) {
-        return false;
+    for (uint32_t i = 0; table != NULL && i < table->count; i++) {
+        const struct apt_version *other = &table->versions[i];
+        /* Archives with NotAutomatic have the priority 1 or 100; see apt_preferences(5). */
+        bool is_backport = (other->priority == 1 || other->priority == 100) &&
+                           !streq(other->version, table->candidate);
+        if (streq(other->version, version) ||
+            (!is_backport && apt_older(version, other->version))) {
+            return true;
+        }
     }
-    const struct apt_version *candidate = find_version(table, table->candidate);
-    return find_version(table, version) != NULL ||
-           (candidate != NULL && apt_older(version, candidate->version));
+    return false;
 }
 
 bool apt_policy_is_restricted(const struct apt_policy *policy, const struct pkg_options *options,

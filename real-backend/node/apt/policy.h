@@ -52,7 +52,7 @@ bool apt_policy_permits(const struct apt_policy *policy, const char *name, const
 /* Is the version available, but kept away by the node's preferences? */
 bool apt_policy_rejects(const struct apt_policy *policy, const char *name, const char *version);
 
-/* Is the version available, or is apt's candidate newer? */
+/* Is the version available, or a newer one that is no backport? */
 bool apt_policy_reaches(const struct apt_policy *policy, const char *name, const char *version);
 
 /* Is it a phased update that must not be installed? */

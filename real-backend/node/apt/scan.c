@@ -1,5 +1,6 @@
 /* The scan of the plug-in apt: what apt would do, less what the arguments leave out, at the
- * versions the run is pinned to. It changes nothing but apt's lists. See apt.h.
+ * versions the run is pinned to. It changes nothing but apt's lists and the record of missing
+ * versions. See apt.h.
  *
  *     apt-get update ─► apt-get -s dist-upgrade ─► choose ─► apt-get -s install CHOSEN ─► offer
  *
@@ -61,13 +62,19 @@ static void choose_pinned(struct scan *scan, const char *name, const char *pin)
     }
 }
 
-static bool is_missing(const void *context, const char *name, const char *version)
+static bool is_behind(const void *context, const char *name, const char *version)
 {
     const struct scan *scan = context;
     const struct apt_package *package = apt_state_find(&scan->state, name);
-    return apt_is_present(package) && !streq(package->want, "hold") &&
-           !strv_contains(&scan->drift.held, name) && apt_older(package->version, version) &&
-           !apt_policy_reaches(&scan->policy, name, version);
+    return apt_is_present(package) && apt_older(package->version, version);
+}
+
+static bool is_offered_or_held(const void *context, const char *name, const char *version)
+{
+    const struct scan *scan = context;
+    const struct apt_package *package = apt_state_find(&scan->state, name);
+    return (package != NULL && streq(package->want, "hold")) ||
+           apt_policy_reaches(&scan->policy, name, version);
 }
 
 static const struct apt_change *find_change(const struct apt_changes *changes, const char *name)
@@ -523,8 +530,8 @@ static char *look(struct scan *scan)
     say_unknown(scan);
     why = close_set(scan);
     pkg_drift_report(&scan->drift);
-    pkg_missing_load(&scan->drift, "apt", is_missing, scan);
-    pkg_missing_finish(&scan->drift, "apt", scan->request, &scan->options.common);
+    const struct pkg_versions versions = {"apt", scan, apt_older, is_behind, is_offered_or_held};
+    pkg_missing_track(&scan->drift, &versions, scan->request, &scan->options.common);
     report_missing_versions(scan);
     why = why != NULL ? why : check_excluded(scan);
     why = why != NULL ? why : pkg_check_removals(&scan->changes.removed, &scan->options.common);

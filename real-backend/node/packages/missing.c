@@ -3,29 +3,12 @@
 
 #include "real-backend/node/base/job.h"
 
-#define MISSING_FILE NODE_STATE "/%s-missing"
-
 /* Returns the NAME of NAME=VERSION, malloc'd. Without a version, *ret_version is "". */
 static char *split_id(const char *id, const char **ret_version)
 {
     size_t size = strcspn(id, "=");
     *ret_version = id[size] == '=' ? id + size + 1 : "";
     return xstrndup(id, size);
-}
-
-void pkg_missing_load(struct pkg_drift *drift, const char *manager, pkg_is_missing *is_missing,
-                      const void *context)
-{
-    CAU_OWNED char *text = node_read(MISSING_FILE, manager);
-    STRV ids = {0};
-    strv_split(&ids, wire_text(text), " \t\r\n");
-    for (uint32_t i = 0; i < ids.count; i++) {
-        const char *version;
-        CAU_OWNED char *name = split_id(ids.list[i], &version);
-        if (*version != '\0' && is_missing(context, name, version)) {
-            strv_add_once(&drift->missing, ids.list[i]);
-        }
-    }
 }
 
 void pkg_missing_add(struct pkg_drift *drift, const char *name, const char *pin)
@@ -35,21 +18,23 @@ void pkg_missing_add(struct pkg_drift *drift, const char *name, const char *pin)
     strv_add_once(&drift->unavailable, name);
 }
 
-static void report_earlier(const struct pkg_drift *drift, const char *path,
-                           const struct pkg_options *options)
+static bool has_newer(const struct strv *ids, const struct pkg_versions *versions, const char *name,
+                      const char *version)
 {
-    STRV ids = {0};
-    for (uint32_t i = 0; i < drift->missing.count; i++) {
-        const char *version;
-        CAU_OWNED char *name = split_id(drift->missing.list[i], &version);
-        if (!strv_contains(&drift->unavailable, name) && !pkg_is_excluded(options, name) &&
-            !pkg_is_version_excluded(options, name, version)) {
-            strv_add(&ids, drift->missing.list[i]);
+    CAU_OWNED char *prefix = xasprintf("%s=", name);
+    for (uint32_t i = 0; i < ids->count; i++) {
+        const char *other = skip_prefix(ids->list[i], prefix);
+        if (other != NULL && !streq(other, version) && versions->is_older(version, other)) {
+            return true;
         }
     }
-    CAU_OWNED char *label = xasprintf(
-        "the repositories still lack what other nodes were offered earlier (see %s)", path);
-    pkg_say_names("blocked", label, &ids);
+    return false;
+}
+
+static bool is_selected(const struct pkg_options *options, const char *name, const char *version)
+{
+    return pkg_is_queried(options, name) && !pkg_is_excluded(options, name) &&
+           !pkg_is_version_excluded(options, name, version);
 }
 
 static void save(const struct strv *ids, const char *path)
@@ -66,12 +51,32 @@ static void save(const struct strv *ids, const char *path)
     }
 }
 
-void pkg_missing_finish(const struct pkg_drift *drift, const char *manager,
-                        const struct plugin_request *request, const struct pkg_options *options)
+void pkg_missing_track(const struct pkg_drift *drift, const struct pkg_versions *versions,
+                       const struct plugin_request *request, const struct pkg_options *options)
 {
-    CAU_OWNED char *path = xasprintf(MISSING_FILE, manager);
-    report_earlier(drift, path, options);
+    CAU_OWNED char *path = xasprintf(NODE_STATE "/%s-missing", versions->manager);
+    CAU_OWNED char *stored = node_read("%s", path);
+    STRV all = {0}, remaining = {0}, reported = {0};
+    strv_split(&all, wire_text(stored), " \t\r\n");
+    strv_add_all(&all, &drift->missing);
+    for (uint32_t i = 0; i < all.count; i++) {
+        const char *id = all.list[i], *version;
+        CAU_OWNED char *name = split_id(id, &version);
+        if (*version == '\0' || strv_contains(&remaining, id) ||
+            has_newer(&all, versions, name, version) ||
+            !versions->is_behind(versions->context, name, version)) {
+            continue;
+        }
+        strv_add(&remaining, id);
+        if (!strv_contains(&drift->unavailable, name) && is_selected(options, name, version) &&
+            !versions->is_offered_or_held(versions->context, name, version)) {
+            strv_add(&reported, id);
+        }
+    }
+    CAU_OWNED char *label = xasprintf(
+        "the repositories still lack what other nodes were offered earlier (see %s)", path);
+    pkg_say_names("blocked", label, &reported);
     if (*wire_text(request->run) != '\0') {
-        save(&drift->missing, path);
+        save(&remaining, path);
     }
 }

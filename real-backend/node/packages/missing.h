@@ -1,27 +1,31 @@
 /* The versions that a run pinned and that this node's repositories lacked.
  *
  * Once the other nodes have such a version, later runs no longer pin it, and an outdated mirror
- * would look like a node without updates. So the node keeps them in NODE_STATE/MANAGER-missing, one
- * NAME=VERSION on each line, and every scan reports them until they arrive. */
+ * would look like a node without updates. So the node keeps the newest one of each package in
+ * NODE_STATE/MANAGER-missing, as lines NAME=VERSION, until it has caught up or removed the package.
+ */
 #ifndef NODE_MISSING_H
 #define NODE_MISSING_H
 
 #include "real-backend/node/packages/packages.h"
 
-/* Returns false if the node has or is offered that version or a newer one, if it holds the package,
- * or if the package is not installed. */
-typedef bool pkg_is_missing(const void *context, const char *name, const char *version);
+/* What a package manager knows about versions. */
+struct pkg_versions {
+    const char *manager; /* "apt" or "rpm" */
+    const void *context;
+    bool (*is_older)(const char *version, const char *than);
+    /* Is the package installed, but only in an older version? */
+    bool (*is_behind)(const void *context, const char *name, const char *version);
+    /* Do the repositories have that version or a newer one, or is the package kept back? */
+    bool (*is_offered_or_held)(const void *context, const char *name, const char *version);
+};
 
-/* Adds the stored versions that are still missing to drift->missing. `manager` is "apt" or "rpm".
- */
-void pkg_missing_load(struct pkg_drift *drift, const char *manager, pkg_is_missing *is_missing,
-                      const void *context);
-
-/* Records that the node cannot get a version that this run has pinned. */
+/* Notes that the node cannot get a version that this run has pinned. */
 void pkg_missing_add(struct pkg_drift *drift, const char *name, const char *pin);
 
-/* Reports those of earlier runs as left out. A scan that belongs to a run also stores the list. */
-void pkg_missing_finish(const struct pkg_drift *drift, const char *manager,
-                        const struct plugin_request *request, const struct pkg_options *options);
+/* Reports what the node still lacks from earlier runs as left out. A scan that belongs to a run
+ * also updates the file. */
+void pkg_missing_track(const struct pkg_drift *drift, const struct pkg_versions *versions,
+                       const struct plugin_request *request, const struct pkg_options *options);
 
 #endif

@@ -77,7 +77,7 @@ void pkg_say_names(const char *note, const char *words, const struct strv *names
 /* How the packages of a node fail to match the versions that the run has pinned. */
 struct pkg_drift {
     struct strv unavailable; /* names whose pinned version this node cannot get */
-    struct strv missing;     /* NAME=VERSION of those, also from earlier runs; see missing.h */
+    struct strv missing;     /* the same as NAME=VERSION; see missing.h */
     struct strv held;        /* names whose pinned version its own settings keep away */
     struct strv dependents;  /* names that are left out because they need another version */
     struct strv others;      /* see pkg_drift_add */

@@ -168,30 +168,42 @@ static void find_drift(const struct rpm_task *task, const struct rpm_plan *plan,
     }
 }
 
-/* What the node has, what it could get, and the names of what it keeps back. */
-struct versions {
-    const struct rpm_list *installed, *updates;
+/* The context of struct pkg_versions. */
+struct inventory {
+    const struct rpm_task *task;
+    const struct rpm_list *updates; /* before Select, Query and the pins have narrowed them */
     const struct strv *held;
 };
+
+static bool is_older(const char *version, const char *than)
+{
+    return rpm_compare(version, than) < 0;
+}
 
 /* Does the list have the package in at least that version? NULL matches any. */
 static bool has_version(const struct rpm_list *packages, const char *name, const char *version)
 {
     for (uint32_t i = 0; i < packages->count; i++) {
         if (streq(packages->list[i].name, name) &&
-            (version == NULL || rpm_compare(packages->list[i].version, version) >= 0)) {
+            (version == NULL || !is_older(packages->list[i].version, version))) {
             return true;
         }
     }
     return false;
 }
 
-static bool is_missing(const void *context, const char *name, const char *version)
+static bool is_behind(const void *context, const char *name, const char *version)
 {
-    const struct versions *versions = context;
-    return has_version(versions->installed, name, NULL) && !strv_contains(versions->held, name) &&
-           !has_version(versions->installed, name, version) &&
-           !has_version(versions->updates, name, version);
+    const struct inventory *inventory = context;
+    const struct rpm_list *installed = &inventory->task->state.installed;
+    return has_version(installed, name, NULL) && !has_version(installed, name, version);
+}
+
+static bool is_offered_or_held(const void *context, const char *name, const char *version)
+{
+    const struct inventory *inventory = context;
+    return strv_contains(inventory->held, name) || has_version(inventory->updates, name, version) ||
+           has_version(&inventory->task->hidden, name, version);
 }
 
 static void say_not_replaced(const struct strv *replaced, const struct rpm_plan *plan)
@@ -518,8 +530,10 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
         !check_approved(task, ret, &held)) {
         return false;
     }
-    const struct versions versions = {&task->state.installed, &ret->changes, &held};
-    pkg_missing_load(&drift, "rpm", is_missing, &versions);
+    RPM_LIST updates = {0};
+    for (uint32_t i = 0; i < ret->changes.count; i++) {
+        rpm_add_copy(&updates, &ret->changes.list[i]);
+    }
     if (!narrow(task, ret, &drift) || !check_versions(task, &ret->changes) ||
         !spares_excluded(task, &ret->removed)) {
         return false;
@@ -527,7 +541,10 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
     report_unmatched(task, ret);
     find_drift(task, ret, &held, &drift);
     pkg_drift_report(&drift);
-    pkg_missing_finish(&drift, "rpm", task->request, &task->options);
+    const struct inventory inventory = {task, &updates, &held};
+    const struct pkg_versions versions = {"rpm", &inventory, is_older, is_behind,
+                                          is_offered_or_held};
+    pkg_missing_track(&drift, &versions, task->request, &task->options);
     rpm_plan_losses(&losses, ret);
     return rpm_check(task, pkg_check_removals(&losses, &task->options));
 }
