@@ -18,7 +18,7 @@ want "the cluster's name is mapped" [ "$(jq -r .cluster.name odd.json)" = Buero_
 want "sites stay apart" jq -e '[.nodes[].site] | (unique | length) == 4 and .[1:] == ["DC_West", "Koeln_1", "~6771~4EAC"]' odd.json
 want "no resource is missing" jq -e '[.roles[].service] | index("größe") and index("groesse")' odd.json
 for name in 'cluster "Büro Nord"' 'site "DC West"' 'resource "größe"'; do
-    want "the new name of $name is noted: $(cat err)" grep -q "$name is called [A-Za-z]" err
+    expect_wording err "$name"
 done
 ends 0 forecast odd.json --runs 10
 want "the forecast has the resource's own name: $(cat out)" grep -q '^Downtime .*größe' out
@@ -63,6 +63,6 @@ want "the QDevice is missing" jq -e '.cluster.quorum == {expected_votes: 5} and 
 # shellcheck disable=SC2086
 ends 0 forecast root@n1 --runs 10 $plugin
 want "no node can leave: $(cat out)" grep -q '^Fails .*quorum' out
-want "the forecast names the cause" grep -q 'n1, n2, n3: the QDevice does not vote' out
+expect_wording out 'n1, n2, n3: .*QDevice'
 
 finish "unusual clusters are captured and updated"

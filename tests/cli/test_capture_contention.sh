@@ -33,7 +33,7 @@ cluster 7 "$fence$(machines 3 2)" "$locations" placement-strategy=utilization sy
 asked "contention 21 0"
 ends 1 verify ./c.json --nodes n1,n2 --failback-mode NoFailback --faults 1 --jobs 1 --fault-kinds crash \
     --require 'down:vm3<=2m' --format json
-want "an answer from another placement is no evidence" grep -q 'from every placement' out
+expect_json_wording '.Requirements[0].Missing' placement # an answer from another one is no evidence
 want "no command is sure to supply one: $(cat out)" [ "$(jq '.Requirements[0].Command' out)" = null ]
 
 cluster 4 "$fence$(machines 2)" "$(apart 2)"

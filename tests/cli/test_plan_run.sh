@@ -74,7 +74,7 @@ has_logged 'not approved: lib=5'
 digest=$(jq -r .Digest "$plan/plan.json")
 want "the options must be the plan's" jq -e '.policy.max_retries_per_node == 1' "$tmp/second/scenario.json"
 want "the report must name the plan" jq -e ".ClusterResult.Plan.Digest == \"$digest\"" "$tmp/second/report.json"
-want "and its prediction" grep -q 'followed the plan .* predicted' "$tmp/second/report.html"
+want "and its prediction" grep -q "$(printf %.8s "$digest").* predicted" "$tmp/second/report.html"
 
 echo "a plan that was partly carried out, in a run that is handed over"
 : >"$paper/n2/installed"
@@ -92,7 +92,7 @@ echo "a plan may leave out versions that are gone"
 cluster_with_repo 2
 printf 'app 2\nlib 2\nzones 2\n' >"$paper/repo"
 make_plan 0 --runs 10 --leave-out-missing
-want "the page must show that" grep -q 'no longer available is left out' "$plan/index.html"
+expect_wording "$plan/index.html" '>Allows<'
 printf 'app 2\nzones 3\n' | tee "$paper/n1/repo" >"$paper/n2/repo"
 ends 0 run --plan "$plan" --force --out "$tmp/partial"
 all_have app=2

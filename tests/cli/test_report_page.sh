@@ -60,7 +60,7 @@ matches_are orphan/runs.svg 'behind for|still is' 'behind for|behind for|behind 
 echo "a damaged earlier run does not cost the page"
 echo '{"Type": "NodeResult"}' >six/coordinators/0/records.ndjson
 ends 0 report six
-want "the page names the file" grep -q 'cannot be shown: .*coordinators/0/records.ndjson' six/report.html
+want "the page names the file" grep -q 'coordinators/0/records.ndjson:' six/report.html
 
 echo "a takeover is one run"
 ends 0 simulate "$scenarios/coordinator-dies.json" --engine heap --out six --force

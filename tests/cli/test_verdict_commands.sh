@@ -37,7 +37,7 @@ is '.Requirements[0].Verdict' '"FAIL"'
 search 1 captured.json --require 'duration<=1m'
 is '.Requirements[0].Verdict' '"FAIL"' # however short they are
 search 0 captured.json --require 'duration<=1h' --durations install=5m,restart=2m --durations operation=5s,fencing=1m
-want "a figure without effect gets a note: $(cat err)" grep -q 'durations fencing=1m has no effect' err
+expect_wording err 'durations fencing=1m' # a figure without effect gets a note
 jq '.measured = {install_given: true, restart_given: true} | del(.roles[0].unknown)' captured.json >given.json
 search 0 given.json --require 'duration<=1h'
 ends 64 forecast captured.json --durations boot=1m

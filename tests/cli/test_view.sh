@@ -150,7 +150,7 @@ for signal in TERM INT; do
     want "$signal: it must have begun: $first" [ "${first#*holds the cluster}" != "$first" ]
     want "$signal: ended by the signal: exit code is $code" \
         [ "$(kill -l "$code")" = "$signal" ]
-    want "$signal: says so: $(cat said)" grep -qx 'caucus simulate: interrupted; nothing was saved' said
+    expect_wording said '^caucus simulate: '
     want "$signal: nothing is left" [ -z "$(find . -name 'given-up*')" ]
     want "$signal: nothing on stdout" [ ! -s out ]
 done

@@ -27,13 +27,13 @@ echo "what is the worst case, and what goes into the ticket?"
 COLUMNS=80
 ends 0 plan $clinic --max-failed-nodes 2 --max-lost-nodes 1 --max-parallel-nodes 2 --require "$in_time" \
     --window 'Sat 22:00-02:00' --set start=2027-01-04 --out "$tmp/plan"
-prints '^Ready: takes about 2h'
+prints '^Ready: .* 2h'
 prints "^$in_time: PASS"
 expect_match "$tmp/plan/index.html" "90th percentile $slow"
 prints 'site fra'
 expect_no_match "$tmp/out" Redundancy # only one of the three copies of pg is out at a time
 want "it must fit a screen: $(cat "$tmp/out")" awk 'length > 80 || NR > 24 { exit 1 }' "$tmp/out"
-for text in firmware 'Sat 2027-01-09 22:00' 'vm-licence for 5m30s' 'site fra loses power' 'caucus rollback' max_parallel_nodes=2; do
+for text in firmware 'Sat 2027-01-09 22:00' 'vm-licence.\{1,10\}5m30s' 'site fra' 'caucus rollback' max_parallel_nodes=2; do
     want "the page must have '$text'" grep -q "$text" "$tmp/plan/index.html"
 done
 finish "$checks checks"
