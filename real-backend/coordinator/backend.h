@@ -41,6 +41,8 @@ struct op {
     struct cau_update *first_offer; /* SCAN: before suspects were left out, or NULL */
     struct strv unapproved; /* SCAN: the ids that the list of approved updates has left out */
     struct strv printed;    /* SCAN: its notes, which a repeated request would print again */
+    struct strv unrecorded; /* SCAN: with no_record, the ids that the run may have installed */
+    char *suspect_states;   /* SCAN: its latest WIRE_NOTE_SUSPECTS */
     struct cau_mark_change *marks; /* LOCK_WRITE */
     struct wire_update *asked;     /* STAGE, INSTALL: what it is about */
     char *progress;                /* LOCK_WRITE: base64; LOCK_READ: what came, bytes */
@@ -62,6 +64,7 @@ struct op {
     bool probed;      /* SUSPEND: its node was asked about replication */
     bool ends_run;    /* LOCK_WRITE: frees the lock, and not for a rest */
     bool pinned;      /* SCAN: asked again, with pins */
+    bool no_record;   /* SCAN: it has sent the note PLUGIN_NO_RECORD */
     bool awaits_pins; /* SCAN: it found nothing, and waits for the scans of other nodes */
 };
 
@@ -269,12 +272,22 @@ bool marks_prepare_write(struct real_backend *backend, const struct op *op, char
 /* Returns to the stored marks after a lock write was refused. */
 void marks_on_refusal(struct real_backend *backend);
 /* Completes the scan of a marked node. Free the result once the request is sent. */
-struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_t node,
+struct wire_pair *marks_prepare_scan(const struct real_backend *backend, const struct op *op,
                                      struct wire_request *request);
 /* Returns false if the reply is no note about a mark. */
-bool marks_on_note(struct real_backend *backend, const struct op *op, const struct wire_said *note);
+bool marks_on_note(struct real_backend *backend, struct op *op, const struct wire_said *note);
 /* Records what a finished operation has done to the suspects. */
 void marks_on_result(struct real_backend *backend, const struct op *op, enum cau_result_code code);
+/* Adds a mark for the node to `ret`, with what the run that is rolled back has changed there.
+ * Returns false if this is no rollback. May block. */
+bool marks_read_changes(const struct real_options *options, const char *node, struct marks *ret);
+
+/* ---- marks/unrecorded.c ---- */
+
+/* Call after a scan has succeeded. Returns true if it must be repeated for op->unrecorded. */
+bool unrecorded_begin(const struct real_backend *backend, struct op *op);
+/* Returns a malloc'd message if the node still has one of those updates; else NULL. */
+char *unrecorded_check(const struct real_backend *backend, const struct op *op);
 
 /* ---- marks/withhold.c ---- */
 

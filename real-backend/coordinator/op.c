@@ -23,6 +23,8 @@ static void op_free(struct op *op)
     free(op->updates);
     strv_clear(&op->unapproved);
     strv_clear(&op->printed);
+    strv_clear(&op->unrecorded);
+    free(op->suspect_states);
     free(op->first_offer);
     free(op->marks);
     free(op->asked);

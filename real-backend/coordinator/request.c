@@ -4,6 +4,7 @@
 #include "real-backend/coordinator/backend.h"
 #include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/reply.h"
+#include "real-backend/node/plugin/plugin.h"
 
 #include <string.h>
 
@@ -22,7 +23,7 @@ bool request_on_node(uint8_t kind)
 bool request_send_to(struct real_backend *backend, struct op *op, uint32_t node,
                      struct wire_request *request, enum op_step step)
 {
-    CAU_OWNED struct wire_pair *suspects = marks_prepare_scan(backend, node, request);
+    CAU_OWNED struct wire_pair *suspects = marks_prepare_scan(backend, op, request);
     uint64_t n = node == CAU_NO_NODE ? 0 : link_send(&backend->links[node], request);
     if (n == 0) {
         return false;
@@ -260,6 +261,7 @@ bool request_send(struct real_backend *backend, struct op *op)
 static void take_note(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     const char *name = wire_text(said->name);
+    op->no_record |= streq(name, PLUGIN_NO_RECORD);
     if (strcmp(name, "simulate") == 0) {
         cau_replace(&op->simulate, xstrdup(wire_text(said->text)));
     } else if (strcmp(name, "progress") != 0 && wire_text(said->text)[0] != '\0' &&
@@ -330,7 +332,9 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
         backend->links[op->action.node].unheard = true; /* the node may still be at it */
     }
     bool swapped = op->action.kind == CAU_ACT_LOCK_WRITE && code == CAU_RC_REFUSED;
-    if (code != CAU_RC_OK && !swapped && wire_text(said->text)[0] != '\0') {
+    /* The error of a scan that we have interrupted says nothing about its node. */
+    bool interrupted = op->action.kind == CAU_ACT_SCAN && op->canceled;
+    if (code != CAU_RC_OK && !swapped && !interrupted && wire_text(said->text)[0] != '\0') {
         uint32_t node = op->action.node == CAU_NO_NODE ? op->asked_node : op->action.node;
         if (op->action.node != CAU_NO_NODE) {
             real_texts_failed(backend->options.texts, node, 0, said->text, NULL);

@@ -256,28 +256,30 @@ static void scan_again(struct real_backend *backend, struct op *op)
     (void)request_send(backend, op);
 }
 
-/* Fails the scan of a rollback that would restore a former suspect. Returns whether it did. */
-static bool refuse_former_suspect(struct real_backend *backend, struct op *op)
+/* Fails the scan of a rollback that does not know what to restore, or would restore a former
+ * suspect. Returns whether it did. */
+static bool refuse_rollback(struct real_backend *backend, struct op *op)
 {
     const struct real_options *options = &backend->options;
     uint8_t plugin = op->action.plugin;
     if (!options->plan->policy.rollback || options->arguments == NULL) {
         return false;
     }
-    for (uint32_t i = 0; i < op->update_count; i++) {
-        if (op->updates[i].outcome != CAU_UPDATE_OFFERED) {
-            continue;
-        }
-        char *why = marks_check_restore(
-            real_view_marks(backend->view), real_texts_get(options->texts, op->updates[i].id),
-            options->arguments[plugin], options->argument_counts[plugin]);
-        if (why != NULL) {
-            op->result.why = CAU_WHY_ROLLBACK_REFUSED;
-            refuse(backend, op, why);
-            return true;
+    char *why = unrecorded_check(backend, op);
+    for (uint32_t i = 0; why == NULL && i < op->update_count; i++) {
+        if (op->updates[i].outcome == CAU_UPDATE_OFFERED) {
+            why = marks_check_restore(real_view_marks(backend->view),
+                                      real_texts_get(options->texts, op->updates[i].id),
+                                      options->arguments[plugin], options->argument_counts[plugin]);
         }
     }
-    return false;
+    if (why == NULL) {
+        return false;
+    }
+    op->result.why = CAU_WHY_ROLLBACK_REFUSED;
+    refuse(backend, op, why);
+    marks_on_result(backend, op, CAU_RC_FAILED); /* so that this rollback is not advised again */
+    return true;
 }
 
 static void finish_scan(struct real_backend *backend, struct op *op)
@@ -347,7 +349,11 @@ static void await_pins(struct real_backend *backend, struct op *op)
 
 void request_scanned(struct real_backend *backend, struct op *op)
 {
-    if (refuse_former_suspect(backend, op)) {
+    if (unrecorded_begin(backend, op)) {
+        scan_again(backend, op);
+        return;
+    }
+    if (refuse_rollback(backend, op)) {
         return;
     }
     if (withhold_begin(backend, op)) {

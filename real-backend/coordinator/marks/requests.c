@@ -8,15 +8,22 @@ static struct mark *mark_of(const struct real_backend *backend, uint32_t node)
     return marks_find(real_view_marks(backend->view), backend->options.names->nodes[node]);
 }
 
+bool marks_read_changes(const struct real_options *options, const char *node, struct marks *ret)
+{
+    const char *id = wire_text(options->rolls_back);
+    struct cau_guid run;
+    if (options->add_suspects == NULL || !cau_guid_by_word(id, strlen(id), &run)) {
+        return false;
+    }
+    options->add_suspects(options->ctx, ret, marks_add(ret, node, 0), run);
+    return true;
+}
+
 /* After a rollback of selected packages, only those stay suspect. */
 static void acquit_unselected(struct real_backend *backend, struct mark *mark)
 {
-    const struct real_options *options = &backend->options;
     MARKS undone = {0};
-    struct cau_guid run;
-    if (options->add_suspects != NULL &&
-        cau_guid_by_word(options->rolls_back, strlen(options->rolls_back), &run)) {
-        options->add_suspects(options->ctx, &undone, marks_add(&undone, mark->node, 0), run);
+    if (marks_read_changes(&backend->options, mark->node, &undone)) {
         marks_acquit(real_view_marks(backend->view), mark, &undone);
     }
 }
@@ -168,7 +175,7 @@ void marks_on_refusal(struct real_backend *backend)
 
 /* ---- plug-ins ---- */
 
-struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_t node,
+struct wire_pair *marks_prepare_scan(const struct real_backend *backend, const struct op *op,
                                      struct wire_request *request)
 {
     struct marks *marks = real_view_marks(backend->view);
@@ -176,20 +183,24 @@ struct wire_pair *marks_prepare_scan(const struct real_backend *backend, uint32_
         CAU_MODE_WHAT_IF) { /* it has no claim to release them with */
         marks_release(marks, backend->options.escapes, NULL);
     }
-    const struct mark *mark = request->verb == WIRE_SCAN ? mark_of(backend, node) : NULL;
+    const struct mark *mark = request->verb == WIRE_SCAN ? mark_of(backend, op->action.node) : NULL;
     struct wire_pair *suspects = NULL;
-    request->marked = mark != NULL;
+    request->marked = mark != NULL || op->unrecorded.count > 0;
     for (uint32_t i = 0; mark != NULL && i < marks->update_count; i++) {
         if (mark_state(mark, i) != WIRE_SUSPECT_NONE) {
             *ARRAY_APPEND(suspects, request->suspect_count) =
                 (struct wire_pair){marks->updates[i].plugin, marks->updates[i].id};
         }
     }
+    for (uint32_t i = 0; i < op->unrecorded.count; i++) {
+        *ARRAY_APPEND(suspects, request->suspect_count) = (struct wire_pair){
+            backend->options.plugin_programs[op->action.plugin], op->unrecorded.list[i]};
+    }
     request->suspects = suspects;
     return suspects;
 }
 
-bool marks_on_note(struct real_backend *backend, const struct op *op, const struct wire_said *note)
+bool marks_on_note(struct real_backend *backend, struct op *op, const struct wire_said *note)
 {
     if (op->action.kind != CAU_ACT_SCAN || note->kind != WIRE_NOTE ||
         !streq(note->name, WIRE_NOTE_SUSPECTS)) {
@@ -199,6 +210,7 @@ bool marks_on_note(struct real_backend *backend, const struct op *op, const stru
     if (mark != NULL) {
         marks_on_report(real_view_marks(backend->view), mark, wire_text(note->text));
     }
+    cau_replace(&op->suspect_states, xstrdup(wire_text(note->text)));
     backend->dirty = true;
     return true;
 }

@@ -66,7 +66,9 @@ static bool is_behind(const void *context, const char *name, const char *version
 {
     const struct scan *scan = context;
     const struct apt_package *package = apt_state_find(&scan->state, name);
-    return apt_is_present(package) && apt_older(package->version, version);
+    /* In this form, a comparison that fails keeps the record. */
+    return apt_is_present(package) && !streq(package->version, version) &&
+           !apt_older(version, package->version);
 }
 
 static bool is_offered_or_held(const void *context, const char *name, const char *version)

@@ -271,7 +271,7 @@ static char *make_plan(struct rollback *rollback)
     }
     if (undo_phase_began(plan->run, UNDO_INSTALLING) == 0 &&
         !plugin_kept_changes(plan->run, rollback->undo->plugin)) {
-        plugin_say_note("undo", "this node has no record of an installation in run %.8s",
+        plugin_say_note(PLUGIN_NO_RECORD, "this node has no record of an installation in run %.8s",
                         plan->run);
         return NULL;
     }

@@ -26,8 +26,9 @@
 /* ... of an installation, whose package under way is better finished than torn */
 #define PLUGIN_INSTALL_GRACE_MS 600000
 
-#define PKG_RESTART_ID "pending-restart" /* see packages/restart.h */
-#define PLUGIN_UNDO    "Undo"            /* the argument that names a run to roll back */
+#define PKG_RESTART_ID   "pending-restart" /* see packages/restart.h */
+#define PLUGIN_UNDO      "Undo"            /* the argument that names a run to roll back */
+#define PLUGIN_NO_RECORD "no-record" /* a note: the node knows of no installation in that run */
 
 enum plugin_verb {
     PLUGIN_SCAN,
