@@ -65,6 +65,7 @@ struct op {
     bool ends_run;    /* LOCK_WRITE: frees the lock, and not for a rest */
     bool pinned;      /* SCAN: asked again, with pins */
     bool no_record;   /* SCAN: it has sent the note PLUGIN_NO_RECORD */
+    bool no_report;   /* SCAN: nor does anything else show what that run has installed */
     bool awaits_pins; /* SCAN: it found nothing, and waits for the scans of other nodes */
 };
 
@@ -286,7 +287,7 @@ bool marks_read_changes(const struct real_options *options, const char *node, st
 
 /* Call after a scan has succeeded. Returns true if it must be repeated for op->unrecorded. */
 bool unrecorded_begin(const struct real_backend *backend, struct op *op);
-/* Returns a malloc'd message if the node still has one of those updates; else NULL. */
+/* Returns a malloc'd message if the node may still have one of those updates; else NULL. */
 char *unrecorded_check(const struct real_backend *backend, const struct op *op);
 
 /* ---- marks/withhold.c ---- */

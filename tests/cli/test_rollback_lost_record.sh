@@ -25,6 +25,10 @@ echo "it succeeds once the node no longer has the update"
 "$paper/n2/enter" dpkg -i "$tmp/old/tls_1_all.deb" >/dev/null 2>&1
 ends 0 rollback root@n1 --force --nodes n2
 
+echo "but not if the run's updates are unknown"
+rm "$paper"/n1/var/lib/caucus/runs/*/records-* "$paper"/n1/var/lib/caucus/runs/*/pins-*
+is_refused n2 --nodes n2
+
 echo "only a mark still knows of the run"
 release app 2 broken
 night 1

@@ -30,12 +30,19 @@ bool unrecorded_begin(const struct real_backend *backend, struct op *op)
         add_ids(&op->unrecorded, &changes, marks_find(&changes, node), plugin);
     } else if (mark != NULL && streq(mark->run, options->rolls_back)) { /* no report is left */
         add_ids(&op->unrecorded, marks, mark, plugin);
+    } else {
+        op->no_report = true;
     }
     return op->unrecorded.count > 0;
 }
 
 char *unrecorded_check(const struct real_backend *backend, const struct op *op)
 {
+    if (op->no_report) {
+        return xasprintf("run %.8s cannot be undone: the node has no record of it, and no other "
+                         "node has sent one; try again, or use --exclude to skip the node",
+                         backend->options.rolls_back);
+    }
     STRV lines = {0};
     strv_split(&lines, wire_text(op->suspect_states), "\n");
     for (uint32_t i = 0; i < op->unrecorded.count; i++) {

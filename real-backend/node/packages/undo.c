@@ -271,8 +271,9 @@ static char *make_plan(struct rollback *rollback)
     }
     if (undo_phase_began(plan->run, UNDO_INSTALLING) == 0 &&
         !plugin_kept_changes(plan->run, rollback->undo->plugin)) {
-        plugin_say_note(PLUGIN_NO_RECORD, "this node has no record of an installation in run %.8s",
-                        plan->run);
+        bool only_restarted = plugin_kept_any(plan->run, rollback->undo->plugin);
+        plugin_say_note(only_restarted ? "undo" : PLUGIN_NO_RECORD,
+                        "this node has no record of an installation in run %.8s", plan->run);
         return NULL;
     }
     if (rc == -ENOENT) {
