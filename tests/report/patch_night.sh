@@ -33,7 +33,7 @@ expect_match "$tmp/plan/index.html" "90th percentile $slow"
 prints 'site fra'
 expect_no_match "$tmp/out" Redundancy # only one of the three copies of pg is out at a time
 want "it must fit a screen: $(cat "$tmp/out")" awk 'length > 80 || NR > 24 { exit 1 }' "$tmp/out"
-for text in firmware 'Sat 2027-01-09 22:00' 'vm-licence.\{1,10\}5m30s' 'site fra' 'caucus rollback' max_parallel_nodes=2; do
+for text in firmware 'Sat 2027-01-09 22:00' 'vm-licence.\{1,10\}5m30s' 'site fra.\{1,10\}power' 'caucus rollback' max_parallel_nodes=2; do
     want "the page must have '$text'" grep -q "$text" "$tmp/plan/index.html"
 done
 finish "$checks checks"
