@@ -68,6 +68,12 @@ echo "an installation by hand ends it"
 night 0
 states_are '["Complete", "Complete"]'
 
+echo "a record that cannot be read is neither ignored nor deleted"
+ln -s apt-missing "$paper/n2/var/lib/caucus/apt-missing"
+night 0
+states_are '["Complete", "Incomplete"]'
+want "it must still exist" rm "$paper/n2/var/lib/caucus/apt-missing"
+
 echo "a hold or a preference on one node is its administrator's choice"
 release app 5
 release tls 3

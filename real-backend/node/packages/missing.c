@@ -3,6 +3,8 @@
 
 #include "real-backend/node/base/job.h"
 
+#include <errno.h>
+
 /* Returns the NAME of NAME=VERSION, malloc'd. Without a version, *ret_version is "". */
 static char *split_id(const char *id, const char **ret_version)
 {
@@ -56,6 +58,11 @@ void pkg_missing_track(const struct pkg_drift *drift, const struct pkg_versions 
 {
     CAU_OWNED char *path = xasprintf(NODE_STATE "/%s-missing", versions->manager);
     CAU_OWNED char *stored = node_read("%s", path);
+    if (stored == NULL && errno != ENOENT && errno != ENOTDIR) {
+        plugin_say_note("blocked", "cannot read the missing versions in %s: %s", path,
+                        strerror(errno));
+        return;
+    }
     STRV all = {0}, remaining = {0}, reported = {0};
     strv_split(&all, wire_text(stored), " \t\r\n");
     strv_add_all(&all, &drift->missing);
