@@ -110,6 +110,14 @@ is '[.KeepCurrent, .HoldsAtTenthOfRates, .HoldsAtTenTimesRates]' '[true,false,tr
 expect_json_wording .Text '^Strength .*max_failed_nodes=1'
 is '.Text | test("Gain")' false
 
+echo "a low limit is called cheap only if the rows are equal, not if the runs are too few to prove its cost"
+scenario reliable '.bad_updates = {fails: "2%"}'
+compare reliable --runs 40 --vary max_failed_nodes=0,1
+expect_json_wording .Text '^Note .*max_failed_nodes'
+compare trade --runs 40 --vary max_failed_nodes=0,1
+is '.Rows[0].NodesUnpatched > 2 * .Rows[1].NodesUnpatched' true
+is '.Text | test("\nNote .*max_failed_nodes")' false
+
 echo "a campaign states gain and strength too"
 campaign() { # NAME VALUES [FILTER]
     jq -n "{campaign: 1, scenario: \"$1.json\", runs: 1000,

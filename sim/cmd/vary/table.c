@@ -378,18 +378,11 @@ static void add_free_sides(struct output *out, const struct vary_table *table)
         return;
     }
     const struct choice *rule = &table->rule;
-    const struct choice_row *chosen = &table->rows[table->choice].row;
-    bool waits_differ = false;
-    for (uint32_t i = 0; i < table->vary->row_count; i++) {
-        const struct choice_row *row = &table->rows[i].row;
-        waits_differ |= choice_is_worse(rule, row, chosen, MEASURE_UNPATCHED) ||
-                        choice_is_worse(rule, chosen, row, MEASURE_UNPATCHED);
-    }
     if (!rule->shown[MEASURE_HARMED]) {
         output_field(out, "Note",
                      "A high max_failed_nodes costs nothing here, because no run has a bad update; "
                      "see --assume, or the scenario's bad_updates.");
-    } else if (!waits_differ) {
+    } else if (!rows_differ(rule, MEASURE_UNPATCHED) && !rows_differ(rule, MEASURE_ABORTED)) {
         output_field(out, "Note",
                      "A low max_failed_nodes costs next to nothing here, because nodes seldom fail "
                      "unless the update is bad.");
