@@ -2,6 +2,7 @@
 # No successor of a planned run drains a node of a changed cluster, or leaves one out of service. A plan's
 # retry_suspects covers only the marks that it shows.
 . tests/cli/paper_plan.sh
+mask_wording 's/\b[0-9a-f]{16}\b/DIGEST/g'
 constrain="s|<constraints/>|<constraints>$(location web n2 5)</constraints>|"
 difference='+ location web on n2: score 5'
 echo 'app 2' >"$paper/repo"
@@ -29,8 +30,8 @@ add_constraint() {
 # stops FACT: the successor only returns n1 to service.
 stops() {
     exits 3
-    has_logged "$1"
-    has_logged 'the run was stopped'
+    has_logged "^Cause .*$1"
+    has_logged '^Because  *StopRequested'
     never 'standby@n[23]'
     updated n1
 }
@@ -40,6 +41,7 @@ interrupt && add_constraint
 coordinate root@n2 --take-over --force
 stops "$difference"
 [ -z "${FIRST_CASE_ONLY-}" ] || { finish "$checks checks" && exit; }
+wording_part all
 
 echo "--resume"
 interrupt && add_constraint
@@ -64,7 +66,8 @@ has_logged 'n2: app=2 '
 
 echo "the scan of that check fails once"
 interrupt
-sed -i "s|^Scan)|Scan) if grep -q 'scanning the nodes' $tmp/log \\&\\& mkdir $tmp/failed; then exit 1; fi|" \
+# Unlike the scans of the run itself, it has no run id.
+sed -i "s|^Scan)|Scan) if ask -e '.run == \"\"' >/dev/null \\&\\& mkdir $tmp/failed; then exit 1; fi|" \
     "$paper/n3/usr/local/lib/caucus/plugins/repo"
 coordinate root@n2 --take-over --force
 exits 0
@@ -74,21 +77,25 @@ echo "--resume before the cluster answers, and another version is offered"
 interrupt && echo 'app 3' >"$paper/n3/repo"
 : >"$paper/members"
 coordinate --resume
-await logged 'does not answer yet'
+await logged 'n3: No route to host' # from ssh
+expect_log_wording 'note: '
 cp "$paper/nodes" "$paper/members"
 stops 'n3: app=3 .* 2'
 
 echo "no node has the plan"
+digest=$(jq -r '.Digest[:16]' "$plan/plan.json")
 interrupt
 find "$paper" -name 'plan.json*' -delete
 coordinate root@n2 --take-over --force --cau-plugin-name repo
-stops 'no node has a copy of the plan'
+stops "$digest"
+expect_log_wording '^Cause '
 
 echo "no node has its key"
 interrupt
 find "$paper" -name 'plan.key*' -delete
 coordinate root@n2 --take-over --force --cau-plugin-name repo
-stops 'no node has a copy of the plan'
+stops "$digest"
+expect_log_wording '^Cause '
 
 echo "a successor leaves out a missing version if the plan allows it"
 printf 'app 2\nlib 2\n' >"$paper/repo"
@@ -122,7 +129,8 @@ kill -KILL "$coordinator"
 wait "$coordinator" || :
 touch "$tmp/go-n2"
 coordinate root@n3 --take-over --force
-await logged "warning: work continues on n1.*not the plan's requirements"
+await logged 'warning: .* n1'
+expect_log_wording 'warning: .* n1'
 touch "$tmp/go"
 exits 0
 

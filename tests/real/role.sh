@@ -49,7 +49,7 @@ check_report "$work/report.json"
 kept 'records-*' | jq -es 'map(select(.Type == "ActivityIdMap")) |
     (map(.RunId) | unique | length) == 1 and (map(.OrchestratorGuid) | unique | length) == 2' >/dev/null ||
     fail "not two coordinators of one run: $(logs)"
-! logs | grep 'nothing was changed' || fail "the second coordinator took the hand-over for a canceled run"
+! logs | grep 'caucus stop' || fail "the second coordinator took the hand-over for a canceled run"
 events=$({ on "$first" cat /root/events; on "$second" cat /root/events; } | xargs)
 [ "$events" = "begin rest continue end" ] || fail "the notices were: $events"
 check_installed_once

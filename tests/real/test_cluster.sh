@@ -70,14 +70,16 @@ cib() { on "${nodes[0]}" cibadmin --query | sed '/<status>/,$d; s/ num_updates="
 cib >"$work/cib"
 "$caucus" run testbed --what-if >"$work/said" 2>&1 || fail "--what-if ended with $?: $(cat "$work/said")"
 [ "$(grep -c '^ *[123]  node[123] is updated:' "$work/said")" = 3 ] || fail "--what-if foresees something else: $(cat "$work/said")"
-grep -q '^Forecast   from 200 simulated runs of cluster three$' "$work/said" || fail "--what-if has no forecast: $(cat "$work/said")"
+grep -q '^Forecast .* 200 .* three\b' "$work/said" || fail "--what-if has no forecast: $(cat "$work/said")"
 CAUCUS_RUNS=$work/none "$caucus" capture testbed 2>/dev/null | jq -e '.measured.runs >= 2' >/dev/null ||
     fail "a host that has no runs of its own does not learn from those that the nodes keep"
 cib | diff "$work/cib" - >&2 || fail "--what-if wrote to the cluster"
 say "what would be done was told, and nothing was done"
 
+suspended() { "$caucus" status testbed --format json | jq -c '[.Nodes[].UpdatingSuspended]'; }
 "$caucus" run testbed --suspend-node node2 >"$work/said" || fail "node2 could not be left out: $(cat "$work/said")"
-"$caucus" status testbed | grep -q '^node2 .*excluded from runs' || fail "status does not say that node2 is left out"
+[ "$(suspended)" = '[false,true,false]' ] || fail "status does not say that node2 is left out"
+"$caucus" status testbed | grep '^node2 .*excluded' >/dev/null || fail "the table of status lacks that label"
 run_start left-out
 run_wait "$pid"
 [ "$code" = 0 ] || { show_run left-out; fail "the run without node2 ended with $code"; }
@@ -85,7 +87,7 @@ jq -e '[.ClusterResult.NodeResults[] | [.Status, .ErrorRecordData.FullyQualified
     [["Succeeded", null], ["Canceled", "Excluded"], ["Succeeded", null]]' "$work/left-out/run/report.json" >/dev/null ||
     fail "node2 was not left out: $(jq -c '.ClusterResult.NodeResults[] | [.Node, .Status]' "$work/left-out/run/report.json")"
 "$caucus" run testbed --resume-node node2 >"$work/said" || fail "node2 could not be taken in: $(cat "$work/said")"
-! "$caucus" status testbed | grep 'excluded from runs' >/dev/null || fail "status says that a node is still left out"
+[ "$(suspended)" = '[false,false,false]' ] || fail "status says that a node is still left out"
 say "node2 was left out of a run"
 
 bed_down
