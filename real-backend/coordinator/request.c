@@ -332,8 +332,11 @@ static void ended(struct real_backend *backend, struct op *op, const struct wire
         backend->links[op->action.node].unheard = true; /* the node may still be at it */
     }
     bool swapped = op->action.kind == CAU_ACT_LOCK_WRITE && code == CAU_RC_REFUSED;
-    /* The error of a scan that we have interrupted says nothing about its node. */
-    bool interrupted = op->action.kind == CAU_ACT_SCAN && op->canceled;
+    /* The error of a scan that we have interrupted says nothing about its node. The staging of a
+     * rollback only repeats that scan. */
+    bool scans = op->action.kind == CAU_ACT_SCAN ||
+                 (op->action.kind == CAU_ACT_STAGE && backend->options.plan->policy.rollback);
+    bool interrupted = scans && op->canceled;
     if (code != CAU_RC_OK && !swapped && !interrupted && wire_text(said->text)[0] != '\0') {
         uint32_t node = op->action.node == CAU_NO_NODE ? op->asked_node : op->action.node;
         if (op->action.node != CAU_NO_NODE) {

@@ -258,6 +258,15 @@ static char *complete_kernels(struct rollback *rollback)
     return why;
 }
 
+/* Are the packages of the record still as they were when the run staged its updates? */
+static bool is_unchanged(struct rollback *rollback)
+{
+    CAU_OWNED char *why = find_difference(rollback);
+    bool unchanged = why == NULL && rollback->ids.count == 0;
+    clear_difference(rollback);
+    return unchanged;
+}
+
 static char *make_plan(struct rollback *rollback)
 {
     struct undo_plan *plan = &rollback->plan;
@@ -272,7 +281,8 @@ static char *make_plan(struct rollback *rollback)
     if (undo_phase_began(plan->run, UNDO_INSTALLING) == 0 &&
         !plugin_kept_changes(plan->run, rollback->undo->plugin)) {
         bool only_restarted = plugin_kept_any(plan->run, rollback->undo->plugin);
-        plugin_say_note(only_restarted ? "undo" : PLUGIN_NO_RECORD,
+        bool only_staged = rc == 0 && plan->record.after.count > 0 && is_unchanged(rollback);
+        plugin_say_note(only_restarted || only_staged ? "undo" : PLUGIN_NO_RECORD,
                         "this node has no record of an installation in run %.8s", plan->run);
         return NULL;
     }
