@@ -118,4 +118,16 @@ scenario second '.faults = [{kind: "crash", nodes: ["node3"], at: "0s"}, {kind: 
 ends 0 forecast second.json --runs 10 --format json
 is '[.Before.NodeDown, .Before.NoQuorum, .Events.quorum_lost.Runs]' '[1,0,10]'
 
+echo "a summary names an outage that began before the run, or outlasts it"
+scenario plain .
+ends 2 simulate plain.json --fault crash:node=node1,repair=2m --out early --no-charts
+expect_json early/report.json '.ClusterResult | .Services[0].DownAtStart and any(.Notes[]; .Id == "DownAtStart")'
+expect_wording out '^Note .*web'
+ends 0 simulate plain.json --fault crash:node=node1,repair=2m,at=1s --out counted --no-charts
+expect_json counted/report.json '.ClusterResult.Services[0] | .Unexpected and (.DownAtStart | not)'
+ends 1 simulate stuck.json
+expect_wording out '^Later .*web'
+ends 1 simulate stuck.json --auto-rollback
+expect_wording out '^Note .*web'
+
 finish "the aftermath: $checks checks"

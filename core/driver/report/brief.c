@@ -484,7 +484,7 @@ static void add_downtime(struct builder *b, const struct cau_report *report)
     if (planned != NULL) {
         add_line(b, MINOR, "planned downtime: %s", planned);
     } else if (downtime->count > 0 && messages.count == 0 && b->last == b->report &&
-               json_count(report->risks) == 0) {
+               json_count(report->risks) == 0 && !downtime->down_at_start) {
         add_line(b, MINOR, "no service was interrupted%s", scope_of(b));
     }
 }

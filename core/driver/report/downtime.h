@@ -42,7 +42,8 @@
  * Clients cannot reach a service while its floating address is down, so it is down then, too.
  *
  * Time before the run, after it and in its rests does not count. A service that is down when the
- * run begins or continues counts from the moment it is up. */
+ * run begins or continues counts from the moment it is up. It gets "DownAtStart":true, and the
+ * report a note. */
 #ifndef CAU_DOWNTIME_H
 #define CAU_DOWNTIME_H
 
@@ -57,6 +58,7 @@
 #define CAU_PRIMARY_HELD    "PrimaryHeld"
 #define CAU_NOT_ON_CANARY   "NotOnCanary"
 #define CAU_CLIENT_RECOVERY "ClientRecovery"
+#define CAU_DOWN_AT_START   "DownAtStart"
 
 /* The cause of the outage that a change begins, continues or ends. */
 enum cau_anomaly {

@@ -2,6 +2,7 @@
 #include "core/driver/report/downtime_fold.h"
 
 #include "core/driver/report/downtime.h"
+#include "core/driver/report/groups.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
@@ -63,13 +64,14 @@ struct service {
     size_t address_count;
     struct outage outage;    /* from is NONE while there is none */
     cau_msec no_spare_since; /* or NONE */
+    cau_msec start; /* of the period, or of the log, which a real run begins a little later */
     cau_msec down_ms, no_spare_ms;
     cau_msec recovery_ms, recovered_at; /* of its clients: the sum, and the end of the last one */
     const char *first_node, *last_node;
     const char *message; /* about its first outage that was not planned */
     uint32_t moves;
     uint8_t state; /* enum cau_service_state; IGNORED also until it is first up */
-    bool had_spare, may_stop, at_least;
+    bool had_spare, may_stop, at_least, down_at_start;
 };
 
 /* ---- JSON ---- */
@@ -202,6 +204,7 @@ static void apply(struct service *service, const struct cau_service_change *chan
     bool down = change->state == CAU_SERVICE_DOWN;
     service->may_stop = change->may_stop;
     if (down && service->state == CAU_SERVICE_IGNORED) {
+        service->down_at_start |= at <= service->start;
         return;
     }
     if (down && service->state != CAU_SERVICE_DOWN) {
@@ -298,6 +301,7 @@ static void sweep(struct service *service, const struct cau_service_change *chan
 {
     size_t i = 0;
     service->own = NULL;
+    service->start = cau_msec_max(service->start, active->from);
     for (; i < count && changes[i].at <= active->from; i++) {
         if (changes[i].operation == NULL) {
             remember(service, &changes[i]);
@@ -349,9 +353,10 @@ static void add_forecast(struct service *service, cJSON *result, const cJSON *fo
 
 static void add_service(cJSON *result, const struct cau_course *course,
                         const struct cau_service_change *changes, size_t count,
-                        const cJSON *forecasts)
+                        const cJSON *forecasts, cau_msec log_start)
 {
     struct service service = {.course = course,
+                              .start = log_start,
                               .outages = cJSON_CreateArray(),
                               .no_spare = cJSON_CreateArray(),
                               .operations = cJSON_CreateArray(),
@@ -378,6 +383,9 @@ static void add_service(cJSON *result, const struct cau_course *course,
     }
     if (service.at_least) {
         json_set(result, "AtLeast", cJSON_CreateTrue());
+    }
+    if (service.down_at_start) {
+        json_set(result, CAU_DOWN_AT_START, cJSON_CreateTrue());
     }
     set_duration(result, "NoSpareDuration", service.had_spare ? service.no_spare_ms : NONE);
     add_forecast(&service, result, forecasts, changes->service);
@@ -446,6 +454,33 @@ static void add_recovery_note(cJSON *result)
     }
 }
 
+static bool is_rollback(const cJSON *result)
+{
+    JSON_FOR_EACH (note, json_get(result, "Notes")) {
+        int number = cau_word_value(&cau_words_note, json_get_string(note, "Id", ""));
+        if (number >= 0 && 1u << number == CAU_NOTE_ROLLBACK) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_down_at_start_note(cJSON *result)
+{
+    STRV down = {0}, messages = {0};
+    JSON_FOR_EACH (service, json_get(result, "Services")) {
+        if (json_get_bool(service, CAU_DOWN_AT_START)) {
+            strv_add(&down, json_get_string(service, "Name", ""));
+        }
+    }
+    if (down.count > 0) {
+        CAU_OWNED char *names = cau_join_names(&down, NOTE_NAMES_MAX);
+        strv_addf(&messages, "%s %s already down at the start%s; that outage is not counted", names,
+                  down.count == 1 ? "was" : "were", is_rollback(result) ? " of the rollback" : "");
+        add_notes(result, CAU_DOWN_AT_START, &messages);
+    }
+}
+
 void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *services,
                        const char *forecast)
 {
@@ -457,8 +492,11 @@ void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *ser
     add_notes(result, CAU_SERVICE_MOVED, &log.notes);
     add_notes(result, CAU_PRIMARY_HELD, &log.holds);
     add_canary_note(result, &log);
-    cau_msec latest = NONE;
+    cau_msec earliest = CAU_NEVER, latest = NONE;
     for (size_t i = 0; i < log.count; i++) {
+        if (log.changes[i].operation == NULL) {
+            earliest = cau_msec_min(earliest, log.changes[i].at);
+        }
         latest = cau_msec_max(latest, log.changes[i].at);
     }
     cau_course_finish(course, latest);
@@ -470,7 +508,8 @@ void cau_downtime_fold(cJSON *result, struct cau_course *course, const char *ser
             end++;
         }
         add_service(json_append(list, cJSON_CreateObject()), course, changes, end - first,
-                    json_get(expected, "Services"));
+                    json_get(expected, "Services"), earliest);
     }
     add_recovery_note(result);
+    add_down_at_start_note(result);
 }

@@ -1,6 +1,7 @@
 /* See downtime_summary.h. */
 #include "core/driver/report/downtime_summary.h"
 
+#include "core/driver/report/downtime.h"
 #include "core/driver/times.h"
 #include "core/util/json.h"
 #include "core/util/owned.h"
@@ -73,6 +74,7 @@ void cau_downtime_read(struct cau_downtime *ret, const cJSON *result)
     JSON_FOR_EACH (item, list) {
         struct cau_service_result service = result_of(item);
         ret->services[ret->count++] = service;
+        ret->down_at_start |= json_get_bool(item, CAU_DOWN_AT_START);
         ret->unexpected += service.message != NULL;
         ret->affected += service.message != NULL || service.down_ms > 0 || service.no_spare_ms > 0;
     }
@@ -153,7 +155,8 @@ static void print_rest(FILE *file, const struct cau_downtime *downtime, size_t l
         fprintf(file, "and %zu more, down for at most %s each\n", downtime->count - listed,
                 cau_format_duration(longest, down));
     } else if (listed < downtime->count) {
-        fprintf(file, "and %zu more, not interrupted\n", downtime->count - listed);
+        fprintf(file, "and %zu more, %s\n", downtime->count - listed,
+                downtime->down_at_start ? "with no new outage" : "not interrupted");
     }
 }
 
@@ -167,7 +170,8 @@ void cau_downtime_print(FILE *file, const struct cau_downtime *downtime, bool at
     if (listed == 0) {
         const char *verdict =
             at_risk ? "\nPacemaker showed no outage, but a service at risk may have lost data.\n"
-                    : "\nNo service was interrupted.\n";
+            : downtime->down_at_start ? "\nThere was no new outage.\n"
+                                      : "\nNo service was interrupted.\n";
         fputs(downtime->count > 0 ? verdict : "", file);
         return;
     }

@@ -32,8 +32,9 @@ struct cau_service_result {
 struct cau_downtime {
     struct cau_service_result *services; /* unexpected ones, then by downtime and no-spare time */
     size_t count;
-    size_t affected;   /* the first so many were down or without their spare copy */
-    size_t unexpected; /* the first so many */
+    size_t affected;    /* the first so many were down or without their spare copy */
+    size_t unexpected;  /* the first so many */
+    bool down_at_start; /* a service had an outage that is not counted */
 };
 
 /* From a ClusterResult, which must outlive it. A report without services gives none.

@@ -31,7 +31,7 @@ char *aftermath_describe(const struct sim_measurement *run)
 {
     const struct scenario *scenario = run->scenario;
     const struct sim_meter *meter = &run->meter;
-    STRV killed = {0}, lost = {0}, back = {0};
+    STRV killed = {0}, lost = {0}, back = {0}, still_down = {0};
     CAU_TEXT(text);
     if (!meter->run_is_over) {
         return NULL;
@@ -45,6 +45,8 @@ char *aftermath_describe(const struct sim_measurement *run)
         const struct service_downtime *service = &meter->services[i];
         if (service->down != service->down_at_run_end) {
             strv_add(service->down ? &lost : &back, scenario->services[i].name);
+        } else if (service->down) {
+            strv_add(&still_down, scenario->services[i].name);
         }
     }
     append_item(&text, "the update crashes ", &killed, "", "");
@@ -52,6 +54,7 @@ char *aftermath_describe(const struct sim_measurement *run)
         cau_text_item(&text, "; ", "quorum is lost");
     }
     append_item(&text, "", &lost, " goes down and stays down", " go down and stay down");
+    append_item(&text, "", &still_down, " stays down", " stay down");
     append_item(&text, "", &back, " comes back", " come back");
     return text.size > 0 ? xasprintf("after the run has ended, %s", text.data) : NULL;
 }

@@ -4,7 +4,7 @@
 
 #include "sim/study/meter/measure.h"
 
-/* Describes the aftermath of a finished run (malloc'd), or returns NULL if it changes nothing. */
+/* Describes the aftermath of a finished run (malloc'd), or returns NULL if it is uneventful. */
 char *aftermath_describe(const struct sim_measurement *run);
 
 /* The report covers only the last of several runs. Returns a malloc'd line about the service that

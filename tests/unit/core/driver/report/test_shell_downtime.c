@@ -351,6 +351,27 @@ static void anomalies(void)
     }
 }
 
+/* A real run logs its first states after it has begun. A service that appears later is new. */
+static void down_at_start(void)
+{
+    static const struct {
+        int log_start, first_seen;
+        bool expected;
+    } cases[] = {{0, 5, true}, {10, 10, true}, {13, 13, true}, {13, 40, false}};
+    for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+        begin();
+        end(300);
+        change_of("web", cases[i].log_start, UP, "n1", false);
+        change(cases[i].first_seen, DOWN, NULL);
+        change(50, UP, "n2");
+        CAU_OWNED char *report = fold();
+        CAU_REPORT parsed;
+        cau_report_parse(&parsed, report);
+        CU_ASSERT_EQUAL(parsed.downtime.down_at_start, cases[i].expected);
+        CU_ASSERT_EQUAL(parsed.downtime.affected, 0);
+    }
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -359,6 +380,7 @@ int main(void)
         {"a floating address", floating_address},
         {"anomalies", anomalies},
         {"rests", rests},
+        {"down at the start", down_at_start},
         {"an address that follows late", address_follows_late},
         {"a take-over", takeover},
         {"against the forecast", forecasts},
