@@ -123,6 +123,9 @@ scenario plain .
 ends 2 simulate plain.json --fault crash:node=node1,repair=2m --out early --no-charts
 expect_json early/report.json '.ClusterResult | .Services[0].DownAtStart and any(.Notes[]; .Id == "DownAtStart")'
 expect_wording out '^Note .*web'
+ends 1 simulate plain.json --fault crash:node=node1 --max-failed-nodes 0 --out stopped
+expect_no_match out -i 'interrupted'
+expect_no_match stopped/report.html -i 'service.* interrupted'
 ends 0 simulate plain.json --fault crash:node=node1,repair=2m,at=1s --out counted --no-charts
 expect_json counted/report.json '.ClusterResult.Services[0] | .Unexpected and (.DownAtStart | not)'
 ends 1 simulate stuck.json
