@@ -12,9 +12,11 @@ static inline uint32_t cau_conditions_of(const struct cau_node_facts *facts,
 {
     bool ours = facts->standby == CAU_STANDBY_OURS;
     uint32_t found = facts->reachable ? 0u : CAU_CONDITION_UNREACHABLE;
-    if (!facts->member || !facts->clean) {
+    if (!facts->member || !(facts->clean || facts->blocked || facts->fencing_failed)) {
         found = facts->shut_down ? CAU_CONDITION_SHUT_DOWN : CAU_CONDITION_DOWN;
     }
+    found |= facts->fencing_failed ? CAU_CONDITION_UNFENCED : 0u;
+    found |= facts->member && facts->blocked ? CAU_CONDITION_BLOCKED : 0u;
     found |= ours ? CAU_CONDITION_SUSPENDED : 0u;
     found |= facts->standby == CAU_STANDBY_OTHER ? CAU_CONDITION_STANDBY : 0u;
     found |= cluster_maintenance || (facts->maintenance && !ours) ? CAU_CONDITION_MAINTENANCE : 0u;

@@ -161,7 +161,7 @@ enum cau_note {
 
 /* What the closing look has found about a node, as a set of bits [SPEC 11.5]. */
 enum cau_condition {
-    CAU_CONDITION_DOWN = 1u << 0,        /* not a clean member, and not known to be shut down */
+    CAU_CONDITION_DOWN = 1u << 0, /* lost or about to be fenced, and not known to be shut down */
     CAU_CONDITION_SHUT_DOWN = 1u << 1,   /* it has left the cluster in an orderly way */
     CAU_CONDITION_UNREACHABLE = 1u << 2, /* a member that does not answer the coordinator */
     CAU_CONDITION_SUSPENDED = 1u << 3,   /* out of service by a run */
@@ -171,6 +171,8 @@ enum cau_condition {
     CAU_CONDITION_RESTART_NEEDED = 1u << 7,
     CAU_CONDITION_MARKED = 1u << 8,
     CAU_CONDITION_LOCKED_OUT = 1u << 9, /* away, and older than every member [SPEC 5.8] */
+    CAU_CONDITION_UNFENCED = 1u << 10,  /* its fencing has failed [SPEC 9.21] */
+    CAU_CONDITION_BLOCKED = 1u << 11,   /* a member with a failed service that awaits a cleanup */
 };
 
 /* Is the node absent from the membership, other than for its restart or under its installer? */

@@ -149,12 +149,13 @@ struct cau_node_stored {
 
 /* For as long as this coordinator, or a replay of its journal, drives the run. */
 struct cau_node_local {
-    bool known;           /* a view has had its facts */
-    bool fenced;          /* that is why it is gone, if it is */
-    bool details_missing; /* of a predecessor's updates only the numbers are known */
-    bool result_owed;     /* its NodeResult is still to be written */
-    bool unrecovered;     /* its services did not come back in time */
-    bool on_trial;        /* it was marked when the order was made [SPEC 10.3] */
+    bool known;             /* a view has had its facts */
+    bool fenced;            /* that is why it is gone, if it is */
+    bool unfenced, blocked; /* as last reported [SPEC 9.21] */
+    bool details_missing;   /* of a predecessor's updates only the numbers are known */
+    bool result_owed;       /* its NodeResult is still to be written */
+    bool unrecovered;       /* its services did not come back in time */
+    bool on_trial;          /* it was marked when the order was made [SPEC 10.3] */
     bool was_canary;
     bool installed_unseen; /* an installation was begun whose result never came */
     bool booted;           /* it has booted since it was first worked on */
@@ -215,7 +216,7 @@ struct cau_node_step {
     cau_msec limit;           /* end of the present wait, or CAU_NEVER */
     cau_msec blocked_since;   /* first refusal of the present wait, or CAU_NEVER */
     cau_msec inactive_since;  /* a result or evidence is overdue since then, or CAU_NEVER */
-    cau_msec unmanaged_since; /* maintenance mode has interrupted its soak, or CAU_NEVER */
+    cau_msec unmanaged_since; /* the cluster cannot manage its services, or CAU_NEVER */
     cau_msec obstacle_since;  /* `obstacle` is accounted for up to then, or CAU_NEVER */
     uint8_t obstacle;         /* enum cau_obstacle */
     uint8_t barrier;          /* enum cau_barrier */

@@ -88,7 +88,9 @@ struct cau_node_facts {
     bool migration_may_fail; /* migration_failed is in may_stop */
     bool failed_at_start;    /* without a note: monitor_failed has failed its start instead */
     bool mark_undo_refused;  /* as stored */
-    uint8_t zero[4];         /* in place of padding: facts are compared as bytes */
+    bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
+    bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
+    uint8_t zero[2];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

@@ -66,6 +66,9 @@ bool cau_node_may_be_out(const struct cau_node *node);
 /* In maintenance mode the cluster neither starts nor monitors the node's services, so they cannot
  * be judged. Returns that reason, or CAU_WHY_NONE [SPEC 11.3]. */
 enum cau_reason cau_maintenance_reason(const struct cau_core *core, const struct cau_node *node);
+/* Without quorum, and while another node is unclean, the cluster starts nothing. Returns that
+ * reason, or CAU_WHY_NONE [SPEC 9.21]. */
+enum cau_reason cau_recovery_obstacle(const struct cau_core *core, const struct cau_node *node);
 /* The checks that the policy makes after a node's return: enum cau_check_kind. */
 uint8_t cau_policy_checks(const struct cau_core *core);
 /* Does the node's result count against max_failed_nodes? [SPEC 3.3, 11.4] */

@@ -205,6 +205,15 @@ enum cau_reason cau_maintenance_reason(const struct cau_core *core, const struct
     return node->facts.maintenance ? CAU_WHY_NODE_MAINTENANCE : CAU_WHY_NONE;
 }
 
+enum cau_reason cau_recovery_obstacle(const struct cau_core *core, const struct cau_node *node)
+{
+    if (!core->quorate) {
+        return CAU_WHY_NOT_QUORATE;
+    }
+    return core->unclean_count > (uint32_t)!node->facts.clean ? CAU_WHY_OTHER_NODE_UNCLEAN
+                                                              : CAU_WHY_NONE;
+}
+
 uint8_t cau_policy_checks(const struct cau_core *core)
 {
     const struct cau_policy *policy = &core->plan.policy;

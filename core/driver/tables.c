@@ -86,6 +86,8 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, reachable, BOOL),
     PLAIN(struct cau_node_facts, member, BOOL),
     PLAIN(struct cau_node_facts, clean, BOOL),
+    PLAIN(struct cau_node_facts, fencing_failed, BOOL),
+    PLAIN(struct cau_node_facts, blocked, BOOL),
     PLAIN(struct cau_node_facts, startup_done, BOOL),
     PLAIN(struct cau_node_facts, storage_ok, BOOL),
     PLAIN(struct cau_node_facts, maintenance, BOOL),

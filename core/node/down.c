@@ -69,11 +69,28 @@ static uint8_t now_known(uint8_t why)
 }
 
 /* Once for each fencing since the run began, whoever may have wanted it. */
+/* Reports, once each time, that only a person can help the node [SPEC 9.21]. */
+static void report_need_of_help(struct cau_core *core, struct cau_node *node,
+                                struct cau_actions *ret)
+{
+    if (node->facts.fencing_failed && !node->local.unfenced) {
+        cau_emit_status(core, ret, node, node->state, CAU_WHY_NODE_UNFENCED, true);
+    }
+    if (node->facts.blocked && !node->local.blocked) {
+        cau_emit_status(core, ret, node, node->state, CAU_WHY_NODE_BLOCKED, true);
+    }
+    node->local.unfenced = node->facts.fencing_failed;
+    node->local.blocked = node->facts.blocked;
+}
+
 void cau_down_report_fencing(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    bool recorded = core->state > CAU_RUN_LOCKING && core->state < CAU_RUN_REPORTING;
+    if (core->state <= CAU_RUN_LOCKING || core->state >= CAU_RUN_REPORTING) {
+        return;
+    }
+    report_need_of_help(core, node, ret);
     cau_msec at = node->facts.fenced_at;
-    if (!recorded || at <= node->fenced_told || at < core->start) {
+    if (at <= node->fenced_told || at < core->start) {
         return;
     }
     node->fenced_told = at;

@@ -14,7 +14,7 @@ static void begin_wait(struct cau_core *core, struct cau_node *node)
     node->epoch.op = 0;
     node->step.phase = CAU_PHASE_PROOF;
     node->returned_at = core->now;
-    node->idle_since = CAU_NEVER;
+    node->idle_since = node->step.unmanaged_since = CAU_NEVER;
 }
 
 static void require_new_view(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -61,10 +61,12 @@ static bool is_spoiled_by_stop(const struct cau_core *core, const struct cau_nod
 static cau_msec wait_end(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_policy *policy = &core->plan.policy;
+    cau_msec since =
+        node->step.unmanaged_since != CAU_NEVER ? node->step.unmanaged_since : node->returned_at;
     if (is_judged(core, node) && !cau_stopping(core)) {
-        return cau_msec_add(node->returned_at, policy->recover_limit_ms);
+        return cau_msec_add(since, policy->recover_limit_ms);
     }
-    return cau_msec_add(node->returned_at, core->idle ? CAU_PROOF_MS : policy->resume_limit_ms);
+    return cau_msec_add(since, core->idle ? CAU_PROOF_MS : policy->resume_limit_ms);
 }
 
 static void fail_recovery(struct cau_core *core, struct cau_node *node, enum cau_reason cause,
@@ -131,6 +133,36 @@ static bool await_maintenance(struct cau_core *core, struct cau_node *node, enum
     return true;
 }
 
+/* Stops the clock of the wait while the cluster cannot start what is missing [SPEC 9.21]. Returns
+ * the obstacle, or CAU_WHY_NONE. */
+static enum cau_reason update_clock(const struct cau_core *core, struct cau_node *node)
+{
+    bool misses = node->facts.service_short != 0 || node->facts.replica_short != 0;
+    enum cau_reason obstacle =
+        misses && is_judged(core, node) ? cau_recovery_obstacle(core, node) : CAU_WHY_NONE;
+    if (obstacle != CAU_WHY_NONE) {
+        node->step.unmanaged_since = cau_msec_min(node->step.unmanaged_since, core->now);
+    } else if (node->step.unmanaged_since != CAU_NEVER) {
+        node->returned_at += core->now - node->step.unmanaged_since;
+        node->step.unmanaged_since = CAU_NEVER;
+    }
+    return obstacle;
+}
+
+/* Waits until the cluster can act. True once the run has stopped, with the node unchecked. */
+static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau_reason obstacle,
+                          bool overdue, struct cau_actions *ret)
+{
+    node->idle_since = CAU_NEVER;
+    if (!overdue) {
+        cau_service_wait(core, node, obstacle, 0, ret);
+        return false;
+    }
+    node->attempt.check_skipped = true;
+    cau_service_stop_run(core, obstacle == CAU_WHY_NOT_QUORATE ? CAU_WHY_QUORUM_LOST : obstacle, 0);
+    return true;
+}
+
 /* True when there is nothing more to wait for, whether the services have recovered or not. */
 static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -141,8 +173,10 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     if (maintenance == CAU_WHY_NONE &&
         (node->why == CAU_WHY_CLUSTER_MAINTENANCE || node->why == CAU_WHY_NODE_MAINTENANCE)) {
         node->returned_at = core->now; /* its services start only now */
+        node->step.unmanaged_since = CAU_NEVER;
         cau_node_set_reason(core, node, CAU_WHY_NONE, ret);
     }
+    enum cau_reason obstacle = update_clock(core, node);
     node->step.limit = wait_end(core, node);
     bool overdue = core->now >= node->step.limit;
     if (core->observer_count == 0 || core->view_at < node->barrier_at) {
@@ -162,6 +196,9 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     }
     if (maintenance != CAU_WHY_NONE) {
         return await_maintenance(core, node, maintenance, overdue, ret);
+    }
+    if (obstacle != CAU_WHY_NONE) {
+        return await_cluster(core, node, obstacle, overdue, ret);
     }
     /* Only the other node's turn can bring that instance back. */
     if (overdue && facts->lacks == CAU_WHY_NONE && cau_trial_explains_shortage(core, node)) {

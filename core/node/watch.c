@@ -103,8 +103,8 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
     if (facts->lacks != CAU_WHY_NONE && (!lost || facts->lacks != CAU_WHY_NODE_UNVERIFIED)) {
         return (enum cau_reason)facts->lacks;
     }
-    bool not_repaired =
-        facts->still_down || (lost && facts->instance_lost == facts->monitor_failed);
+    bool not_repaired = (facts->still_down && cau_recovery_obstacle(core, node) == CAU_WHY_NONE) ||
+                        (lost && facts->instance_lost == facts->monitor_failed);
     if (node->incidents.observing && not_repaired) {
         return CAU_WHY_SERVICE_FAILED;
     }

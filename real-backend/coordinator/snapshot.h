@@ -35,11 +35,13 @@ struct snapshot_node {
     bool undrained;              /* ours by maintenance instead of standby */
     bool rejoining; /* online but pending, as in a DC election: its resources keep running */
     bool is_dc;
-    bool shutting_down;   /* it has requested its shutdown */
-    bool expected_down;   /* after a shutdown or a fencing, or because a new DC has never met it */
-    bool fencing_pending; /* by the fencer's history */
-    bool qdevice_votes;   /* its QDevice daemon is alive and casts its vote */
-    bool unlisted;        /* a member that Corosync's nodelist lacks: it has no votes */
+    bool shutting_down; /* it has requested its shutdown */
+    bool expected_down; /* after a shutdown or a fencing, or because a new DC has never met it */
+    cau_msec fencing_failed_at; /* the last attempt that failed, or 0 */
+    bool unclean;               /* the scheduler wants it fenced */
+    bool fencing_pending;       /* by the fencer's history */
+    bool qdevice_votes;         /* its QDevice daemon is alive and casts its vote */
+    bool unlisted;              /* a member that Corosync's nodelist lacks: it has no votes */
 };
 
 struct snapshot {

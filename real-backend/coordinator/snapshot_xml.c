@@ -164,9 +164,16 @@ static void read_fencing(struct snapshot *snapshot, const xmlNode *history)
         struct snapshot_node *node = target == NULL ? NULL : snapshot_find_node(snapshot, target);
         if (node != NULL && xml_attribute_is(at, "status", "pending")) {
             node->fencing_pending = true;
+        } else if (node != NULL && xml_attribute_is(at, "status", "failed")) {
+            node->fencing_failed_at = time_of(xml_attribute(at, "completed"));
         } else if (node != NULL) {
             node->facts.fenced_at = time_of(xml_attribute(at, "completed"));
         }
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        struct snapshot_node *node = &snapshot->nodes[i];
+        node->facts.fencing_failed =
+            node->unclean && node->fencing_failed_at > node->facts.fenced_at;
     }
 }
 
@@ -203,6 +210,7 @@ static void read_mon_nodes(struct snapshot *snapshot, const xmlNode *mon)
         facts->member =
             xml_attribute_is(at, "online", "true") && xml_attribute_is(at, "pending", "false");
         facts->clean = xml_attribute_is(at, "unclean", "false");
+        node->unclean = !facts->clean;
         facts->maintenance = xml_attribute_is(at, "maintenance", "true");
         if (xml_attribute_is(at, "standby", "true") && facts->standby == CAU_STANDBY_NO) {
             facts->standby = CAU_STANDBY_OTHER;
@@ -422,6 +430,22 @@ static void check_instance(struct snapshot *snapshot, const xmlNode *resource, c
     }
 }
 
+/* Finds the nodes on which a failed resource waits for a cleanup. */
+static void read_blocked(struct snapshot *snapshot)
+{
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        for (uint32_t k = 0; k < service->instance_count; k++) {
+            const struct service_instance *instance = &service->instances[k];
+            struct snapshot_node *node = snapshot_find_node(snapshot, instance->host);
+            if (node != NULL && !node->unclean && instance->blocked &&
+                instance->role == SERVICE_INACTIVE) {
+                node->facts.blocked = true;
+            }
+        }
+    }
+}
+
 static void read_unwell(struct snapshot *snapshot, const xmlNode *parent)
 {
     EACH(at, parent, NULL)
@@ -492,6 +516,7 @@ int snapshot_xml_read(struct snapshot *ret, const struct wire_cluster *cluster)
     }
     read_trees(ret, xml_root(mon), xml_root(simulate));
     read_fencing(ret, xml_root(fencing));
+    read_blocked(ret);
     return 0;
 }
 

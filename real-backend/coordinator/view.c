@@ -545,6 +545,7 @@ static void join_facts(struct real_view *view, struct cau_view *fresh)
             departure_on_snapshot(&seen->departure, real_view_snapshot(view), in,
                                   seen->up && seen->looked);
             facts->clean = facts->clean && !departure_awaits_fencing(&seen->departure);
+            facts->fencing_failed = departure_has_new_fencing_failure(&seen->departure, in);
         }
         facts->node = i;
         facts->reachable = seen->up && seen->looked;

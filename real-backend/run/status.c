@@ -237,6 +237,17 @@ static char *format_remarks(const struct shown *shown)
 }
 
 /* One line for each node. Remarks that do not fit the terminal follow the table. */
+static const char *presence_of(const struct cau_node_facts *facts)
+{
+    if (facts->fencing_failed) {
+        return "unclean";
+    }
+    return !facts->member   ? "offline"
+           : facts->blocked ? "blocked"
+           : !facts->clean  ? "unclean"
+                            : "online";
+}
+
 static void print_nodes(const struct known *known)
 {
     const struct snapshot *snapshot = &known->answer->snapshot;
@@ -252,7 +263,7 @@ static void print_nodes(const struct known *known)
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct shown shown = shown_of(known, i);
         const struct cau_node_facts *facts = &shown.node->facts;
-        const char *there = !facts->member ? "offline" : !facts->clean ? "unclean" : "online";
+        const char *there = presence_of(facts);
         const char *state = state_of(&shown);
         CAU_OWNED char *remarks = format_remarks(&shown);
         CAU_OWNED char *row = xasprintf(
@@ -363,6 +374,8 @@ static void put_node(struct json_writer *json, const struct shown *shown, const 
     json_put_string(json, "State", state_of(shown));
     json_put_bool(json, "Online", facts->member);
     json_put_bool(json, "Clean", facts->clean);
+    json_put_bool(json, "Unfenced", facts->fencing_failed);
+    json_put_bool(json, "Blocked", facts->blocked);
     json_put_string(json, "Standby", cau_word(&cau_words_standby, facts->standby));
     json_put_bool(json, "Maintenance", facts->maintenance);
     json_put_uint(json, "Roles", facts->roles);

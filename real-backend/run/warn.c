@@ -73,7 +73,10 @@ static void warn_node(const struct run *run, const struct snapshot_node *node)
         const char *said;
     } all[] = {
         {!facts->member, "is offline: it fails if it is still offline when its turn comes"},
-        {facts->member && !facts->clean, "is unclean: it is not updated until it has been fenced"},
+        {facts->fencing_failed, "could not be fenced: no service can start; see `caucus status`"},
+        {facts->blocked, "is blocked by a failed service; see `caucus status`"},
+        {facts->member && !facts->clean && !facts->blocked,
+         "is unclean: it is not updated until it has been fenced"},
         {facts->standby == CAU_STANDBY_OURS,
          "was taken out of service by a run; see `caucus status`"},
         {facts->standby == CAU_STANDBY_OTHER,

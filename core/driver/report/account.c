@@ -15,6 +15,9 @@ static const struct {
     const char *one, *several;
 } phrases[] = {
     {CAU_CONDITION_DOWN, "is down", "are down"},
+    {CAU_CONDITION_UNFENCED, "could not be fenced, so no service can start",
+     "could not be fenced, so no service can start"},
+    {CAU_CONDITION_BLOCKED, "is blocked by a failed service", "are blocked by failed services"},
     {CAU_CONDITION_SHUT_DOWN, "is shut down", "are shut down"},
     {CAU_CONDITION_LOCKED_OUT, "is locked out by the other nodes' newer Pacemaker",
      "are locked out by the other nodes' newer Pacemaker"},
@@ -381,8 +384,22 @@ static void advise_on_nodes(struct cau_account *account, const struct cau_standi
     }
 }
 
+/* For advice whose command takes one node. */
+static void advise_on_each_node(struct cau_account *account, const struct cau_standing *standing,
+                                uint32_t condition, enum cau_advice advice)
+{
+    STRV nodes = nodes_with(standing, condition);
+    for (uint32_t i = 0; i < nodes.count; i++) {
+        CAU_TEXT(node);
+        cau_text_word(&node, nodes.list[i]);
+        cau_account_advise(account, advice, &(struct cau_advice_values){.nodes = node.data});
+    }
+}
+
 static void advise_node_repairs(struct cau_account *account, const struct cau_standing *standing)
 {
+    advise_on_each_node(account, standing, CAU_CONDITION_UNFENCED, CAU_ADVICE_CONFIRM_FENCING);
+    advise_on_each_node(account, standing, CAU_CONDITION_BLOCKED, CAU_ADVICE_UNBLOCK);
     advise_on_nodes(account, standing, CAU_CONDITION_DOWN, CAU_ADVICE_BRING_BACK);
     advise_on_nodes(account, standing, CAU_CONDITION_LOCKED_OUT, CAU_ADVICE_UPGRADE_PACEMAKER);
     advise_on_nodes(account, standing, CAU_CONDITION_UNREACHABLE, CAU_ADVICE_RECONNECT);

@@ -13,6 +13,8 @@ struct condition_text {
 
 static const struct condition_text absences[] = {
     {CAU_CONDITION_DOWN, "down"},
+    {CAU_CONDITION_UNFENCED, "not fenced"},
+    {CAU_CONDITION_BLOCKED, "blocked by a failed service"},
     {CAU_CONDITION_SHUT_DOWN, "shut down"},
     {CAU_CONDITION_LOCKED_OUT, "locked out by a newer Pacemaker"},
     {CAU_CONDITION_UNREACHABLE, "not answering"},

@@ -62,6 +62,7 @@ static void read_fencing(struct departure *departure, const struct snapshot_node
     departure->fencing_unknown = false;
     if (node->facts.member && node->facts.clean) {
         departure->fenced_at = node->facts.fenced_at;
+        departure->fencing_failed_at = node->fencing_failed_at;
     }
 }
 
@@ -102,6 +103,12 @@ void departure_on_snapshot(struct departure *departure, const struct snapshot *s
 bool departure_was_orderly(const struct departure *departure)
 {
     return departure->orderly && !departure->pending && !departure->fencing_unknown;
+}
+
+bool departure_has_new_fencing_failure(const struct departure *departure,
+                                       const struct snapshot_node *node)
+{
+    return node->facts.fencing_failed && node->fencing_failed_at != departure->fencing_failed_at;
 }
 
 bool departure_awaits_fencing(const struct departure *departure)

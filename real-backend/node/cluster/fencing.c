@@ -54,6 +54,7 @@ char *fencing_last(const char *history)
     cau_text_say(&xml, "<fencing>");
     append_events(&xml, history, " status=\"pending\"");
     append_events(&xml, history, " status=\"success\"");
+    append_events(&xml, history, " status=\"failed\"");
     cau_text_say(&xml, "</fencing>");
     return cau_text_take(&xml);
 }

@@ -7,8 +7,9 @@
 /* The tool that tells it, to be run. */
 struct node_tool fencing_tool(void);
 
-/* Reduces what it printed to each node's pending event and its last successful one: XML,
- * malloc'd. The history itself holds up to 500. Returns NULL if the tool gave no answer (NULL). */
+/* Reduces what it printed to each node's pending event, its last successful one and its last
+ * failed one: XML, malloc'd. The history itself holds up to 500. Returns NULL if the tool gave no
+ * answer (NULL). */
 char *fencing_last(const char *history);
 
 #endif
