@@ -220,14 +220,6 @@ void output_verdict(struct output *out, const char *requirement, const char *ver
     }
 }
 
-void output_not_covered(struct output *out, const struct strv *kinds)
-{
-    if (kinds != NULL && kinds->count > 0) {
-        CAU_OWNED char *list = strv_join(kinds, ", ");
-        output_paragraph(out, "Not covered by the fault search: %s", list);
-    }
-}
-
 /* Records the label, and returns whether it starts a new field. */
 static bool change_label(struct position *position, const char *label)
 {

@@ -42,7 +42,7 @@ void output_item(struct output *out, const char *format, ...) OUTPUT_PRINTF(2); 
 /* "REQUIREMENT: VERDICT: REASON", in the color of PASS, FAIL or anything else. */
 void output_verdict(struct output *out, const char *requirement, const char *verdict,
                     const char *reason);
-/* The line after the verdicts that names the kinds of fault that a PASS does not cover, if any. */
+/* Follows the verdicts, and says in words what a PASS does not cover. The page lists all kinds. */
 void output_not_covered(struct output *out, const struct strv *kinds);
 
 /* Paragraphs, one for each line of the text, behind a label of up to 10 columns. An empty text adds

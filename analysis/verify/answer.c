@@ -18,6 +18,7 @@ const struct harm_style harm_styles[HARM_STYLES] = {
     {"QuorumLostAnyway", "quorum lost, also without a run", 0xc9a3c9, 0.76},
     {"Outage", "long outage because of the run", 0xee9a4d, 0.9},
     {"QuorumLost", "quorum lost because of the run", 0x9a5bb5, 1},
+    {"StalePromotion", "an outdated replica is promoted", 0xc2185b, 1},
     {"Defect", "a defect of Caucus", 0x000000, 1},
     {NULL, "still down, also without a run", 0x30343a, 0.3},
     {NULL, "still down because of the run", 0x8b0000, 1.3},
@@ -34,8 +35,8 @@ size_t harm_find(const char *word)
 
 size_t harm_permanent(size_t harm)
 {
-    return harm <= HARM_LEFT_OUT || harm >= HARM_DEFECT ? harm
-                                                        : HARMS + (size_t)(harm >= HARM_BY_RUN);
+    return harm <= HARM_LEFT_OUT || harm >= HARM_STALE ? harm
+                                                       : HARMS + (size_t)(harm >= HARM_BY_RUN);
 }
 
 const char *answer_text(const struct answer *answer, const cJSON *object, const char *key)

@@ -42,7 +42,14 @@ struct harm_style {
 };
 
 /* The harms from harmless to worst, and then two styles for those that are permanent. */
-enum { HARM_LEFT_OUT = 2, HARM_BY_RUN = 5, HARM_DEFECT = 7, HARMS, HARM_STYLES = HARMS + 2 };
+enum {
+    HARM_LEFT_OUT = 2,
+    HARM_BY_RUN = 5,
+    HARM_STALE = 7,
+    HARM_DEFECT,
+    HARMS,
+    HARM_STYLES = HARMS + 2
+};
 extern const struct harm_style harm_styles[HARM_STYLES];
 
 /* An index into harm_styles; HARM_STYLES for an unknown word or NULL. */

@@ -31,6 +31,7 @@ struct request {
     const char *sites[SITES_MAX]; /* "NODE=SITE", see item_size */
     size_t site_count;
     cau_msec fencing_time;
+    uint8_t fence_needs;
     uint32_t questions, nodes_out;
     bool questions_given;
     capture_checker *checker;
@@ -83,6 +84,18 @@ static int take_site(void *into, const struct cau_flag *flag, const char *text)
     return 0;
 }
 
+static int parse_fence_needs(void *into, const struct cau_flag *flag, const char *text)
+{
+    int needs = cau_word_value(&scenario_fence_needs_words, text);
+    if (needs <= FENCE_NEEDS_UNSTATED) {
+        cau_say(COMMAND, "%s: must be node_power, site_power, nothing or repair, is \"%s\"",
+                flag->name, text);
+        return CAU_EXIT_USAGE;
+    }
+    ((struct request *)into)->fence_needs = (uint8_t)needs;
+    return 0;
+}
+
 static const struct cau_flag flags[] = {
     CAU_OPTIONAL_OPERAND("CLUSTER", "cluster", request, cluster),
     {"--out", "FILE", "write the scenario to FILE [standard output]", CAU_FLAG_TEXT,
@@ -105,6 +118,10 @@ static const struct cau_flag flags[] = {
     {"--fencing-time", "DURATION",
      "how long a fence device takes, without configured delays; for SBD, its msgwait",
      CAU_FLAG_TIME, CAU_FLAG_AT(request, fencing_time)},
+    {"--fence-needs", "WHAT",
+     "what the fencing of every node depends on: node_power, site_power, nothing or repair [by the "
+     "fence agents]",
+     CAU_FLAG_CALL, .take = parse_fence_needs},
     {"--plugin", "NAME", "the plug-in to ask for updates [the nodes' package manager]",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, plugin)},
     {"--credential", "USER[:KEYFILE]", "the ssh user and key for logging in to the nodes",
@@ -261,6 +278,7 @@ static int write_down(struct capture *capture)
                                       .scans = &scan,
                                       .scan_count = 1,
                                       .fencing_time = request->fencing_time,
+                                      .fence_needs = request->fence_needs,
                                       .asking = asking(request, capture->file.cib)};
     char *why = NULL;
     subject.asking.drains = drains;

@@ -4,6 +4,7 @@
 #include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/config/cluster_options.h"
+#include "real-backend/capture/config/on_fail.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/placement.h"
 #include "real-backend/capture/roles.h"
@@ -99,6 +100,7 @@ static void note_unreadable_marks(const struct snapshot *snapshot, struct cau_te
 static void note_ignored_options(struct strv *ret, const struct cib *cib, struct cau_text *notes)
 {
     capture_list_ignored_options(ret, cib);
+    capture_list_ignored_recovery(ret, cib);
     if (ret->count > 0) {
         CAU_OWNED char *list = strv_join(ret, ", ");
         cau_text_printf(notes, "cluster options: the simulation ignores %s\n", list);
@@ -177,6 +179,8 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
     CAU_OWNED char *roles = capture_roles(&folded, &rules, &placement, notes);
     CAU_AT_END(capture_fencing_clear) struct capture_fencing fencing;
     capture_fencing_read(&fencing, &answer->snapshot.cib, subject->fencing_time, notes);
+    fencing.given_needs = subject->fence_needs;
+    capture_fencing_note_unknown_agents(&fencing, notes);
     STRV ignored = {0};
     note_ignored_options(&ignored, &answer->snapshot.cib, notes);
     cau_msec start_delay = find_start_delay(&members, notes);

@@ -21,6 +21,7 @@ struct capture_subject {
     const struct strv *unscanned;      /* nodes that are not asked for updates; or NULL */
     char **scan_failures;            /* by node of the snapshot: gets a malloc'd message; or NULL */
     struct capture_scheduler asking; /* its budget and progress; who is asked is chosen later */
+    uint8_t fence_needs;             /* enum scenario_fence_needs, if the user has given it */
     cau_msec fencing_time;           /* of a fence device; 0: not known */
 };
 

@@ -4,6 +4,8 @@
 
 #include "core/util/owned.h"
 
+#include <sys/param.h>
+
 #define MSEC INT64_C(1000000) /* ns */
 
 /* A change of all roles that are not fixed. */
@@ -82,7 +84,11 @@ static sim_nsec longest_chain(const struct change *change, uint32_t node, bool b
 static sim_nsec longest_queue(const struct change *change, uint32_t node, bool back, bool clones,
                               bool others)
 {
-    sim_nsec free_at[SCENARIO_ROLE_ACTIONS] = {0}, longest = 0;
+    uint32_t limit = change->scenario->migration_limit;
+    uint32_t slots =
+        limit > 0 ? MIN(limit, change->scenario->role_count + 1) : SCENARIO_ROLE_ACTIONS;
+    CAU_OWNED sim_nsec *free_at = xcalloc(slots, sizeof *free_at);
+    sim_nsec longest = 0;
     for (uint32_t i = 0; i < change->scenario->role_count; i++) {
         const struct scenario_role *role = &change->scenario->roles[i];
         if (role->clone ? !clones || role->node != node
@@ -90,7 +96,7 @@ static sim_nsec longest_queue(const struct change *change, uint32_t node, bool b
             continue;
         }
         sim_nsec *first = free_at;
-        for (uint32_t k = 1; k < SCENARIO_ROLE_ACTIONS; k++) {
+        for (uint32_t k = 1; k < slots; k++) {
             first = free_at[k] < *first ? &free_at[k] : first;
         }
         sim_nsec here = role->migrate > 0 ? move_of(change, role)

@@ -559,7 +559,8 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
                        struct cau_text *notes, char **reterr_why)
 {
     *ret = (struct capture_placement){
-        .stops_to_move = xcalloc(snapshot->role_count + 1, sizeof *ret->stops_to_move)};
+        .stops_to_move = xcalloc(snapshot->role_count + 1, sizeof *ret->stops_to_move),
+        .is_promoted_somewhere = xcalloc(snapshot->role_count + 1, sizeof(bool))};
     struct table table = {
         .snapshot = snapshot, .scheduler = scheduler, .stops_to_move = ret->stops_to_move};
     if (begin(&table, cib)) {
@@ -567,7 +568,7 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
         ret->conflicts = ask_within_budget(&table, notes);
     }
     if (table.why == NULL && !table.failed && table.place_count > 0) {
-        ret->json = table_json(&table);
+        ret->json = table_json(&table, ret->is_promoted_somewhere);
         ret->scores = ask_locations(&table, cib);
     }
     table_done(&table);
@@ -597,5 +598,6 @@ void capture_placement_done(struct capture_placement *placement)
     free(placement->json);
     free(placement->conflicts);
     free(placement->stops_to_move);
+    free(placement->is_promoted_somewhere);
     free(placement->scores);
 }

@@ -12,7 +12,8 @@ struct capture_placement {
     uint32_t
         *conflicts; /* by node of the snapshot: a bit for each group that must not be out as one */
     bool *stops_to_move; /* by role of the snapshot: it is stopped and started, not migrated */
-    char *scores;        /* the scheduler's, for locations alone: see capture_may_run; or NULL */
+    bool *is_promoted_somewhere; /* likewise: it is a primary in one of the answers */
+    char *scores; /* the scheduler's, for locations alone: see capture_may_run; or NULL */
 };
 
 /* Asks the scheduler for each member that is up, in the default order: what moves when it leaves,

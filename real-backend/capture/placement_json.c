@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 /* In the table a promoted role travels. A scenario's replicas stay on their nodes, and the
- * simulation chooses whom to promote. So roles of one promotable service swap nodes until as many
+ * place names those that are promoted. So roles of one promotable service swap nodes until as many
  * as possible are at home. */
 static void keep_replicas_home(const struct table *table, uint32_t *at, bool *restarts)
 {
@@ -41,7 +41,36 @@ static uint32_t *nodes_of(const struct table *table, uint32_t place, bool *resta
     return at;
 }
 
-static void append_place(struct cau_text *text, const struct table *table, uint32_t index)
+/* Writes the replicas that stand where the place has a promoted role, and sets them in `promoted`.
+ * `at` is the result of nodes_of(). */
+static void put_primaries(struct json_writer *json, const struct table *table, uint32_t place,
+                          const uint32_t *at, bool *promoted)
+{
+    const struct snapshot *snapshot = table->snapshot;
+    STRV names = {0};
+    bool any = false;
+    for (uint32_t i = 0; i < snapshot->role_count; i++) {
+        const struct service *service =
+            snapshot->roles[i].promoted ? capture_service_of(snapshot, i) : NULL;
+        uint32_t node = table->places[place].at[i];
+        any |= service != NULL;
+        for (uint32_t k = 0; service != NULL && node != NOWHERE && k < snapshot->role_count; k++) {
+            CAU_OWNED char *name = at[k] == node && capture_service_of(snapshot, k) == service
+                                       ? capture_role_name(snapshot, k)
+                                       : NULL;
+            if (name != NULL) {
+                strv_add_once(&names, name);
+                promoted[k] = true;
+            }
+        }
+    }
+    if (any) {
+        capture_put_names(json, "promoted", &names);
+    }
+}
+
+static void append_place(struct cau_text *text, const struct table *table, uint32_t index,
+                         bool *promoted)
 {
     CAU_OWNED uint32_t *at = nodes_of(table, index, NULL);
     STRV moved = {0};
@@ -57,6 +86,7 @@ static void append_place(struct cau_text *text, const struct table *table, uint3
     if (moved.count > 0) {
         capture_put_names(&json, "moved", &moved);
     }
+    put_primaries(&json, table, index, at, promoted);
     json_end(&json);
 }
 
@@ -114,7 +144,7 @@ static void append_order(struct cau_text *text, const struct table *table)
     }
 }
 
-char *table_json(const struct table *table)
+char *table_json(const struct table *table, bool *ret_promoted)
 {
     CAU_TEXT(text);
     cau_text_printf(&text, "{\n  \"limits\": \"%s\",\n  \"places\": [",
@@ -122,7 +152,7 @@ char *table_json(const struct table *table)
                     : table->limits == LIMITS_DEPENDENCIES ? "dependencies"
                                                            : "none");
     for (uint32_t i = 0; i < table->place_count; i++) {
-        append_place(&text, table, i);
+        append_place(&text, table, i, ret_promoted);
     }
     cau_text_say(&text, "],\n  \"moves\": [");
     for (uint32_t i = 0; i < table->move_count; i++) {

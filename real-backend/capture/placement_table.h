@@ -85,7 +85,8 @@ uint32_t capture_count_blocked_nodes(const struct cib *cib);
 bool *table_learn_order(struct table *table, const char *text, const uint32_t *before,
                         const uint32_t *after);
 
-/* The value of a scenario's key "placement"; malloc'd. */
-char *table_json(const struct table *table);
+/* The value of a scenario's key "placement"; malloc'd. Sets each role in `ret_promoted` that is a
+ * primary in some place. */
+char *table_json(const struct table *table, bool *ret_promoted);
 
 #endif

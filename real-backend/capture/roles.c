@@ -3,6 +3,7 @@
 
 #include "core/services/agents.h"
 #include "core/util/owned.h"
+#include "real-backend/capture/config/on_fail.h"
 #include "real-backend/capture/config/recovery.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/times.h"
@@ -175,6 +176,39 @@ static void append_failure_limits(struct writer *writer, const struct role *role
     append_duration(&writer->json, "failure_timeout", timeout);
 }
 
+/* Of the members of a group, the one counts whose failure costs most. */
+static void append_failure_handling(struct writer *writer, const struct role *role)
+{
+    static const char *const words[] = {[RECOVERY_FENCE] = "fence", [RECOVERY_BLOCK] = "block"};
+    struct scenario_on_fail on_fail = {0};
+    cau_msec stop = 0, start = 0;
+    for (uint32_t i = 0; i < role->part_count; i++) {
+        const struct service *part = role->parts[i];
+        const struct cib_resource *resource = cib_find_resource(
+            &writer->snapshot->cib, *part->primitive != '\0' ? part->primitive : part->name);
+        stop = cau_msec_max(stop, part->timeout_ms[CIB_STOP]);
+        start = cau_msec_max(start, part->timeout_ms[CIB_START]);
+        if (resource != NULL) {
+            capture_merge_on_fail(&on_fail, resource);
+        }
+    }
+    append_duration(&writer->json, "stop_timeout", stop);
+    append_duration(&writer->json, "start_timeout", start);
+    const char *const keys[] = {"stop", "start", "monitor"};
+    const uint8_t values[] = {on_fail.stop == RECOVERY_BLOCK ? RECOVERY_BLOCK : 0, on_fail.start,
+                              on_fail.monitor};
+    if (values[0] + values[1] + values[2] == 0) {
+        return;
+    }
+    json_begin_object(&writer->json, "on_fail");
+    for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+        if (values[i] != RECOVERY_RESTART) {
+            json_put_string(&writer->json, keys[i], words[values[i]]);
+        }
+    }
+    json_end(&writer->json);
+}
+
 static void append_client_recovery(struct writer *writer, const struct role *role)
 {
     cau_msec longest = 0;
@@ -336,6 +370,7 @@ static void append_replica(struct writer *writer, const struct role *role)
     const struct service_instance *instance = instance_on(service, role->role->node);
     int32_t score = instance == NULL ? SERVICE_NO_SCORE : score_as_replica(service, instance);
     if (score >= 0 && !role->role->promoted && !service->elects_late &&
+        !writer->placement->is_promoted_somewhere[role->index] &&
         capture_is_barred_from_promotion(writer->placement->scores, service->name,
                                          role->role->node)) {
         score = -CIB_INFINITY;
@@ -393,6 +428,7 @@ static void append_role(struct writer *writer, const struct role *role, const ch
         }
         append_durations(writer, role);
         append_failure_limits(writer, role);
+        append_failure_handling(writer, role);
         append_client_recovery(writer, role);
     }
 }

@@ -118,7 +118,8 @@ static void default_nodes(struct scn_reader *reader, const struct scn_at *at,
                           struct scenario_fault *fault)
 {
     const struct scenario *s = reader->scenario;
-    bool everywhere = fault->kind == FAULT_FAILED_MONITOR && fault->service_count > 0;
+    bool everywhere =
+        scenario_fault_traits[fault->kind] & WITH_ANY_SERVICES && fault->service_count > 0;
     bool all = (fault->when.repeats || everywhere) && fault->site_count == 0;
 
     free(fault->nodes);
@@ -138,6 +139,8 @@ static void default_nodes(struct scn_reader *reader, const struct scn_at *at,
     } else if (fault->node_count == 0) {
         scn_fail_key(reader, at, "nodes", "must be given");
     }
+    fault->with_site |=
+        fault->kind == FAULT_CRASH && fault->site_count > 0 && !scn_given(at, "with_site");
     fault->site_count = 0;
 }
 

@@ -172,6 +172,17 @@ bool scenario_placement_can_be_asked(const struct scenario *scenario, uint32_t n
     return !depends_on_history(scenario, nodes_out);
 }
 
+bool scenario_has_fence_needs(const struct scenario *scenario, enum scenario_fence_needs needs)
+{
+    for (uint32_t i = 0; scenario->fencing && i < scenario->node_count; i++) {
+        if (scenario->nodes[i].kind == CAU_KIND_MEMBER &&
+            scenario_fence_needs(&scenario->nodes[i]) == needs) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool scenario_fencing_is_unread(const struct scenario *scenario)
 {
     return scenario->captured &&

@@ -14,6 +14,9 @@ static WORDS(sharing, "sharing", "none", "shared");
 static WORDS(node_kind, "kind", "member", "remote");
 static WORDS(firewall, "firewall", "open", "closed", "locked_by_policy");
 static WORDS(soft_reboot, "soft_reboot", "ready", "missing", "opt_out");
+WORDS(scenario_fence_needs, "fence_needs", "unstated", "repair", "node_power", "site_power",
+      "nothing");
+static WORDS(recovery, "on-fail", "restart", "fence", "block");
 static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills", "falls_back", "crashes");
 static WORDS(impairment, "impairment", "none", "hosting", "fencing", "qdevice", "units",
              "second_copy", "sbd_disk", "replication_query");
@@ -88,6 +91,8 @@ static const struct scn_row fencing_rows[] = {
     KEY_OF(scenario, fencing_unknown, unknown, SPAN, OR_NONE(0), .min = 1, .max = NS_MAX),
     SPAN(scenario, priority_delay, SECONDS(0)),
     SPAN(scenario, watchdog, SECONDS(0)),
+    SPAN(scenario, confirm_after, OR_NONE(0), .min = 1),
+    KEY_OF(scenario, serial_fencing, serial, BOOL, UNLESS("false", 0)),
     KEY_OF(scenario, fencing_action, action, WORD, UNLESS("\"reboot\"", FENCING_REBOOT),
            .words = &action_words),
 };
@@ -99,6 +104,7 @@ static const struct scn_row cluster_rows[] = {
     OBJECT(fencing),
     KEY(scenario, no_quorum_policy, WORD, UNLESS("\"stop\"", NO_QUORUM_STOP),
         .words = &no_quorum_words),
+    KEY(scenario, migration_limit, INT, OR_NONE(0), .min = 1, .max = 1000000),
     SEVERAL(scenario, ignored_options, ignored_option_count, TEXTS),
     SPAN(scenario, detection, "\"2.2s\"", .min = 1),
     KEY(scenario, detection_guessed, BOOL, UNLESS("false", 0)),
@@ -157,6 +163,8 @@ static const struct scn_row node_rows[] = {
     KEY(scenario_node, impaired, WORD, IMPAIRMENT),
     SPAN(scenario_node, eligible_after, SECONDS(0)),
     KEY(scenario_node, fencing_delay, SPAN, SECONDS(0), .max = SIM_NEVER),
+    KEY(scenario_node, fence_needs, WORD, OR_NONE(FENCE_NEEDS_UNSTATED),
+        .words = &scenario_fence_needs_words, .min = FENCE_NEEDS_REPAIR),
     KEY(scenario_node, mark, WORD, OR_NONE(CAU_WHY_NONE), .words = &cau_words_reason,
         .min = CAU_WHY_NONE + 1),
     KEY(scenario_node, mark_service, TEXT, OR_EMPTY),
@@ -172,6 +180,16 @@ static const struct scn_row unknown_rows[] = {AT_MOST(stop), AT_MOST(start), AT_
                                               AT_MOST(demote), AT_MOST(migrate)};
 static const struct scn_table unknown = {
     ROWS("list of operations", unknown_rows, scenario_unknown)};
+
+#define RESTART UNLESS("\"restart\"", RECOVERY_RESTART), .words = &recovery_words
+static const struct scn_row on_fail_rows[] = {
+    KEY(scenario_on_fail, stop, WORD, UNLESS("\"fence\"", RECOVERY_FENCE), .words = &recovery_words,
+        .min = RECOVERY_FENCE),
+    KEY(scenario_on_fail, start, WORD, RESTART),
+    KEY(scenario_on_fail, monitor, WORD, RESTART),
+};
+static const struct scn_table on_fail = {
+    ROWS("list of operations", on_fail_rows, scenario_on_fail)};
 
 static const struct scn_row role_rows[] = {
     NEEDED(scenario_role, name, NAME),
@@ -194,6 +212,9 @@ static const struct scn_row role_rows[] = {
     SPAN(scenario_role, monitor, SECONDS(10)),
     SPAN(scenario_role, timeout, OR_NONE(0), .min = 1),
     PERHAPS(unknown, IN(scenario_role, unknown), IN(scenario_role, unknown.given)),
+    SPAN(scenario_role, stop_timeout, OR_NONE(0), .min = 1),
+    SPAN(scenario_role, start_timeout, OR_NONE(0), .min = 1),
+    PERHAPS(on_fail, IN(scenario_role, on_fail), IN(scenario_role, on_fail.given)),
     KEY(scenario_role, min_instances, INT, UNLESS("1", 1), .min = 1, .max = CAU_NODES_MAX),
     KEY(scenario_role, migration_threshold, INT, UNLESS("0", 0), .max = SCENARIO_INFINITY),
     SPAN(scenario_role, failure_timeout, SECONDS(0)),
@@ -216,7 +237,11 @@ static const struct scn_table roles = {ROWS("role", role_rows, scenario_role), .
                                        .expands = true, .check = scn_check_role,
                                        .check_list = scn_check_roles};
 
-static const struct scn_row place_rows[] = {SEVERAL(scenario_place, moved, moved_count, TEXTS)};
+static const struct scn_row place_rows[] = {
+    SEVERAL(scenario_place, moved, moved_count, TEXTS),
+    {"promoted", "null", .type = SCN_ROLES, .nullable = true,
+     ARRAY(scenario_place, promoted, promoted_count)},
+};
 static const struct scn_table places = {ROWS("place", place_rows, scenario_place)};
 static const struct scn_row move_rows[] = {
     KEY(scenario_move, from, INT, NULL, .max = UINT16_MAX, .required = ALWAYS),
@@ -352,6 +377,7 @@ static const struct scn_row fault_rows[] = {
     {"services", UNLESS("[]", 0), .type = SCN_SERVICES, .kinds = WITH_SERVICES | WITH_ANY_SERVICES,
      ARRAY(scenario_fault, services, service_count)},
     KEY(scenario_fault, together, BOOL, "false", .kinds = HITS_NODE),
+    KEY(scenario_fault, with_site, BOOL, NO, .kinds = WITH_SITE),
     KEY(scenario_fault, coordinator, COORDINATOR, OR_NONE(CAU_NO_NODE), .kinds = HITS_COORDINATOR,
         .required = HITS_COORDINATOR),
     KEY(scenario_fault, part, WORD, OR_NONE(CAU_TURN_WHOLE), .words = &part_words,
@@ -359,6 +385,8 @@ static const struct scn_row fault_rows[] = {
     KEY(scenario_fault, repair, DIST, "\"never\"", .max = SIM_NEVER, .kinds = UNTIL_REPAIR,
         .instead = "lasts"),
     SPAN(scenario_fault, delay, "\"0s\"", .kinds = WITH_DELAY, .required = WITH_DELAY),
+    KEY(scenario_fault, fails_after, SPAN, UNLESS("\"never\"", SIM_NEVER), .max = SIM_NEVER,
+        .kinds = WITH_TIMEOUT),
     KEY(scenario_fault, lasts, DIST, "\"never\"", .max = SIM_NEVER, .kinds = UNTIL_LASTS,
         .instead = "repair"),
 };

@@ -183,6 +183,23 @@ static void add_all_nodes(const struct scenario *scenario, struct scenario_fault
     }
 }
 
+/* Most crashes are kernel panics and the like, after which a management board still works. That
+ * matters only where fencing depends on such a board. */
+static void assume_crashes(struct scenario *scenario, const struct outage *crash,
+                           struct cau_text *text)
+{
+    struct outage power_loss = *crash, hang = *crash;
+
+    describe_outage(text, "each node crashes", crash);
+    if (scenario_has_fence_needs(scenario, FENCE_NEEDS_NODE_POWER)) {
+        power_loss.mean_interval = crash->mean_interval * 10;
+        hang.mean_interval = power_loss.mean_interval / 9;
+        add_all_nodes(scenario, add_outage(scenario, FAULT_HANG, &hang));
+        cau_text_say(text, " (one crash in ten is a loss of power, the others are hangs)");
+    }
+    add_all_nodes(scenario, add_outage(scenario, FAULT_CRASH, &power_loss));
+}
+
 static void assume_failed_monitors(struct scenario *scenario, sim_nsec mean, struct cau_text *text)
 {
     struct scenario_fault *fault = scn_add_fault(scenario, FAULT_FAILED_MONITOR);
@@ -236,8 +253,7 @@ static void add_rates(struct scenario *scenario, const struct rates *rates, stru
     assume_installs(scenario, rates->install_failure, text);
     assume_bad_updates(scenario, rates->bad_update, text);
     if (!has_rate(scenario, FAULT_CRASH)) {
-        add_all_nodes(scenario, add_outage(scenario, FAULT_CRASH, &rates->crash));
-        describe_outage(text, "each node crashes", &rates->crash);
+        assume_crashes(scenario, &rates->crash, text);
     }
     if (scenario->quorum.device != CAU_QUORUM_DEVICE_NONE &&
         !has_rate(scenario, FAULT_WITNESS_LOST)) {

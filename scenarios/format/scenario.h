@@ -78,6 +78,15 @@ enum scenario_impairment {
     SCENARIO_IMPAIRMENTS
 };
 
+/* What the fencing of a node depends on, from the weakest device to the strongest. */
+enum scenario_fence_needs {
+    FENCE_NEEDS_UNSTATED,   /* it is assumed to work, and verdicts name that assumption */
+    FENCE_NEEDS_REPAIR,     /* there is no device */
+    FENCE_NEEDS_NODE_POWER, /* and whatever the next one needs */
+    FENCE_NEEDS_SITE_POWER, /* and the link to that site */
+    FENCE_NEEDS_NOTHING,
+};
+
 enum scenario_mark_state { MARK_BROKEN, MARK_REPAIRED, MARK_UNDONE, MARK_UNPROVEN };
 
 struct scenario_node {
@@ -108,6 +117,7 @@ struct scenario_node {
     uint8_t mark;               /* enum cau_reason: left by an earlier run */
     uint8_t mark_state;         /* enum scenario_mark_state */
     char *mark_service;
+    uint8_t fence_needs;     /* enum scenario_fence_needs; see scenario_fence_needs() */
     sim_nsec eligible_after; /* each return to service: it can host nothing for so long */
     sim_nsec fencing_delay;  /* added to the cluster's; SIM_NEVER: nothing can fence it */
     struct scenario_dist shutdown, boot, soft_boot, startup;
@@ -115,13 +125,28 @@ struct scenario_node {
     uint64_t turn_policy; /* and a digest of the policy and engine that it is for */
 };
 
+/* A fencing_delay of "never" is the older way to write FENCE_NEEDS_REPAIR. */
+static inline enum scenario_fence_needs scenario_fence_needs(const struct scenario_node *node)
+{
+    return node->fencing_delay == SIM_NEVER ? FENCE_NEEDS_REPAIR : node->fence_needs;
+}
+
 #define SCENARIO_INFINITY 1000000u /* Pacemaker's, as a fail count */
 
-#define SCENARIO_ROLE_ACTIONS 2u /* that a node carries out at once, as by migration-limit */
+#define SCENARIO_ROLE_ACTIONS 2u /* that a node carries out at once; see migration_limit */
 
 /* Of the operations whose durations are guesses: their timeouts. 0: the duration is known. */
 struct scenario_unknown {
     sim_nsec stop, start, promote, demote, migrate;
+    bool given;
+};
+
+/* Pacemaker's on-fail: what it does after an operation has failed. */
+enum scenario_recovery { RECOVERY_RESTART, RECOVERY_FENCE, RECOVERY_BLOCK };
+
+struct scenario_on_fail {
+    uint8_t start, monitor; /* enum scenario_recovery */
+    uint8_t stop;           /* likewise, but anything other than RECOVERY_BLOCK fences */
     bool given;
 };
 
@@ -147,7 +172,9 @@ struct scenario_role {
     uint32_t min_instances; /* as written; see scenario_service_minimum() */
     int32_t score;          /* for promotion, when in sync; negative: never promoted */
     struct scenario_unknown unknown;
-    uint32_t *nodes; /* where it may run; anywhere when node_count is 0 */
+    struct scenario_on_fail on_fail;
+    sim_nsec stop_timeout, start_timeout; /* 0: not given; see scenario_operation_timeout */
+    uint32_t *nodes;                      /* where it may run; anywhere when node_count is 0 */
     uint32_t node_count, member_count;
     char **members;     /* the primitives of a group or bundle that is one role */
     char *parent;       /* its group, clone or bundle; "": none */
@@ -183,11 +210,15 @@ struct scenario_service {
 bool scenario_role_may_run(const struct scenario_role *role, uint32_t node);
 /* The longest that its move may take. */
 sim_nsec scenario_role_timeout(const struct scenario_role *role);
+/* When a stop or start that usually takes `usual` is given up. `given` may be 0. */
+sim_nsec scenario_operation_timeout(sim_nsec given, sim_nsec usual);
 
 /* Where all roles are, as Pacemaker's scheduler has them. */
 struct scenario_place {
     char **moved; /* "ROLE=NODE", "ROLE=" for nowhere: what is elsewhere than in the beginning */
     uint32_t moved_count;
+    uint32_t *promoted; /* the replicas that are primaries; NULL: the scheduler was not asked */
+    uint32_t promoted_count;
     const uint32_t *at; /* by role: its node, or CAU_NO_NODE */
 };
 
@@ -317,12 +348,16 @@ enum scenario_fault_trait {
     WITH_PART = 512,
     WITH_SERVICES = 1024,
     WITH_ANY_SERVICES = 2048, /* they need not be named */
+    WITH_TIMEOUT = 4096,
+    WITH_OPERATION = WITH_ANY_SERVICES | WITH_TIMEOUT, /* it fails the next stop or start */
+    WITH_SITE = 8192,
 };
 extern const uint32_t scenario_fault_traits[SCENARIO_FAULT_KINDS];
 
 /* The words of the kinds, as scenario files have them. */
 struct cau_words;
 extern const struct cau_words scenario_fault_words;
+extern const struct cau_words scenario_fence_needs_words;
 
 /* The operation of a run that a fault's probability applies to. */
 enum scenario_per { PER_NOTHING, PER_RESTART, PER_INSTALL, PER_DRAIN };
@@ -353,13 +388,15 @@ struct scenario_fault {
     uint32_t site_count;
     uint32_t *services;
     uint32_t service_count;
-    bool recorded; /* in no file: the last fault stands for the outages of the failure trace */
-    bool together; /* a repeating fault strikes all its nodes at once, for the same time */
+    bool recorded;  /* in no file: the last fault stands for the outages of the failure trace */
+    bool together;  /* a repeating fault strikes all its nodes at once, for the same time */
+    bool with_site; /* CRASH: the site of each node loses power too */
     uint32_t coordinator;
     uint8_t part;    /* COORDINATOR_DEATH: enum cau_turn_part after which the turn is cut */
     bool part_given; /* else it dies between two turns */
     struct scenario_dist repair;
     sim_nsec delay;             /* of a link: one way */
+    sim_nsec fails_after;       /* of an operation; at its timeout at the latest */
     struct scenario_dist lasts; /* SIM_NEVER: until the end */
 };
 
@@ -522,6 +559,9 @@ struct scenario {
     sim_nsec fencing_unknown; /* if that is a guess, its timeout; else 0 */
     sim_nsec priority_delay;  /* added to it in a partition without a majority of the nodes */
     sim_nsec watchdog;        /* diskless SBD resets a node so long after it lost quorum; 0: none */
+    sim_nsec confirm_after;   /* from failed fencing until a person confirms it; 0: never */
+    bool serial_fencing;      /* one node after the other */
+    uint32_t migration_limit; /* live migrations from and to a node at once; 0: not set */
     uint8_t fencing_action;   /* enum scenario_fencing_action */
     uint8_t no_quorum_policy; /* enum scenario_no_quorum */
     char **ignored_options;   /* "NAME=VALUE": set in the cluster, and not modeled */
@@ -635,6 +675,9 @@ bool scenario_placement_is_unasked(const struct scenario *scenario, uint32_t nod
 /* Is that because some set of nodes has no answer at all? `capture --nodes-out` supplies those. */
 bool scenario_placement_lacks_sets(const struct scenario *scenario, uint32_t nodes_out);
 
+/* Is fencing on, and does some member's fencing have this dependency? */
+bool scenario_has_fence_needs(const struct scenario *scenario, enum scenario_fence_needs needs);
+
 /* Does a capture lack the token timeout, or, as those of earlier versions do, the fencing? */
 bool scenario_fencing_is_unread(const struct scenario *scenario);
 
@@ -666,7 +709,7 @@ uint32_t scenario_service_minimum(const struct scenario *scenario, uint32_t serv
  * members and other_services. Returns their number; `ret` may be NULL. */
 uint32_t scenario_service_names(const struct scenario *scenario, const char **ret);
 
-/* Can a monitor fail, is a failure on record at the start, or does an administrator ban, add or
+/* Can an operation fail, is a failure on record at the start, or does an administrator ban, add or
  * delete a service? */
 bool scenario_has_service_events(const struct scenario *scenario);
 

@@ -18,6 +18,17 @@ bool scenario_role_may_run(const struct scenario_role *role, uint32_t node)
     return role->node_count == 0;
 }
 
+sim_nsec scenario_operation_timeout(sim_nsec given, sim_nsec usual)
+{
+    const sim_nsec pacemaker_default = INT64_C(20000000000);
+
+    if (given > 0) {
+        return given > usual ? given : usual;
+    }
+    return usual > pacemaker_default / 2 ? (usual > NS_MAX / 2 ? NS_MAX : 2 * usual)
+                                         : pacemaker_default;
+}
+
 sim_nsec scenario_role_timeout(const struct scenario_role *role)
 {
     sim_nsec restart = role->stop + role->start;

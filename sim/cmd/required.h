@@ -17,7 +17,8 @@
             REQUIRED_PROBABILITY_HELP                                                              \
             ". These must hold after each single fault that the search "                           \
             "tries, and a PASS names the kinds that it does not cover: quorum (it is "             \
-            "never lost), down:SERVICE<=2m, down<=2m (each service), "                             \
+            "never lost), in_sync (no replica is promoted while it is behind), "                   \
+            "down:SERVICE<=2m, down<=2m (each service), "                                          \
             "out<=1 (nodes left out of service), duration<=4h",                                    \
             CAU_FLAG_CALL, .take = required_add, .offset = (at)                                    \
     }

@@ -21,6 +21,9 @@ static const struct {
 #include "scenarios/format/faults.def"
     [SIM_REPAIRED] = {"repaired", "switched on again by an operator"},
     [SIM_FENCED] = {"fenced", "powered off by the cluster"},
+    [SIM_FENCING_FAILED] = {"fencing_failed", "its fence device does not answer"},
+    [SIM_FENCING_CONFIRMED] = {"fencing_confirmed", "an operator confirms that it is off"},
+    [SIM_ROLE_BLOCKED] = {"role_blocked", "a failed role stays here until a cleanup"},
     [SIM_POWERED_OFF] = {"power_off", "the shutdown is complete"},
     [SIM_BOOTING] = {"boot", "it is booting"},
     [SIM_LEVEL_RAISED] = {"level_raised", "the cluster uses the features of its new software"},
@@ -165,7 +168,8 @@ int sim_event_log_votes(const struct sim_event_log *event_log, struct cau_sink *
 static bool has_role(uint8_t kind)
 {
     return kind == SIM_ROLE_STARTED || kind == SIM_ROLE_STOPPED || kind == SIM_START_FAILED ||
-           kind == SIM_MONITOR_FAILED || kind == SIM_MIGRATION_FAILED;
+           kind == SIM_MONITOR_FAILED || kind == SIM_MIGRATION_FAILED || kind == SIM_STOP_FAILED ||
+           kind == SIM_START_FAULT || kind == SIM_ROLE_BLOCKED;
 }
 
 static void put_services(struct json_writer *json, const struct scenario *s,

@@ -163,7 +163,7 @@ static char *parse_count(char *text, int64_t *ret)
 
 static char *unknown_form(void)
 {
-    return xasprintf("must be quorum, down:SERVICE<=DURATION, down<=DURATION, out<=NODES, "
+    return xasprintf("must be quorum, in_sync, down:SERVICE<=DURATION, down<=DURATION, out<=NODES, "
                      "duration<=DURATION or P(EVENT)<X");
 }
 
@@ -222,6 +222,10 @@ char *sim_requirement_parse(struct sim_requirement *requirement, const struct sc
     requirement->single = strcasecmp(text, "quorum survives any one fault") == 0;
     if (requirement->single || strcasecmp(text, "quorum") == 0) {
         requirement->quantity = SIM_NO_QUORUM;
+        return NULL;
+    }
+    if (strcasecmp(text, "in_sync") == 0) {
+        requirement->quantity = SIM_STALE_PROMOTION;
         return NULL;
     }
     requirement->single = skip(&text, "no single fault takes ");

@@ -13,7 +13,7 @@
 #define SIM_ANY_SERVICE       UINT32_MAX
 
 /* The numbers are part of the digest of a stored part of a search. */
-enum sim_quantity { SIM_DOWNTIME, SIM_NO_QUORUM, SIM_NODES_OUT, SIM_DURATION };
+enum sim_quantity { SIM_DOWNTIME, SIM_NO_QUORUM, SIM_NODES_OUT, SIM_DURATION, SIM_STALE_PROMOTION };
 
 struct sim_requirement {
     const char *text; /* as it was written; borrowed */
@@ -35,7 +35,7 @@ struct sim_requirement {
 /* Parses requirement->text, ignoring case; all members but it and `index` must be zero. Accepts
  *
  *     P(quorum_lost)<1e-4    P(longer:2h)<5%    P(down:db>5m)<1%    P(failed)<=own (if `may_own`)
- *     quorum    down:db<=2m    down<5m    out<=1    duration<=4h
+ *     quorum    in_sync    down:db<=2m    down<5m    out<=1    duration<=4h
  *     quorum survives any one fault    no single fault takes db down for more than 2 minutes
  *
  * Returns NULL, or an error message (malloc'd). */

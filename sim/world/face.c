@@ -29,7 +29,10 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .maintenance = n->maintenance,
                                    .running = n->running,
                                    .quorate = sim_quorate(w, node),
-                                   .clean = n->running || n->left_clean,
+                                   .clean = (n->running || n->left_clean) &&
+                                            !sim_node_is_unclean(w, node),
+                                   .unfenced = n->fence_state == FENCE_FAILED,
+                                   .blocked = sim_node_is_blocked(w, node),
                                    .shut_down = n->shut_down,
                                    .old_kernel = sim_runs_old_kernel(w, node),
                                    .startup_done = n->startup_done,
@@ -62,6 +65,26 @@ bool sim_world_in_maintenance(const struct sim_world *w)
 bool sim_world_is_idle(const struct sim_world *w)
 {
     return w->idle;
+}
+
+bool sim_world_fencing_has_failed(const struct sim_world *w)
+{
+    return w->fencing_has_failed;
+}
+
+uint32_t sim_world_stale_promotion(const struct sim_world *w)
+{
+    for (uint32_t i = 0; w->has_replicas && i < w->scenario->role_count; i++) {
+        if (roles(w)[i].promoted_lagging) {
+            return w->scenario->roles[i].service;
+        }
+    }
+    return NONE;
+}
+
+bool sim_world_awaits_fencing(const struct sim_world *w)
+{
+    return !sim_transition_may_start(w);
 }
 
 bool sim_world_update_offered(const struct sim_world *w, uint32_t node, uint32_t update)

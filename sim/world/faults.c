@@ -286,6 +286,7 @@ static void lose_power(struct sim_world *w, uint32_t fault, uint32_t node, bool 
         sim_power_off(w, node);
     } else {
         n->broken = true; /* before its coordinators are told */
+        n->power_loss = f->with_site ? POWER_LOST_BY_SITE : POWER_LOST_BY_NODE;
         sim_power_crash(w, node, SIM_CRASHED);
     }
 }
@@ -307,6 +308,7 @@ static void replay_outage(struct sim_world *w, uint32_t fault, uint32_t node)
     if (n->power != SIM_OFF) {
         faults(w)[fault].count++;
         n->broken = true;
+        n->power_loss = POWER_LOST_BY_NODE;
         sim_power_crash(w, node, SIM_CRASHED);
     }
 }
@@ -448,6 +450,7 @@ static void set_maintenance(struct sim_world *w, uint32_t fault, uint32_t node, 
     (void)fault;
     (void)node;
     w->maintenance += one(on);
+    sim_transition_abort(w);
     w->roles_dirty = true;
     sim_baseline_settings_changed(w);
     sim_touch_all(w);
@@ -466,15 +469,20 @@ static void pin_kernel(struct sim_world *w, uint32_t fault, uint32_t node, bool 
     nodes(w)[node].kernel_pins += one(on);
 }
 
-static bool may_fail_monitor(const struct sim_world *w, const struct scenario_fault *f,
-                             uint32_t role)
+static bool affects_role(const struct sim_world *w, const struct scenario_fault *f, uint32_t role)
 {
     bool named = f->service_count == 0;
 
     for (uint32_t i = 0; i < f->service_count; i++) {
         named |= f->services[i] == w->scenario->roles[role].service;
     }
-    return named && sim_role_is_monitored(w, role);
+    return named;
+}
+
+static bool may_fail_monitor(const struct sim_world *w, const struct scenario_fault *f,
+                             uint32_t role)
+{
+    return affects_role(w, f, role) && sim_role_is_monitored(w, role);
 }
 
 /* A fault that names no service affects the roles of the node in turn. */
@@ -497,6 +505,38 @@ static void fail_monitor(struct sim_world *w, uint32_t fault, uint32_t node, boo
             sim_monitor_fails(w, i);
         }
     }
+}
+
+/* A fault that happens once waits on all its nodes, and one that repeats on the latest. */
+static void arm_operation(struct sim_world *w, uint32_t fault, uint32_t node, bool on)
+{
+    struct fault_truth *state = &faults(w)[fault];
+
+    (void)on;
+    w->armed_operations += state->active == 0;
+    state->active = 1;
+    state->waits_on = node;
+}
+
+const struct scenario_fault *sim_faults_claim(struct sim_world *w, enum scenario_fault_kind kind,
+                                              uint32_t role)
+{
+    uint32_t node = roles(w)[role].node;
+
+    for (uint32_t i = 0; w->armed_operations > 0 && i < w->scenario->fault_count; i++) {
+        const struct scenario_fault *f = &w->scenario->faults[i];
+        struct fault_truth *state = &faults(w)[i];
+        bool on_one_node = f->node_count == 0 || (by_rate(f) && !f->together);
+
+        if (f->kind == kind && state->active > 0 && affects_role(w, f, role) &&
+            (on_one_node ? state->waits_on == node : names(f, node))) {
+            w->armed_operations--;
+            state->active = state->waits_on = 0;
+            state->count++;
+            return f;
+        }
+    }
+    return NULL;
 }
 
 static void break_migration(struct sim_world *w, uint32_t fault, uint32_t node, bool on)

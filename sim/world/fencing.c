@@ -1,8 +1,17 @@
 /* Decides which nodes are fenced, and when. power.c carries it out.
  *
  * The strongest partition fences every node outside it that may still hold a role. If there is no
- * such partition, a node resets itself when its watchdog or the no-quorum-policy demands that. */
+ * such partition, a node resets itself when its watchdog or the no-quorum-policy demands that.
+ *
+ *     NONE ──► WAITING ──► RUNNING ──► NONE, and the node is off
+ *                 ▲           │
+ *                 └─ FAILED ◄─┘        until the node rejoins, or a person confirms the fencing */
 #include "sim/world/truth.h"
+
+static bool has_device(const struct scenario_node *node)
+{
+    return scenario_fence_needs(node) != FENCE_NEEDS_REPAIR;
+}
 
 /* Does `a` win the race to fence `b`? A node that is cut off cannot reach a fence device. */
 static bool wins_against(const struct sim_world *w, const struct part *a, const struct part *b)
@@ -14,6 +23,9 @@ static bool wins_against(const struct sim_world *w, const struct part *a, const 
     }
     if ((nodes(w)[a->first].isolated > 0) != (nodes(w)[b->first].isolated > 0)) {
         return nodes(w)[b->first].isolated > 0;
+    }
+    if (has_device(&all[a->first]) != has_device(&all[b->first])) {
+        return has_device(&all[b->first]);
     }
     if (all[a->first].fencing_delay != all[b->first].fencing_delay) {
         return all[a->first].fencing_delay > all[b->first].fencing_delay;
@@ -58,20 +70,55 @@ static void set_clean(struct sim_world *w, uint32_t node, bool clean)
     sim_touch(w, node);
 }
 
-/* Starts the node's timer unless it is running for the same purpose. SIM_NEVER stops it. */
-static void schedule(struct sim_world *w, uint32_t node, sim_nsec delay, bool resets_itself)
+/* The state ends after `delay`, which may be SIM_NEVER. Nothing changes if the node is in it. */
+static void set_state(struct sim_world *w, uint32_t node, enum fence_state state, sim_nsec delay)
 {
     struct node *n = &nodes(w)[node];
-    bool pending = n->timer_fence != NONE;
 
-    if (delay == SIM_NEVER ? !pending : pending && n->resets_itself == resets_itself) {
+    if (n->fence_state == state) {
         return;
     }
+    if (n->fence_state == FENCE_FAILED || state == FENCE_FAILED) {
+        sim_touch(w, node);
+    }
+    w->fencing[n->fence_state] -= n->fence_state != FENCE_NONE;
+    w->fencing[state] += state != FENCE_NONE;
+    n->fence_state = (uint8_t)state;
     sim_timer_drop(w, &n->timer_fence);
     n->timer_fence = sim_timer_put(w, sim_later(w->now, delay), TIMER_FENCE, node, node, 0);
-    n->resets_itself = resets_itself;
-    w->fencing += (uint32_t)(n->timer_fence != NONE) - (uint32_t)pending;
+    w->roles_dirty = true;
     sim_offer(w, node);
+}
+
+/* Would the node's fence device obey the strongest partition now? */
+static bool device_works(const struct sim_world *w, uint32_t node)
+{
+    const struct scenario_node *all = w->scenario->nodes;
+    uint32_t fencer = parts(w)[w->strongest].first;
+    bool in_reach = sites(w)[all[node].site] == sites(w)[all[fencer].site];
+
+    switch (scenario_fence_needs(&all[node])) {
+    case FENCE_NEEDS_REPAIR:
+        return false;
+    case FENCE_NEEDS_NODE_POWER:
+        return in_reach && nodes(w)[node].power_loss == POWER_PRESENT;
+    case FENCE_NEEDS_SITE_POWER:
+        return in_reach && nodes(w)[node].power_loss != POWER_LOST_BY_SITE;
+    case FENCE_NEEDS_UNSTATED:
+    case FENCE_NEEDS_NOTHING:
+        break;
+    }
+    return true;
+}
+
+/* Pacemaker tries failed fencing again in every transition. Only a try that can work matters. */
+static void request(struct sim_world *w, uint32_t node)
+{
+    uint8_t state = nodes(w)[node].fence_state;
+
+    if (state != FENCE_RUNNING && (state != FENCE_FAILED || device_works(w, node))) {
+        set_state(w, node, FENCE_WAITING, SIM_NEVER);
+    }
 }
 
 /* Another node that joins or leaves meanwhile does not bring recovery forward. */
@@ -98,8 +145,9 @@ static sim_nsec fencing_time(const struct sim_world *w, uint32_t node)
     sim_nsec priority = s->priority_delay > 0 && !has_majority(w) ? s->priority_delay : 0;
     sim_nsec undetected = nodes(w)[node].missed_at > w->now ? nodes(w)[node].missed_at - w->now : 0;
 
-    return sim_later(sim_later(undetected + s->fencing_delay, priority),
-                     s->nodes[node].fencing_delay);
+    sim_nsec own = has_device(&s->nodes[node]) ? s->nodes[node].fencing_delay : 0;
+
+    return sim_later(sim_later(undetected + s->fencing_delay, priority), own);
 }
 
 /* The time until a node that nobody fences resets itself, or SIM_NEVER. */
@@ -114,21 +162,35 @@ static sim_nsec reset_time(const struct sim_world *w, uint32_t node)
     if (s->watchdog > 0 && (n->running || n->power == SIM_HANG)) {
         return s->watchdog;
     }
-    return s->fencing && s->no_quorum_policy == NO_QUORUM_FENCE && n->running
+    return s->fencing && s->no_quorum_policy == NO_QUORUM_FENCE && n->running &&
+                   has_device(&s->nodes[node])
                ? fencing_time(w, node)
                : SIM_NEVER;
 }
 
-/* Pacemaker does not withdraw a request for fencing when the node returns. */
+static void schedule_reset(struct sim_world *w, uint32_t node)
+{
+    sim_nsec delay = reset_time(w, node);
+
+    set_state(w, node, delay != SIM_NEVER ? FENCE_RESETTING : FENCE_NONE, delay);
+}
+
+/* Pacemaker does not withdraw fencing that has begun when the node returns. */
 static void admit(struct sim_world *w, uint32_t node)
 {
     if (sim_quorate(w, node) || w->scenario->watchdog == 0) {
         set_clean(w, node, false);
     }
-    if (nodes(w)[node].timer_fence == NONE || nodes(w)[node].resets_itself) {
-        schedule(w, node, reset_time(w, node), true);
+    if (nodes(w)[node].fence_state != FENCE_RUNNING) {
+        schedule_reset(w, node);
+        sim_set_drop(outside(w), node);
     }
-    sim_set_drop(outside(w), node);
+}
+
+static bool is_in_good_standing(const struct sim_world *w, uint32_t node)
+{
+    return nodes(w)[node].running && sim_part(w, node) == w->strongest &&
+           !nodes(w)[node].must_be_fenced;
 }
 
 void sim_fencing_decide(struct sim_world *w)
@@ -147,13 +209,56 @@ void sim_fencing_decide(struct sim_world *w)
             sim_touch(w, i);
         }
         if (w->strongest == NONE) {
-            schedule(w, i, reset_time(w, i), true);
-        } else if (is_inside) {
+            schedule_reset(w, i);
+        } else if (is_in_good_standing(w, i)) {
             admit(w, i);
-        } else if (w->scenario->fencing) {
-            schedule(w, i, nodes(w)[i].left_clean ? SIM_NEVER : fencing_time(w, i), false);
-        } else {
+        } else if (!w->scenario->fencing) {
             set_clean(w, i, true);
+        } else if (nodes(w)[i].left_clean) {
+            set_state(w, i, FENCE_NONE, SIM_NEVER);
+        } else {
+            request(w, i);
         }
     }
+}
+
+void sim_fencing_demand(struct sim_world *w, uint32_t node)
+{
+    nodes(w)[node].must_be_fenced = true;
+    sim_set_add(outside(w), node);
+    if (w->strongest != NONE) {
+        request(w, node);
+    }
+}
+
+void sim_fencing_begin(struct sim_world *w)
+{
+    for (uint32_t i = 0; i < w->scenario->node_count; i++) {
+        if (nodes(w)[i].fence_state == FENCE_WAITING &&
+            !(w->scenario->serial_fencing && w->fencing[FENCE_RUNNING] > 0)) {
+            set_state(w, i, FENCE_RUNNING, fencing_time(w, i));
+        }
+    }
+}
+
+void sim_fencing_timer(struct sim_world *w, uint32_t node)
+{
+    struct node *n = &nodes(w)[node];
+    sim_nsec confirm_after = w->scenario->confirm_after;
+
+    n->timer_fence = NONE;
+    if (n->fence_state == FENCE_RUNNING && !device_works(w, node)) {
+        set_state(w, node, FENCE_FAILED, confirm_after > 0 ? confirm_after : SIM_NEVER);
+        w->fencing_has_failed = true;
+        sim_happen_node(w, SIM_FENCING_FAILED, node, 0);
+        if (is_in_good_standing(w, node)) { /* it has rejoined meanwhile */
+            admit(w, node);
+        }
+        return;
+    }
+    if (n->fence_state == FENCE_FAILED) {
+        sim_happen_node(w, SIM_FENCING_CONFIRMED, node, 0);
+    }
+    sim_power_fence(w, node);
+    set_state(w, node, FENCE_NONE, SIM_NEVER);
 }

@@ -35,6 +35,7 @@ static unsigned ahead_of(struct sim_world *w, uint32_t role)
         }
         return sim_role_wish(w, role, &stop) != NONE ? STOPS | STARTS : stop ? STOPS | follows : 0;
     case SIM_ROLE_LOST:
+    case SIM_ROLE_FAILED:
     case SIM_ROLE_MIGRATING:
         break;
     }

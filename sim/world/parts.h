@@ -99,13 +99,35 @@ void sim_fencing_node_lost(struct sim_world *w, uint32_t node);
 /* Both are called after each change of membership or quorum, in this order. */
 void sim_fencing_choose_partition(struct sim_world *w);
 void sim_fencing_decide(struct sim_world *w);
+/* A failed operation calls for the fencing of a member. */
+void sim_fencing_demand(struct sim_world *w, uint32_t node);
+/* A new transition begins the fencing of the nodes that wait for it. */
+void sim_fencing_begin(struct sim_world *w);
+void sim_fencing_timer(struct sim_world *w, uint32_t node);
+
+/* transition.c */
+static inline bool sim_transition_is_active(const struct sim_world *w)
+{
+    return w->acting > 0 || w->fencing[FENCE_RUNNING] > 0;
+}
+/* The cluster has changed. No action begins until those in progress have ended. */
+static inline void sim_transition_abort(struct sim_world *w)
+{
+    w->aborted |= sim_transition_is_active(w);
+}
+/* Starts, promotions and live migrations are ordered after all fencing. */
+static inline bool sim_transition_may_start(const struct sim_world *w)
+{
+    return w->fencing[FENCE_WAITING] + w->fencing[FENCE_RUNNING] + w->fencing[FENCE_FAILED] == 0;
+}
+void sim_transition_advance(struct sim_world *w); /* before any action is begun */
 
 /* May Pacemaker start and stop roles on the node? */
 static inline bool sim_manages(const struct sim_world *w, uint32_t node)
 {
     const struct node *n = &nodes(w)[node];
 
-    return n->running && n->timer_fence == NONE &&
+    return n->running && n->fence_state == FENCE_NONE &&
            (quorum(w)[node].quorate || (w->scenario->no_quorum_policy == NO_QUORUM_IGNORE &&
                                         sim_part(w, node) == w->strongest));
 }
@@ -125,6 +147,10 @@ void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out);
 bool sim_placement_fail_back(struct sim_world *w, uint32_t node);
 /* The constraints of that failback are gone, so roles without stickiness may move again. */
 void sim_placement_end_failback(struct sim_world *w, uint32_t node);
+/* Is the replica a primary in that place, which may be NONE? */
+bool sim_placement_promotes(const struct sim_world *w, uint32_t place, uint32_t role);
+/* Does the scheduler leave the service without a primary there? */
+bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place, uint32_t service);
 void sim_placement_init(struct sim_world *w);
 void sim_placement_renew(struct sim_world *w); /* before roles are looked at */
 
@@ -166,8 +192,9 @@ bool sim_role_may_act(const struct sim_world *w, uint32_t node); /* one more act
 void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes);
 void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from); /* NONE: no longer */
 void sim_role_note(struct sim_world *w, uint32_t role);
-/* The role's monitor has failed: stops it, to be started again on the same node if it may. */
-void sim_role_recover(struct sim_world *w, uint32_t role);
+/* An operation has failed, and the role stays on its node until its recovery. */
+void sim_role_fail(struct sim_world *w, uint32_t role, enum scenario_recovery recovery);
+void sim_roles_unblock(struct sim_world *w, uint32_t node); /* by a cleanup */
 /* The nodes that the role may use have changed. */
 void sim_role_reconsider(struct sim_world *w, uint32_t role);
 void sim_role_policy(struct sim_world *w, uint32_t role);
@@ -205,6 +232,11 @@ void sim_service_set_banned(struct sim_world *w, uint32_t service, uint32_t node
 void sim_service_set_exists(struct sim_world *w, uint32_t service, bool exists);
 /* At the end of a start. A failure bans the service from the node until sim_failures_clear. */
 bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node);
+void sim_stop_fails(struct sim_world *w, uint32_t role);
+bool sim_role_is_blocked(const struct sim_world *w, uint32_t role);
+bool sim_node_is_blocked(const struct sim_world *w, uint32_t node); /* by one of its roles */
+/* Has a stop failed on the node, or another operation for which it is to be fenced? */
+bool sim_node_is_unclean(const struct sim_world *w, uint32_t node);
 void sim_failures_clear(struct sim_world *w, uint32_t node);
 /* Records a failed live migration on the node. As in Pacemaker, it raises no fail count. */
 void sim_failures_add_migration(struct sim_world *w, uint32_t role, uint32_t node);
@@ -218,8 +250,8 @@ void sim_promotion_run(struct sim_world *w, bool act);
 void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase phase);
 void sim_promotion_action_ended(struct sim_world *w, uint32_t role);
 void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind);
-/* Would replica `a` be promoted rather than `b`, which may be NONE? */
-bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b);
+/* Would replica `a` be promoted rather than `b` in that place? `b` and `place` may be NONE. */
+bool sim_promotion_prefers(const struct sim_world *w, uint32_t place, uint32_t a, uint32_t b);
 /* Has a role that goes with the primary failed to start on this replica's node? */
 bool sim_promotion_strands_follower(const struct sim_world *w, uint32_t role);
 /* No primary stays, and a replica can take over. */
@@ -277,7 +309,11 @@ bool sim_baseline_newly_failed(struct sim_world *w, uint32_t coordinator, uint32
 /* For the loops of the core. The service has just been described in `row`. */
 struct cau_hosts sim_baseline_hosts(const struct sim_world *w, uint32_t coordinator,
                                     uint32_t service, const struct cau_service *row);
-/* The first unmanaged service that runs on the node, or NONE. */
+static inline bool sim_has_fixed_roles(const struct sim_world *w)
+{
+    return w->has_unmanaged || w->failed_roles > 0;
+}
+/* The first unmanaged or blocked service that runs on the node, or NONE. */
 uint32_t sim_fixed_service(const struct sim_world *w, uint32_t node);
 /* Adds the facts on services to those of ret->node. */
 void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret);
@@ -401,6 +437,10 @@ uint32_t sim_coord_site(const struct sim_world *w, uint32_t coordinator);
 void sim_faults_init(struct sim_world *w);
 /* Draws for the faults that have a probability for this operation, which begins on the node. */
 void sim_faults_operation(struct sim_world *w, enum scenario_per operation, uint32_t node);
+/* Returns the FAULT_FAILED_STOP or _START that waits for this operation of the role, or NULL. The
+ * fault is then used up. */
+const struct scenario_fault *sim_faults_claim(struct sim_world *w, enum scenario_fault_kind kind,
+                                              uint32_t role);
 void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node);
 void sim_fault_heals(struct sim_world *w, uint32_t fault, uint32_t node);
 void sim_fault_bites(struct sim_world *w, enum scenario_fault_kind kind, uint32_t node);

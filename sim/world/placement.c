@@ -28,23 +28,57 @@ static uint32_t distance(const struct sim_world *w, uint32_t place)
     return apart;
 }
 
+bool sim_placement_promotes(const struct sim_world *w, uint32_t place, uint32_t role)
+{
+    for (uint32_t i = 0; place != NONE && i < w->scenario->places[place].promoted_count; i++) {
+        if (w->scenario->places[place].promoted[i] == role) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place, uint32_t service)
+{
+    const struct scenario *s = w->scenario;
+
+    if (place == NONE || s->places[place].promoted == NULL) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->places[place].promoted_count; i++) {
+        if (s->roles[s->places[place].promoted[i]].service == service) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool is_from_here(const struct sim_world *w, const struct scenario_move *move)
+{
+    return w->place == NONE || move->from == w->place ||
+           w->scenario->places[move->from].promoted == NULL;
+}
+
 /* The move that begins nearest to where everything is, of those with the same nodes out and the
- * same `failback`. */
+ * same `failback`. Places may differ only in their primaries; then the present one wins. */
 static const struct scenario_move *nearest(const struct sim_world *w, uint32_t failback,
                                            uint32_t *ret_distance)
 {
     const struct scenario_move *best = NULL;
 
     *ret_distance = UINT32_MAX;
-    for (uint32_t i = 0; i < w->scenario->move_count && *ret_distance != 0; i++) {
+    for (uint32_t i = 0;
+         i < w->scenario->move_count && !(*ret_distance == 0 && is_from_here(w, best)); i++) {
         const struct scenario_move *move = &w->scenario->moves[i];
         bool fits = move->out_count == w->absent_count && move->failback == failback;
 
         for (uint32_t k = 0; k < move->out_count && fits; k++) {
             fits = sim_set_has(absent(w), move->out[k]);
         }
-        if (fits && distance(w, move->from) < *ret_distance) {
-            *ret_distance = distance(w, move->from);
+        uint32_t apart = fits ? distance(w, move->from) : UINT32_MAX;
+
+        if (apart < *ret_distance || (apart == 0 && is_from_here(w, move))) {
+            *ret_distance = apart;
             best = move;
         }
     }
@@ -107,6 +141,7 @@ static uint32_t next_wish(const struct sim_world *w, const struct scenario_move 
 
 static void follow(struct sim_world *w, const struct scenario_move *move, bool exact)
 {
+    w->place = move != NULL ? move->to : NONE;
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
         uint32_t node = next_wish(w, move, exact, i);
 
@@ -154,6 +189,7 @@ void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out)
     }
     if (node == NONE || sim_set_has(absent(w), node) == out) {
         memcpy(supposed(w), wishes(w), w->scenario->role_count * sizeof *supposed(w));
+        w->supposed_place = w->place;
         return;
     }
     uint32_t apart;
@@ -164,6 +200,7 @@ void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out)
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
         supposed(w)[i] = next_wish(w, move, apart == 0, i);
     }
+    w->supposed_place = move != NULL ? move->to : NONE;
     set_absent(w, node, !out);
 }
 
@@ -202,6 +239,7 @@ void sim_placement_end_failback(struct sim_world *w, uint32_t node)
 
 void sim_placement_init(struct sim_world *w)
 {
+    w->place = w->supposed_place = w->scenario->place_count > 0 ? 0 : NONE;
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
         wishes(w)[i] = w->scenario->place_count > 0 ? w->scenario->places[0].at[i] : SIM_ANYWHERE;
     }

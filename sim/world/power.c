@@ -25,6 +25,7 @@ static void stack_ends(struct sim_world *w, uint32_t node, bool orderly)
     sim_timer_drop(w, &n->timer_join);
     sim_timer_drop(w, &n->timer_flag);
     sim_failures_clear(w, node);
+    n->must_be_fenced = false;
     if (n->power != SIM_ON) {
         n->startup_done = false;
         sim_timer_drop(w, &n->timer_startup);
@@ -128,6 +129,7 @@ void sim_power_boot(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
 
+    n->power_loss = POWER_PRESENT;
     n->booted_pinned =
         n->kernel_pins > 0 && n->next_boot != CAU_BOOT_SOFT && has_new_kernel(w, node);
     n->killed |=
@@ -344,8 +346,6 @@ void sim_power_fence(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
 
-    n->timer_fence = NONE;
-    w->fencing--;
     if (n->power == SIM_OFF) {
         sim_happen_node(w, SIM_FENCED, node, 0);
     } else {

@@ -73,6 +73,7 @@ void sim_quorum_changed(struct sim_world *w, bool all)
         w->timer_window = sim_timer_put(w, sim_later(0, (window - w->scenario->start_ms) * 1000000),
                                         TIMER_WINDOW, NONE, CAU_NO_NODE, 0);
     }
+    sim_transition_abort(w);
     sim_fencing_decide(w);
     sim_clients_choose_site(w);
     w->roles_dirty = true;

@@ -5,10 +5,12 @@
  *                             ▼ │ (moved; after a failure it stops)
  *                          MIGRATING            any ──► LOST ──► OFF once its node is surely off
  *
+ * After a failed operation a role is FAILED, until it is stopped, fenced or cleaned up.
+ *
  * There is no plan that could go stale: after each change sim_roles_run() looks at every role that
- * may want something (the restless ones) and begins what can be begun now, at most
- * SCENARIO_ROLE_ACTIONS per node at a time. What a drain moved away carries `away_from`; that is
- * all a failback needs. */
+ * may want something (the restless ones) and begins what the transition allows (transition.c), a
+ * few actions per node at a time. What a drain moved away carries `away_from`; that is all a
+ * failback needs. */
 #include "sim/world/truth.h"
 
 /* To be looked at; whoever wants nothing then is left in peace until the next change. */
@@ -22,6 +24,7 @@ void sim_roles_disturb(struct sim_world *w, uint32_t node)
     for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
         disturb(w, i);
     }
+    sim_transition_abort(w);
     w->roles_dirty = true;
 }
 
@@ -60,9 +63,12 @@ static bool is_nowhere(uint8_t state)
 static void turn(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
     w->roles_nowhere += (uint32_t)is_nowhere(state) - (uint32_t)is_nowhere(roles(w)[role].state);
+    w->failed_roles +=
+        (uint32_t)(state == SIM_ROLE_FAILED) - (uint32_t)(roles(w)[role].state == SIM_ROLE_FAILED);
     roles(w)[role].state = (uint8_t)state;
     roles(w)[role].restart = false;
-    roles(w)[role].failed &= state == SIM_ROLE_STOPPING;
+    roles(w)[role].failed &= state == SIM_ROLE_STOPPING || state == SIM_ROLE_FAILED;
+    roles(w)[role].will_fail = false;
     services(w)[w->scenario->roles[role].service].replicas_current = false;
     sim_service_recount(w, role);
     disturb(w, role);
@@ -156,6 +162,7 @@ void sim_roles_init(struct sim_world *w)
         roles(w)[i] = (struct role){.node = NONE,
                                     .target = NONE,
                                     .away_from = NONE,
+                                    .bound_for = NONE,
                                     .note = NONE,
                                     .timer_policy = NONE,
                                     .timer_sync = NONE,
@@ -185,7 +192,30 @@ void sim_roles_init(struct sim_world *w)
 
 bool sim_role_may_act(const struct sim_world *w, uint32_t node)
 {
-    return nodes(w)[node].acting < SCENARIO_ROLE_ACTIONS && w->maintenance == 0;
+    uint32_t acting = nodes(w)[node].acting;
+
+    return (acting < SCENARIO_ROLE_ACTIONS || acting < w->scenario->migration_limit) &&
+           w->maintenance == 0 && !w->aborted;
+}
+
+static bool is_migration(const struct sim_world *w, uint32_t role, uint32_t target)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    return (s->size > 0 || s->migrate > 0) && target != roles(w)[role].node;
+}
+
+static bool may_move(const struct sim_world *w, uint32_t role, uint32_t target)
+{
+    uint32_t limit = w->scenario->migration_limit;
+
+    if (target == NONE || !sim_role_may_act(w, target)) {
+        return false;
+    }
+    return !is_migration(w, role, target) ||
+           (sim_transition_may_start(w) &&
+            (limit == 0 || (nodes(w)[roles(w)[role].node].migrating < limit &&
+                            nodes(w)[target].migrating < limit)));
 }
 
 void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes)
@@ -196,12 +226,31 @@ void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes)
     r->note = sim_timer_put(w, sim_later(w->now, takes), TIMER_ROLE, role, r->node, 0);
 }
 
+/* Begins the stop or start of a role in that state, which a fault may make fail. */
+static void begin_operation(struct sim_world *w, uint32_t role, sim_nsec takes)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+    bool stops = roles(w)[role].state == SIM_ROLE_STOPPING;
+    const struct scenario_fault *fault =
+        sim_faults_claim(w, stops ? FAULT_FAILED_STOP : FAULT_FAILED_START, role);
+
+    if (fault != NULL) {
+        sim_nsec timeout = stops ? scenario_operation_timeout(s->stop_timeout, s->stop)
+                                 : scenario_operation_timeout(s->start_timeout, s->start);
+
+        takes = fault->fails_after < timeout ? fault->fails_after : timeout;
+        roles(w)[role].will_fail = true;
+    }
+    sim_role_begin(w, role, takes);
+}
+
 static void start_on(struct sim_world *w, uint32_t role, uint32_t node)
 {
+    roles(w)[role].bound_for = NONE;
     put_on(w, role, node);
     turn(w, role, SIM_ROLE_STARTING);
     count(w, role, node, true);
-    sim_role_begin(w, role, w->scenario->roles[role].start);
+    begin_operation(w, role, w->scenario->roles[role].start);
 }
 
 /* A migration over a way that is cut stalls; the transport gives up after its timeout. */
@@ -229,7 +278,7 @@ static void stop_for(struct sim_world *w, uint32_t role, uint32_t target, sim_ns
     if (target != NONE) {
         sim_plan_role(w, target, 1);
     }
-    sim_role_begin(w, role, takes);
+    begin_operation(w, role, takes);
 }
 
 static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
@@ -238,12 +287,14 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
     uint64_t size = w->scenario->roles[role].size;
     sim_nsec migrate = w->scenario->roles[role].migrate;
 
-    if ((size == 0 && migrate == 0) || target == r->node) {
+    if (!is_migration(w, role, target)) {
         stop_for(w, role, target, w->scenario->roles[role].stop);
         return;
     }
     turn(w, role, SIM_ROLE_MIGRATING);
     r->target = target;
+    nodes(w)[r->node].migrating++;
+    nodes(w)[target].migrating++;
     sim_plan_role(w, target, 1);
     if (size == 0) {
         sim_role_begin(w, role, migrate);
@@ -263,6 +314,10 @@ static void release(struct sim_world *w, uint32_t role)
     sim_timer_drop(w, &r->note);
     if (r->state == SIM_ROLE_MIGRATING && r->work != 0) {
         sim_engine_ops(w)->stop(w->ports->engine, r->work);
+    }
+    if (r->state == SIM_ROLE_MIGRATING) {
+        nodes(w)[r->node].migrating--;
+        nodes(w)[r->target].migrating--;
     }
     r->work = 0;
     acting(w, r->node, r->target, false);
@@ -310,7 +365,7 @@ static void run_running(struct sim_world *w, uint32_t role)
         return;
     }
     target = sim_role_wish(w, role, &stop);
-    if ((stop || (target != NONE && sim_role_may_act(w, target))) && sim_order_may_stop(w, role)) {
+    if ((stop || may_move(w, role, target)) && sim_order_may_stop(w, role)) {
         if (nodes(w)[from].standby == CAU_STANDBY_OURS && r->away_from == NONE &&
             is_brought_back(w, role)) {
             sim_role_set_away(w, role, from);
@@ -323,13 +378,34 @@ static void run_running(struct sim_world *w, uint32_t role)
     }
 }
 
+static bool may_begin_starts(const struct sim_world *w)
+{
+    return !w->aborted && sim_transition_may_start(w);
+}
+
 static void run_off(struct sim_world *w, uint32_t role)
 {
-    uint32_t target = sim_role_start_node(w, role);
+    uint32_t target = may_begin_starts(w) ? sim_role_start_node(w, role) : NONE;
 
     if (target != NONE && sim_role_may_act(w, target) && sim_order_may_start(w, role)) {
         start_on(w, role, target);
     }
+}
+
+/* Stops a failed role, to be started again on the same node if it may. */
+static void run_failed(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    if (r->recovery != RECOVERY_RESTART || w->aborted || w->maintenance > 0 ||
+        !sim_manages(w, r->node)) {
+        return;
+    }
+    bool stays = sim_role_fits(w, role, r->node) && sim_role_followed(w, role) == NONE;
+
+    stop_for(w, role, stays ? r->node : NONE,
+             sim_later(s->stop, r->failed_promoted ? s->demote : 0));
 }
 
 /* If a node is fenced while it is a member, the news stalls until its loss has been noticed. */
@@ -360,6 +436,8 @@ static void look_at(struct sim_world *w, uint32_t role)
         run_off(w, role);
     } else if (r->state == SIM_ROLE_RUNNING) {
         run_running(w, role);
+    } else if (r->state == SIM_ROLE_FAILED) {
+        run_failed(w, role);
     }
 }
 
@@ -372,6 +450,8 @@ static bool is_restless(const struct sim_world *w, uint32_t role)
     case SIM_ROLE_OFF:
     case SIM_ROLE_LOST:
         return true;
+    case SIM_ROLE_FAILED:
+        return r->recovery == RECOVERY_RESTART;
     case SIM_ROLE_RUNNING:
         return r->restart || w->scenario->roles[role].with_promoted ||
                (wishes(w)[role] != SIM_ANYWHERE && wishes(w)[role] != r->node) ||
@@ -390,6 +470,9 @@ void sim_roles_run(struct sim_world *w)
     uint32_t all = w->scenario->role_count;
     bool active = w->quorate || w->strongest != NONE;
 
+    if (w->aborted || w->fencing[FENCE_WAITING] > 0) {
+        sim_transition_advance(w);
+    }
     if (active) {
         sim_placement_renew(w);
     }
@@ -441,41 +524,75 @@ void sim_role_reconsider(struct sim_world *w, uint32_t role)
         sim_role_is_excluded(w, role, wishes(w)[role])) {
         give_up(w, role, wishes(w)[role]);
     }
+    sim_transition_abort(w);
     disturb(w, role);
     w->roles_dirty = true;
 }
 
-void sim_role_recover(struct sim_world *w, uint32_t role)
+void sim_role_fail(struct sim_world *w, uint32_t role, enum scenario_recovery recovery)
 {
     struct role *r = &roles(w)[role];
-    const struct scenario_role *s = &w->scenario->roles[role];
-    bool was_promoted = r->phase != REPLICA_UNPROMOTED;
-    bool stays = sim_role_fits(w, role, r->node) && sim_role_followed(w, role) == NONE;
 
+    r->failed = true;
+    r->stop_failed = r->state == SIM_ROLE_STOPPING;
+    r->failed_promoted = r->phase != REPLICA_UNPROMOTED;
+    r->recovery =
+        (uint8_t)(recovery == RECOVERY_FENCE && !w->scenario->fencing ? RECOVERY_BLOCK : recovery);
     if (nodes(w)[r->node].standby == CAU_STANDBY_OURS && r->away_from == NONE &&
-        (was_promoted || is_brought_back(w, role))) {
+        (r->failed_promoted || is_brought_back(w, role))) {
         sim_role_set_away(w, role, r->node);
     }
-    r->failed = true;
-    if (was_promoted) {
+    if (r->failed_promoted) {
         sim_promotion_set(w, role, REPLICA_UNPROMOTED);
     }
-    stop_for(w, role, stays ? r->node : NONE, sim_later(s->stop, was_promoted ? s->demote : 0));
+    turn(w, role, SIM_ROLE_FAILED);
     sim_role_reconsider(w, role);
+    sim_touch(w, r->node);
+    if (r->recovery == RECOVERY_FENCE) {
+        sim_fencing_demand(w, r->node);
+    } else if (r->recovery == RECOVERY_BLOCK) {
+        sim_happen_node(w, SIM_ROLE_BLOCKED, r->node, role);
+    }
+}
+
+void sim_roles_unblock(struct sim_world *w, uint32_t node)
+{
+    for (uint32_t i = nodes(w)[node].first_role, next; i != NONE; i = next) {
+        next = roles(w)[i].next;
+        if (sim_role_is_blocked(w, i)) {
+            take_off(w, i, SIM_ROLE_OFF);
+        }
+    }
 }
 
 static void start_ended(struct sim_world *w, uint32_t role)
 {
     uint32_t node = roles(w)[role].node;
+    enum scenario_recovery recovery = w->scenario->roles[role].on_fail.start;
 
     if (!sim_start_fails(w, role, node)) {
         place(w, role, node);
         return;
     }
-    count(w, role, node, false);
-    turn(w, role, SIM_ROLE_OFF);
-    put_on(w, role, NONE);
+    if (recovery != RECOVERY_RESTART) {
+        sim_role_fail(w, role, recovery);
+    } else {
+        count(w, role, node, false);
+        turn(w, role, SIM_ROLE_OFF);
+        put_on(w, role, NONE);
+        sim_transition_abort(w);
+    }
     give_up(w, role, node);
+}
+
+static void stop_ended(struct sim_world *w, uint32_t role, uint32_t target)
+{
+    take_off(w, role, SIM_ROLE_OFF);
+    if (!may_begin_starts(w)) {
+        roles(w)[role].bound_for = target;
+    } else if (target != NONE && sim_role_fits(w, role, target) && sim_order_may_start(w, role)) {
+        start_on(w, role, target);
+    }
 }
 
 static void migration_ended(struct sim_world *w, uint32_t role, bool ok)
@@ -495,6 +612,7 @@ static void migration_ended(struct sim_world *w, uint32_t role, bool ok)
         /* Pacemaker cannot tell where it is active now, so it stops it and starts it again. */
         sim_failures_add_migration(w, role, sent ? target : from);
         r->failed = true;
+        sim_transition_abort(w);
         stop_for(w, role, ok && nodes(w)[target].running ? target : NONE,
                  w->scenario->roles[role].stop);
         return;
@@ -517,15 +635,17 @@ void sim_role_note(struct sim_world *w, uint32_t role)
         return;
     }
     release(w, role);
+    if (w->scenario->roles[role].promotable) {
+        sim_transition_abort(w); /* its agent has changed its promotion score */
+    }
     if (r->state == SIM_ROLE_RUNNING) {
         sim_promotion_action_ended(w, role);
     } else if (r->state == SIM_ROLE_STARTING) {
         start_ended(w, role);
+    } else if (r->will_fail) {
+        sim_stop_fails(w, role);
     } else {
-        take_off(w, role, SIM_ROLE_OFF);
-        if (target != NONE && sim_role_fits(w, role, target) && sim_order_may_start(w, role)) {
-            start_on(w, role, target);
-        }
+        stop_ended(w, role, target);
     }
 }
 
@@ -547,6 +667,7 @@ void sim_role_policy(struct sim_world *w, uint32_t role)
 {
     roles(w)[role].timer_policy = NONE;
     roles(w)[role].go_home = true;
+    sim_transition_abort(w);
     disturb(w, role);
     w->roles_dirty = true;
 }
@@ -585,10 +706,20 @@ void sim_roles_of_node_down(struct sim_world *w, uint32_t node)
     }
 }
 
+/* Does the role end with its node's membership? A blocked one stays while the node runs. */
+static bool ends_with_membership(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    return r->state == SIM_ROLE_RUNNING ||
+           (r->state == SIM_ROLE_FAILED &&
+            (r->recovery == RECOVERY_RESTART || !nodes(w)[r->node].running));
+}
+
 void sim_roles_of_node_missed(struct sim_world *w, uint32_t node)
 {
     for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
-        if (roles(w)[i].state == SIM_ROLE_RUNNING) {
+        if (ends_with_membership(w, i)) {
             take_off(w, i, SIM_ROLE_LOST);
         }
     }
@@ -600,7 +731,7 @@ void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node)
     sim_roles_of_node_down(w, node);
     for (uint32_t i = nodes(w)[node].first_role, next; i != NONE; i = next) {
         next = roles(w)[i].next;
-        if (roles(w)[i].state != SIM_ROLE_RUNNING) {
+        if (roles(w)[i].state != SIM_ROLE_RUNNING && roles(w)[i].state != SIM_ROLE_FAILED) {
             continue;
         }
         if (nodes(w)[node].maintenance) {

@@ -207,6 +207,7 @@ static void write_all(struct sim_world *w, uint32_t contact, const struct replic
     uint32_t *copy = holds(w, contact);
     struct replica *r = &replicas(w)[*copy];
 
+    sim_transition_abort(w); /* the store is part of the CIB's configuration */
     if (value->mark != r->mark) {
         sim_touch_marks(w);
     }

@@ -99,7 +99,7 @@ static void resume(struct sim_world *w, uint32_t op)
     if (o->hold == CAU_HOLD_RELEASE) {
         sim_holds_release(w, o->node);
     }
-    if (o->clear_failures) {
+    if (o->clear_failures && !sim_node_is_unclean(w, o->node)) {
         sim_failures_clean_up(w, o->node);
     }
     if (n->standby == CAU_STANDBY_OURS) {
@@ -158,7 +158,7 @@ static enum cau_result_code verdict(struct sim_world *w, const struct op *o)
     if (o->cancel) {
         return CAU_RC_CANCELED;
     }
-    if (!n->running || w->acting > 0) {
+    if (!n->running || sim_transition_is_active(w)) {
         return o->kind == CAU_ACT_SUSPEND && n->maintenance && n->running ? CAU_RC_OK
                                                                           : CAU_RC_KINDS;
     }

@@ -8,6 +8,7 @@
  *     store.c    lock replicas      ops.c      messages, results, deadlines
  *     observe.c  views              faults.c   faults, triggers, requests
  *     fencing.c  who is fenced      clients.c  what clients see of a service
+ *     transition.c  when Pacemaker may begin an action
  *     services/  instances, replicas, and the facts for the service guard
  *     world.c    the block, the dispatcher, the read-only face
  */
@@ -51,7 +52,7 @@ enum timer_kind {
     TIMER_SETTLE,   /* membership protocol: see who is there */
     TIMER_WINDOW,   /* last_man_standing window over */
     TIMER_FLAG,     /* node: have-quorum follows */
-    TIMER_FENCE,    /* node: power off */
+    TIMER_FENCE,    /* node: its fence state ends */
     TIMER_ROLE,     /* subject = role: stop or start done */
     TIMER_POLICY,   /* subject = role: may go home */
     TIMER_SYNC,     /* subject = role: the replica has caught up */
@@ -102,6 +103,17 @@ struct mark {
     bool released;                                /* keep_suspects has taken a suspect out */
 };
 
+enum fence_state {
+    FENCE_NONE,
+    FENCE_RESETTING, /* it has lost quorum, and resets itself at timer_fence */
+    FENCE_WAITING,   /* for the next transition */
+    FENCE_RUNNING,   /* the device answers at timer_fence */
+    FENCE_FAILED,    /* a person confirms the fencing at timer_fence, if that is set */
+    FENCE_STATES
+};
+
+enum power_loss { POWER_PRESENT, POWER_LOST_BY_NODE, POWER_LOST_BY_SITE };
+
 struct node {
     /* What loops over all nodes read comes first, to share a cache line. */
     uint8_t power, standby;
@@ -110,7 +122,9 @@ struct node {
     bool fresh;      /* its stack is new, not yet in any partition; it may still be missed in one */
     bool leaving;    /* it left the membership in an orderly way just now */
     bool had_quorum; /* at the last settling */
-    bool resets_itself;            /* timer_fence is its own reaction to the loss of quorum */
+    uint8_t fence_state;           /* enum fence_state */
+    uint8_t power_loss;            /* enum power_loss */
+    bool must_be_fenced;           /* by the on-fail of a role, although it is a member */
     bool flag;                     /* have-quorum, as its copy of the store believes */
     bool counted_out, counted_bad; /* in the world's `out` and `storage_bad` */
     bool startup_done, resyncing, maintenance, restart_needed;
@@ -133,7 +147,8 @@ struct node {
     uint8_t impaired, noted_impaired; /* a bit per enum scenario_impairment: now, and in its note */
     uint32_t isolated;                /* faults that cut it off */
     uint32_t roles, promoted, away, planned, acting;
-    uint32_t ops; /* first operation here, in order of arrival; linked by node_next */
+    uint32_t migrating; /* live migrations from and to it */
+    uint32_t ops;       /* first operation here, in order of arrival; linked by node_next */
     struct role_queue queues[2];
     uint32_t last_role; /* if it has a first one */
     uint64_t boot_id;
@@ -214,14 +229,18 @@ struct role {
     uint32_t node, target;
     uint32_t next;      /* on the same node */
     uint32_t away_from; /* drained from there by us and not yet back */
+    uint32_t bound_for; /* it has stopped for a move to that node, and could not start yet */
     uint32_t leader;    /* the promoted role that it began with and goes with, or NONE */
     uint32_t note, timer_policy, timer_sync, timer_score, timer_failure;
     uint8_t phase; /* enum replica_phase */
     bool in_sync, scored;
     bool was_primary, replaced; /* since its last start; and another one has been promoted since */
     bool broken_off; /* its node went down during its start or stop, and is not missed yet */
-    bool failed;     /* its monitor has failed, and it is being stopped */
-    bool yields;     /* a primary, to the failback of another one */
+    bool failed;     /* an operation has failed, and it is not stopped yet */
+    bool will_fail;  /* the stop or start in progress */
+    bool stop_failed, failed_promoted; /* in SIM_ROLE_FAILED: why, and whether it was a primary */
+    uint8_t recovery;                  /* in SIM_ROLE_FAILED: enum scenario_recovery */
+    bool yields;                       /* a primary, to the failback of another one */
     uint8_t state;
     uint8_t counted;        /* COUNTS_*: as its service has it */
     uint8_t instance;       /* enum cau_instance, */
@@ -347,10 +366,11 @@ struct coord {
 };
 
 struct fault_truth {
-    uint32_t count;  /* times it happened */
-    uint32_t active; /* on how many nodes, or 0 and 1 */
-    uint32_t cause;  /* with a probability: the node whose operation made it strike last */
-    bool armed;      /* waits for a state */
+    uint32_t count;    /* times it happened */
+    uint32_t active;   /* on how many nodes, or 0 and 1 */
+    uint32_t cause;    /* with a probability: the node whose operation made it strike last */
+    uint32_t waits_on; /* an active FAULT_FAILED_STOP or _START: the node that it struck last */
+    bool armed;        /* waits for a state */
 };
 
 /* What was last made out of all nodes' membership, and out of which state of it. */
@@ -396,16 +416,21 @@ struct sim_world {
     uint32_t fault_nodes;
     uint32_t timer_settle_soon;
     uint32_t timer_window;
-    sim_nsec alerts_until;       /* outside gates say "not now" until then */
-    sim_nsec lost_until;         /* see sim_world_lost_until */
-    uint64_t unnumbered;         /* operations so far that have no id */
-    uint32_t blocked, watched;   /* lists of operations */
-    uint32_t request;            /* requests posted so far */
-    uint32_t request_last;       /* the last of them, in the scenario */
-    uint32_t services_available; /* how many have service.available */
-    uint32_t acting;             /* role actions under way */
-    uint32_t fencing;            /* nodes waiting to be fenced */
-    bool quorate;                /* some partition is */
+    sim_nsec alerts_until;          /* outside gates say "not now" until then */
+    sim_nsec lost_until;            /* see sim_world_lost_until */
+    uint64_t unnumbered;            /* operations so far that have no id */
+    uint32_t blocked, watched;      /* lists of operations */
+    uint32_t request;               /* requests posted so far */
+    uint32_t request_last;          /* the last of them, in the scenario */
+    uint32_t services_available;    /* how many have service.available */
+    uint32_t acting;                /* role actions under way */
+    uint32_t fencing[FENCE_STATES]; /* nodes in each state, except FENCE_NONE */
+    uint32_t failed_roles;          /* in SIM_ROLE_FAILED */
+    uint32_t armed_operations;      /* faults that wait for a stop or a start */
+    uint32_t place, supposed_place; /* whose primaries the scheduler wants; or NONE */
+    bool fencing_has_failed;        /* at some time */
+    bool aborted;                   /* see transition.c */
+    bool quorate;                   /* some partition is */
     bool witness_up;
     bool ways_moved;       /* somebody can reach another one than at the last settling */
     uint32_t witness_lost; /* faults that take it away */

@@ -175,6 +175,8 @@ uint32_t sim_role_start_node(struct sim_world *w, uint32_t role)
         target = s->node;
     } else if (target != NONE && sim_role_allowed(w, role, target)) {
         /* there, or nowhere until that one has gone elsewhere */
+    } else if (r->bound_for != NONE && may_take(w, role, r->bound_for)) {
+        return r->bound_for;
     } else if (r->away_from != NONE && may_take(w, role, r->away_from) &&
                (s->movable || r->away_from == s->node)) {
         return r->away_from;

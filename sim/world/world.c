@@ -375,7 +375,8 @@ static void news(struct sim_world *w, uint32_t coordinator, enum sim_news what)
         /* Its service starts with its node; a node that nobody will switch on is given up. */
         bool dead = nodes(w)[host].power == SIM_OFF || nodes(w)[host].power == SIM_HANG;
 
-        if (!dead || nodes(w)[host].timer_repair != NONE || nodes(w)[host].timer_fence != NONE) {
+        if (!dead || nodes(w)[host].timer_repair != NONE || nodes(w)[host].timer_fence != NONE ||
+            nodes(w)[host].fence_state == FENCE_WAITING) {
             sim_due_set(w, coordinator, TIMER_START, sim_later(w->now, MS(1000)));
         }
         return;
@@ -423,7 +424,7 @@ static void (*const node_timers[])(struct sim_world *w, uint32_t node) = {
     [TIMER_REPAIR] = sim_power_repair,   [TIMER_POWER] = sim_power_step,
     [TIMER_STARTUP] = startup_done,      [TIMER_JOIN] = sim_power_join,
     [TIMER_RESYNC] = sim_power_resynced, [TIMER_FLAG] = sim_member_flag,
-    [TIMER_FENCE] = sim_power_fence,     [TIMER_IMPAIRED] = sim_impairment_ended,
+    [TIMER_FENCE] = sim_fencing_timer,   [TIMER_IMPAIRED] = sim_impairment_ended,
     [TIMER_CRASH] = sim_version_crash,
 };
 
@@ -503,7 +504,7 @@ static void follow_up(struct sim_world *w)
             sim_what_if_renew(w);
         }
     }
-    bool idle = w->acting == 0 && w->fencing == 0;
+    bool idle = !sim_transition_is_active(w) && w->fencing[FENCE_RESETTING] == 0;
     if (idle != w->idle) {
         w->idle = idle;
         sim_touch_cluster(w);

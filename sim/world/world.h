@@ -62,7 +62,10 @@ enum sim_event_kind {
     SIM_CLEANED_UP, /* the failures on `node` are no longer on record */
     SIM_FAILURES_EXPIRED = 65, /* value = service; on `node`, by its failure timeout */
     SIM_MIGRATION_FAILED = 68, /* value = role; `node` has it on record */
-    SIM_EVENTS = 72            /* no number reaches it */
+    SIM_FENCING_FAILED = 71,
+    SIM_FENCING_CONFIRMED, /* by a person; SIM_FENCED follows */
+    SIM_ROLE_BLOCKED,      /* value = role; on `node` */
+    SIM_EVENTS = 80        /* no number reaches it */
 };
 
 struct sim_event {
@@ -199,6 +202,7 @@ enum sim_role_state {
     SIM_ROLE_STARTING,
     SIM_ROLE_MIGRATING, /* runs on `node`, on its way to `target` */
     SIM_ROLE_LOST,      /* was on `node`; nobody may start it before that node is surely off */
+    SIM_ROLE_FAILED,    /* on `node`, and serves nobody; waits for its stop, fencing or a cleanup */
 };
 
 struct sim_node_truth {
@@ -217,6 +221,8 @@ struct sim_node_truth {
     bool running;               /* the cluster stack runs and answers */
     bool quorate;               /* in its own view, and true of its votequorum */
     bool clean;                 /* running, or off in an orderly way, or confirmed off */
+    bool unfenced;              /* fencing has failed, and nobody has confirmed it */
+    bool blocked;               /* a role has failed on it, and waits for a cleanup */
     bool shut_down, old_kernel; /* as in struct cau_node_facts */
     bool has_failures;          /* a failed start is on record */
     bool startup_done, storage_ok, restart_needed, busy, isolated;
@@ -276,6 +282,11 @@ bool sim_world_is_banned(const struct sim_world *world, uint32_t service, uint32
 void sim_world_best(const struct sim_world *world, struct sim_best *ret);
 bool sim_world_in_maintenance(const struct sim_world *world); /* the cluster's maintenance mode */
 bool sim_world_is_idle(const struct sim_world *world); /* no action on a role, and no fencing */
+bool sim_world_fencing_has_failed(const struct sim_world *world); /* at any time so far */
+/* The first service of which a replica was promoted while it was behind, or CAU_NO_NODE. */
+uint32_t sim_world_stale_promotion(const struct sim_world *world);
+/* Is a node to be fenced, so that Pacemaker starts and promotes nothing? */
+bool sim_world_awaits_fencing(const struct sim_world *world);
 /* The rules of quorum, and what a node knows by them. */
 const struct cau_quorum_rules *sim_world_rules(const struct sim_world *world);
 const struct cau_quorum_node *sim_world_quorum(const struct sim_world *world, uint32_t node);

@@ -194,6 +194,15 @@ static void draw_migration_fault(struct placed *p, const struct scenario *cluste
     }
 }
 
+/* Turns some faults into a failing stop or start. The dice are a copy. */
+static void draw_operation_fault(struct placed *p, const struct scenario *cluster, struct dice dice)
+{
+    dice.state ^= UINT64_C(0x73746f70);
+    if (cluster->role_count > 0 && chance(&dice, 8)) {
+        p->kind = chance(&dice, 65) ? FAULT_FAILED_STOP : FAULT_FAILED_START;
+    }
+}
+
 void placement_add(struct placement *placement, const struct scenario *cluster,
                    const struct moments *moments, struct dice *dice)
 {
@@ -216,6 +225,7 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
     draw_nodes(p, cluster, moments, index, dice);
     draw_service_fault(p, cluster, placement->count > 1 ? &p[-1] : NULL, *dice);
     draw_migration_fault(p, cluster, *dice);
+    draw_operation_fault(p, cluster, *dice);
     if (p->kind == FAULT_COORDINATOR_DEATH && chance(dice, 40)) {
         p->part = (uint8_t)between(dice, 0, CAU_TURN_WHOLE - 1);
     }
@@ -251,6 +261,8 @@ static void add_fault(struct scenario *s, struct placed *p, uint32_t coordinator
         .services = traits & (WITH_SERVICES | WITH_ANY_SERVICES) ? &p->service : NULL,
         .service_count = (traits & (WITH_SERVICES | WITH_ANY_SERVICES)) != 0,
         .coordinator = (traits & HITS_COORDINATOR) != 0 ? coordinator : 0,
+        .with_site = p->kind == FAULT_CRASH && p->node_count > 1,
+        .fails_after = traits & WITH_TIMEOUT && p->lasts < MINUTE ? p->lasts : SIM_NEVER,
         .part = p->part,
         .part_given = p->part != CAU_TURN_WHOLE,
         .repair = {.law = LAW_FIXED, .a = (traits & UNTIL_REPAIR) != 0 ? p->lasts : SIM_NEVER},

@@ -39,6 +39,7 @@ static void repair_node_config(struct scenario_node *node)
     node->firewall = FIREWALL_OPEN;
     node->impaired = IMPAIRED_NONE;
     node->fencing_delay = 0;
+    node->fence_needs = FENCE_NEEDS_NOTHING;
     node->boot.law = LAW_FIXED; /* no boot takes longer than the timeout by chance */
 }
 

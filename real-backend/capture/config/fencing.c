@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #define DEVICE_MS       5000     /* assumed */
 #define TIMEOUT_MS      60000    /* the default of stonith-timeout, and of fence_kdump's timeout */
@@ -194,6 +195,142 @@ bool capture_fencing_covers(const struct capture_fencing *fencing, const char *n
     return covered;
 }
 
+/* ---- what fencing depends on ---- */
+
+static enum scenario_fence_needs agent_needs(const char *agent)
+{
+    static const struct {
+        const char *prefix;
+        enum scenario_fence_needs needs;
+    } agents[] = {
+#define FENCE_AGENT(prefix, needs) {prefix, FENCE_NEEDS_##needs},
+#include "real-backend/capture/config/fence_agents.def"
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(agents); i++) {
+        if (starts_with(wire_text(agent), agents[i].prefix)) {
+            return agents[i].needs;
+        }
+    }
+    return FENCE_NEEDS_UNSTATED;
+}
+
+static enum scenario_fence_needs device_needs(const struct cib_resource *device, const char *node)
+{
+    enum scenario_fence_needs needs = agent_needs(device->type);
+    if (!can_fence(device, node)) {
+        return FENCE_NEEDS_REPAIR;
+    }
+    return needs != FENCE_NEEDS_UNSTATED ? needs : FENCE_NEEDS_SITE_POWER;
+}
+
+/* `id` is from a level of the topology. */
+static enum scenario_fence_needs listed_device_needs(const struct capture_fencing *fencing,
+                                                     const char *id, const char *node)
+{
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        if (streq(fencing->devices[i]->id, id)) {
+            return device_needs(fencing->devices[i], node);
+        }
+    }
+    return fencing->by_watchdog && streq(id, "watchdog") ? FENCE_NEEDS_NOTHING : FENCE_NEEDS_REPAIR;
+}
+
+static enum scenario_fence_needs level_needs(const struct capture_fencing *fencing,
+                                             const struct cib_fencing_level *level)
+{
+    STRV ids = {0};
+    enum scenario_fence_needs weakest = FENCE_NEEDS_NOTHING;
+    strv_split(&ids, level->devices, ", ");
+    for (uint32_t i = 0; i < ids.count; i++) {
+        weakest = MIN(weakest, listed_device_needs(fencing, ids.list[i], level->node));
+    }
+    return weakest;
+}
+
+/* Only without a topology does Pacemaker fall back on a watchdog that nothing lists. */
+enum scenario_fence_needs capture_fencing_needs(const struct capture_fencing *fencing,
+                                                const char *node)
+{
+    enum scenario_fence_needs best = FENCE_NEEDS_UNSTATED;
+    CIB_EACH(level, fencing->cib->fencing_levels)
+    {
+        best = streq(level->node, node) ? MAX(best, level_needs(fencing, level)) : best;
+    }
+    if (best != FENCE_NEEDS_UNSTATED) {
+        return best;
+    }
+    best = fencing->by_watchdog ? FENCE_NEEDS_NOTHING : FENCE_NEEDS_REPAIR;
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        best = MAX(best, device_needs(fencing->devices[i], node));
+    }
+    return best;
+}
+
+void capture_fencing_note_unknown_agents(const struct capture_fencing *fencing,
+                                         struct cau_text *notes)
+{
+    STRV agents = {0};
+    for (uint32_t i = 0; fencing->given_needs == FENCE_NEEDS_UNSTATED && i < fencing->device_count;
+         i++) {
+        if (agent_needs(fencing->devices[i]->type) == FENCE_NEEDS_UNSTATED) {
+            strv_add_once(&agents, wire_text(fencing->devices[i]->type));
+        }
+    }
+    if (agents.count > 0) {
+        CAU_OWNED char *list = strv_join(&agents, ", ");
+        cau_text_printf(
+            notes,
+            "fence devices: %s works while the node's site has power; use --fence-needs if not\n",
+            list);
+    }
+}
+
+/* ---- races ---- */
+
+/* With a topology, all devices of the node may be used, one after the other. */
+static cau_msec node_delay(const struct capture_fencing *fencing, const char *node)
+{
+    bool in_series = fencing->cib->fencing_levels != NULL;
+    cau_msec total = 0;
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        if (can_fence(fencing->devices[i], node)) {
+            cau_msec delay = device_delay(fencing->devices[i], node);
+            total = in_series ? total + delay : cau_msec_max(total, delay);
+        }
+    }
+    return total;
+}
+
+bool capture_fencing_is_even_race(const struct capture_fencing *fencing, const char *a,
+                                  const char *b)
+{
+    bool even = fencing->device_count > 0 && node_delay(fencing, a) == node_delay(fencing, b) &&
+                cib_duration(cib_option(fencing->cib, "priority-fencing-delay")) == 0;
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        const struct cib_resource *device = fencing->devices[i];
+        /* The storage decides a race between reservations. */
+        even &= cib_duration(parameter(device, "pcmk_delay_max")) == 0 &&
+                !streq(device->type, "fence_scsi") && !streq(device->type, "fence_mpath");
+    }
+    return even;
+}
+
+/* By default, a device carries out one action at a time. */
+static bool is_serial(const struct capture_fencing *fencing)
+{
+    bool serial = !cib_is_true(cib_option(fencing->cib, "concurrent-fencing"));
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        int32_t limit = cib_score(parameter(fencing->devices[i], "pcmk_action_limit"), 1);
+        uint32_t targets = 0;
+        CIB_EACH(node, fencing->cib->nodes)
+        {
+            targets += can_fence(fencing->devices[i], node->name);
+        }
+        serial |= targets > 1 && (limit == 0 || limit == 1);
+    }
+    return serial;
+}
+
 /* ---- the scenario's keys ---- */
 
 static void put_unless_zero(struct json_writer *json, const char *key, cau_msec ms)
@@ -227,27 +364,29 @@ void capture_fencing_put_cluster(struct json_writer *json, const struct capture_
     put_unless_zero(json, "priority_delay",
                     cib_duration(cib_option(fencing->cib, "priority-fencing-delay")));
     put_unless_zero(json, "watchdog", fencing->watchdog);
+    if (fencing->enabled && is_serial(fencing)) {
+        json_put_bool(json, "serial", true);
+    }
     if (leaves_node_off(fencing)) {
         json_put_string(json, "action", "off");
     }
     json_end(json);
     put_no_quorum_policy(json, fencing->cib);
+    int32_t migrations = cib_score(cib_option(fencing->cib, "migration-limit"), -1);
+    if (migrations > 0) {
+        json_put_int(json, "migration_limit", migrations);
+    }
 }
 
-/* With a topology, all devices of the node may be used, one after the other. */
 void capture_fencing_put_node(struct json_writer *json, const struct capture_fencing *fencing,
                               const char *node)
 {
-    bool in_series = fencing->cib->fencing_levels != NULL;
-    cau_msec total = 0;
-    for (uint32_t i = 0; i < fencing->device_count; i++) {
-        if (can_fence(fencing->devices[i], node)) {
-            cau_msec delay = device_delay(fencing->devices[i], node);
-            total = in_series ? total + delay : cau_msec_max(total, delay);
-        }
+    if (fencing->enabled) {
+        uint8_t given = fencing->given_needs;
+        json_put_string(
+            json, "fence_needs",
+            cau_word(&scenario_fence_needs_words,
+                     given != FENCE_NEEDS_UNSTATED ? given : capture_fencing_needs(fencing, node)));
     }
-    if (fencing->enabled && !capture_fencing_covers(fencing, node)) {
-        json_put_string(json, "fencing_delay", "never");
-    }
-    put_unless_zero(json, "fencing_delay", total);
+    put_unless_zero(json, "fencing_delay", node_delay(fencing, node));
 }

@@ -140,6 +140,8 @@ check_step check_ask_capabilities, check_capabilities;
 
 /* fencing.c */
 check_step check_ask_devices, check_fencing, check_fence_devices, check_sbd_disks;
+check_step check_fence_power, check_fence_race;
+void check_find_unfenced(struct check *check, uint32_t node);
 
 /* hooks.c: gates and receivers of notices work. */
 check_step check_gates, check_receivers;

@@ -158,6 +158,70 @@ void check_fence_devices(struct check *check)
     }
 }
 
+void check_find_unfenced(struct check *check, uint32_t node)
+{
+    const char *name = check->snapshot->nodes[node].name;
+    CAU_OWNED char *remedy = check_command("stonith_admin --confirm", name);
+    CAU_TEXT(services);
+    EACH_SERVICE(service)
+    {
+        if (service->guarded && service_instance_on(service, name) != NULL) {
+            cau_text_item(&services, ", ", "%s", service->name);
+        }
+    }
+    check_find(check, name, remedy,
+               "could not be fenced, so the cluster starts nothing%s%s; make sure that the node is "
+               "switched off, and only then confirm that on another node",
+               services.size > 0 ? " and does not recover " : "", wire_text(services.data));
+}
+
+void check_fence_power(struct check *check)
+{
+    CAU_AT_END(capture_fencing_clear) struct capture_fencing fencing;
+    CAU_TEXT(assumptions);
+    STRV names = {0};
+    capture_fencing_read(&fencing, check->cib, 0, &assumptions);
+    EACH_NODE(i)
+    {
+        const char *node = check->snapshot->nodes[i].name;
+        if (fencing.enabled && capture_fencing_needs(&fencing, node) == FENCE_NEEDS_NODE_POWER) {
+            strv_add(&names, node);
+        }
+    }
+    if (names.count > 0) {
+        CAU_OWNED char *list = strv_join(&names, ", ");
+        check_find(
+            check, NULL, "",
+            "only a management board can fence %s, and it loses power with its node. With or "
+            "without a run, services then stay down until a person confirms the fencing. With "
+            "a second fence level, such as a power strip or SBD, the cluster would recover by "
+            "itself",
+            list);
+    }
+}
+
+void check_fence_race(struct check *check)
+{
+    CAU_AT_END(capture_fencing_clear) struct capture_fencing fencing;
+    CAU_TEXT(assumptions);
+    const struct snapshot *snapshot = check->snapshot;
+    STRV members = {0};
+    capture_fencing_read(&fencing, check->cib, 0, &assumptions);
+    EACH_NODE(i)
+    {
+        if (snapshot->nodes[i].facts.kind == CAU_KIND_MEMBER) {
+            strv_add(&members, snapshot->nodes[i].name);
+        }
+    }
+    if (snapshot->votes.two_node && members.count == 2 &&
+        capture_fencing_is_even_race(&fencing, members.list[0], members.list[1])) {
+        check_find(
+            check, NULL, "",
+            "if the link between the two nodes fails, they fence each other at the same moment, "
+            "and both can go down; set pcmk_delay_base for one node, or pcmk_delay_max");
+    }
+}
+
 void check_sbd_disks(struct check *check)
 {
     EACH_NODE(i)

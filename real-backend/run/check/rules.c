@@ -48,7 +48,15 @@ static void available(struct check *check)
     EACH_NODE(i)
     {
         const struct cau_node_facts *facts = &check->snapshot->nodes[i].facts;
-        if (check_covers(check, i) && !(facts->member && facts->clean)) {
+        if (facts->fencing_failed) { /* that stops recovery everywhere, even if it is excluded */
+            check_find_unfenced(check, i);
+        } else if (check_covers(check, i) && facts->blocked) {
+            CAU_OWNED char *remedy =
+                check_command("crm_resource --cleanup --node", name_of(check, i));
+            check_find(check, name_of(check, i), remedy,
+                       "is blocked by a failed service; make sure that it has stopped before you "
+                       "clean it up");
+        } else if (check_covers(check, i) && !(facts->member && facts->clean)) {
             check_find(check, name_of(check, i),
                        facts->member ? CHECK_SHOW_FAILURES : "systemctl start corosync pacemaker",
                        "is %s",
@@ -407,6 +415,13 @@ const struct check_rule check_rules[] = {
     /* Not all fencing devices have failed, or SBD can fence by its watchdog. */
     {"fence-devices", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_SEVERAL | CHECK_BY_STATUS,
      NULL, check_fence_devices, CHECK_SHOW_FAILURES},
+    /* Each node can be fenced while it has no power. A management board such as IPMI cannot do
+     * that, and the cluster then recovers nothing until a person confirms the fencing. */
+    {"fence-power", CHECK_NOTE | CHECK_SEVERAL | CHECK_OFFLINE, NULL, check_fence_power,
+     "stonith_admin --list-installed"},
+    /* In a pair with `two_node`, a delay decides which node wins a race to fence the other. */
+    {"fence-race", CHECK_WARNING | CHECK_SEVERAL | CHECK_OFFLINE, NULL, check_fence_race,
+     "stonith_admin --list-registered"},
     /* Every member, even an excluded one, can read a majority of its SBD disks. */
     {"sbd-disks", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_MANDATORY, NULL,
      check_sbd_disks, "journalctl -e -u sbd"},

@@ -52,6 +52,7 @@ static int forecast(const struct request *request)
                  answer.forecast.estimate.runs, answer.scenario->cluster);
     forecast_output_run(out, &answer);
     output_field(out, "Worst case", "%s", answer.worst.text != NULL ? answer.worst.text : "");
+    forecast_output_fencing(out, answer.options.scenario);
     forecast_output_basis(out, &answer);
     forecast_output_strata(out, &answer.forecast.estimate);
     uint32_t failing = required_failing_run(answer.required, &answer.forecast.estimate);

@@ -460,6 +460,9 @@ void forecast_output_assumptions(struct output *out, const struct scenario *scen
     CAU_TEXT(ignored);
     sim_append_ignored_options(&ignored, "", scenario);
     output_field(out, "Assumed", "%s", assumed != NULL ? assumed : "");
+    if (scenario_has_fence_needs(scenario, FENCE_NEEDS_UNSTATED)) {
+        output_field(out, "Assumed", "fencing always works, since the scenario has no fence_needs");
+    }
     output_field(out, "Ignored",
                  ignored.size > 0 ? "%s (set in the cluster, but not simulated)" : "%s",
                  ignored.data);

@@ -91,12 +91,19 @@ static void append_quorum(struct cau_text *text, const struct collector *collect
 static void append_cases(struct cau_text *text, const struct scenario *scenario,
                          const struct verify_cases *cases)
 {
-    const struct verify_case *worst[3];
+    const struct verify_case *worst[4];
     uint32_t count = verify_worst_singles(cases, worst);
     const struct verify_case *longer =
         count > 0 ? verify_longer_single(cases, &worst[0]->result) : NULL;
     if (longer != NULL && longer != worst[count - 1]) {
         worst[count++] = longer;
+    }
+    bool shows_quorum = false;
+    for (uint32_t i = 0; i < count; i++) {
+        shows_quorum |= worst[i]->result.with_run.no_quorum > 0;
+    }
+    if (!shows_quorum && verify_quorum_single(cases) != NULL) {
+        worst[count++] = verify_quorum_single(cases);
     }
     for (uint32_t i = 0; i < count; i++) {
         const struct verify_result *result = &worst[i]->result;
@@ -110,6 +117,17 @@ static void append_cases(struct cau_text *text, const struct scenario *scenario,
     }
     if (cases->count > 0 && cases->list[0].result.harm == VERIFY_DEFECT) {
         cau_text_say(text, "a fault reveals a bug in Caucus; `caucus verify` has the details\n");
+    }
+}
+
+void forecast_output_fencing(struct output *out, const struct scenario *scenario)
+{
+    if (scenario->node_count > 1 && scenario_has_fence_needs(scenario, FENCE_NEEDS_NODE_POWER)) {
+        output_field(out, "Fencing",
+                     "a management board cannot fence a node without power, so that needs a "
+                     "person, with or without a run; "
+                     "with a second fence level, such as a power strip or SBD, it would be an "
+                     "ordinary failover");
     }
 }
 

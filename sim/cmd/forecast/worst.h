@@ -34,4 +34,7 @@ void forecast_worst_done(struct forecast_worst *worst);
 void forecast_output_singles(struct output *out, const struct scenario *scenario,
                              const struct verify_cases *cases);
 
+/* Names the weakness of a cluster that cannot fence a node without power, if it has that. */
+void forecast_output_fencing(struct output *out, const struct scenario *scenario);
+
 #endif

@@ -266,6 +266,7 @@ static void output_summary(struct output *out, const struct plan *plan)
     plan_output_reach(out, plan);
     forecast_output_singles(out, scenario, &plan->worst.cases);
     output_worst_case_basis(out, plan);
+    forecast_output_fencing(out, scenario);
     plan_output_coverage(out, plan);
     output_select(out, plan->captured != NULL ? OUTPUT_BOTH : OUTPUT_PAGE);
     plan_output_undo(out, plan);
@@ -364,7 +365,7 @@ static void output_unknowns(struct output *out, const struct plan *plan)
     output_paragraph(
         out,
         "All times are predictions from %u simulated runs. A simulation cannot tell whether the "
-        "new versions work, and does not model lost writes. Two faults at once were not tried.%s",
+        "new versions work, and does not count lost writes. Two faults at once were not tried.%s",
         plan->answer.forecast.estimate.runs,
         scenario->platform.given ? " The fault search " SIM_WITHOUT_PLATFORM "."
         : plan->answer.options.engine == ENGINE_HEAP

@@ -70,6 +70,10 @@ static void append_cluster(struct cau_text *text, const struct layout *layout, b
 static void append_nodes(struct cau_text *text, const struct layout *layout)
 {
     uint32_t sites = layout->prefixes.count;
+    cau_text_say(text, "\n  // What fencing depends on: \"nothing\" (SBD, a cloud's API), "
+                       "\"site_power\" (a power strip,\n"
+                       "  // a hypervisor) or \"node_power\" (IPMI or iLO alone).\n"
+                       "  \"node_defaults\": {\"fence_needs\": \"nothing\"},\n");
     cau_text_say(text, "\n  // \"count\" repeats an entry, and % is replaced by 1, 2, 3, ...\n"
                        "  \"nodes\": [\n");
     for (uint32_t i = 0; i < sites; i++) {

@@ -66,7 +66,7 @@ static void add_fault(cJSON *object, const struct scenario *scenario,
     add_text(object, "State", during ? cau_word_node_state(fault->when.state) : NULL);
     if (fault->kind == VERIFY_COORDINATOR_DEATH) {
         add_text(object, "Successor", successors[fault->detail]);
-    } else if (fault->kind == VERIFY_UPDATE_BREAKS) {
+    } else if (fault->kind == VERIFY_UPDATE_BREAKS || verify_fails_operation(fault->kind)) {
         add_text(object, "Service", scenario->services[fault->detail].name);
     }
 }
@@ -76,6 +76,8 @@ static void add_cost(cJSON *object, const struct verify_cost *cost)
     add_seconds(object, "DownSeconds", cost->down);
     add_seconds(object, "NoQuorumSeconds", cost->no_quorum);
     add_count(object, "NodesOut", cost->out);
+    cJSON_AddBoolToObject(object, "StalePromotion", cost->stale);
+    cJSON_AddBoolToObject(object, "FencingFailed", cost->unfenced);
 }
 
 static void add_timing(cJSON *object, const struct verify_space *space)
@@ -191,7 +193,7 @@ static void add_requirements(cJSON *root, const struct verify_answer *answer)
         add_count(object, "Faults", verify_required_faults(answer->search, r));
         if (requirement->quantity == SIM_NODES_OUT) {
             add_count(object, "WorstNodes", worst > 0 ? (uint64_t)worst : 0);
-        } else {
+        } else if (requirement->quantity != SIM_STALE_PROMOTION) {
             add_seconds(object, "WorstSeconds", worst);
         }
         if (violation != NULL) {

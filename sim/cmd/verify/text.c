@@ -180,7 +180,7 @@ char *verify_basis_text(const struct verify_answer *answer)
             break;
         }
     }
-    cau_text_say(&text, ". Lost writes are not simulated.");
+    cau_text_say(&text, ". A running replica never lags, and lost writes are not counted.");
     const struct verify_timings *timings = &answer->worst->timings;
     if (timings->options.kinds == VERIFY_ALL_KINDS && !timings->scenario->bad_updates.given) {
         CAU_OWNED char *delayed =

@@ -132,6 +132,8 @@ void sim_meter_run_over(struct sim_meter *meter, const struct sim_world *world)
 
 void sim_meter_end(struct sim_meter *meter, const struct sim_world *world, sim_nsec end)
 {
+    meter->stale_service = sim_world_stale_promotion(world);
+    meter->fencing_failed = sim_world_fencing_has_failed(world);
     meter->end = end;
     node_meter_end(&meter->nodes, world);
     for (uint32_t i = 0; i < meter->scenario->service_count; i++) {

@@ -29,6 +29,8 @@ struct sim_meter {
     sim_nsec end;                      /* of the aftermath, after sim_meter_end */
     uint32_t guessed_out;              /* the most nodes out when a placement was guessed */
     bool guessed;                      /* a placement, because the scenario does not know it */
+    uint32_t stale_service; /* this and the next after sim_meter_end: sim_world_stale_promotion() */
+    bool fencing_failed;
     bool begun, run_is_over;
     bool inherited; /* harm that strikes now would be */
 };

@@ -49,6 +49,9 @@ const struct verify_case *verify_violation(const struct verify_cases *cases, uin
  * that it does not. The worse of the two comes first. Returns how many there are. */
 uint32_t verify_worst_singles(const struct verify_cases *cases, const struct verify_case *ret[2]);
 
+/* The worst single fault that costs quorum, or NULL. */
+const struct verify_case *verify_quorum_single(const struct verify_cases *cases);
+
 /* The first case may be a loss of quorum without a realistic downtime. Returns the single fault
  * with the longest downtime if that exceeds the one of `shown`, or else NULL. */
 const struct verify_case *verify_longer_single(const struct verify_cases *cases,

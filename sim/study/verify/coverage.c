@@ -32,12 +32,46 @@ static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind 
     return !needs_roles || scenario->role_count > 0;
 }
 
+/* Adds the failures that a real cluster of this kind can have, and a simulated one cannot. */
+static void list_model_gaps(const struct scenario *scenario, struct strv *names)
+{
+    bool promotable = false, replicated = false;
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        promotable |= scenario->roles[i].promotable;
+        replicated |= scenario_role_replicates(&scenario->roles[i]);
+    }
+    const struct {
+        bool applies;
+        const char *name;
+    } gaps[] = {
+        {scenario_has_fence_needs(scenario, FENCE_NEEDS_UNSTATED), "failed_fencing"},
+        {scenario->fencing, "broken_fence_device"},
+        {scenario->fencing && scenario->quorum.two_node &&
+             scenario->nodes[0].fencing_delay ==
+                 scenario->nodes[scenario->node_count - 1].fencing_delay,
+         "mutual_fencing"},
+        {scenario->fencing && scenario->quorum.two_node, "isolated_node_fences"},
+        {promotable, "failed_promotion"},
+        {promotable, "failed_demotion"},
+        {replicated, "replication_lag"},
+        {true, "cluster_software_failure"},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(gaps); i++) {
+        if (gaps[i].applies) {
+            strv_add(names, gaps[i].name);
+        }
+    }
+}
+
 void verify_list_uncovered(const struct verify_space *space, struct strv *names)
 {
     const struct scenario *scenario = &space->base.scenario;
     uint32_t possible = possible_kinds(scenario), covered = space->catalog.kinds;
     if (verify_longest_degradation(scenario) != SIM_NEVER) {
         covered &= ~(1u << VERIFY_STORAGE_DEGRADED); /* a longer fault does worse */
+    }
+    if (!space->catalog.has_all_monitors) {
+        covered &= ~(1u << VERIFY_FAILED_MONITOR);
     }
     for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
         if ((possible & ~covered) >> kind & 1) {
@@ -52,4 +86,5 @@ void verify_list_uncovered(const struct verify_space *space, struct strv *names)
             strv_add(names, cau_word(&scenario_fault_words, kind));
         }
     }
+    list_model_gaps(scenario, names);
 }

@@ -63,6 +63,22 @@ static void append_update_fault(struct cau_text *text, const struct scenario *sc
     }
 }
 
+static void append_operation_fault(struct cau_text *text, const struct scenario *scenario,
+                                   const struct verify_fault *fault)
+{
+    const struct scenario_service *service = &scenario->services[fault->detail];
+    bool is_monitor = fault->kind == VERIFY_FAILED_MONITOR;
+    cau_text_printf(text, "the %s of %s",
+                    is_monitor                          ? "monitor"
+                    : fault->kind == VERIFY_FAILED_STOP ? "stop"
+                                                        : "start",
+                    service->name);
+    if (service->role_count > 1) {
+        cau_text_printf(text, " on %s", scenario->nodes[fault->target].name);
+    }
+    cau_text_say(text, is_monitor ? " fails" : " hangs until its timeout");
+}
+
 static void append_successor(struct cau_text *text, const struct verify_fault *fault)
 {
     char span[CAU_UNIT_MAX];
@@ -99,6 +115,13 @@ static void append_fault(struct cau_text *text, const struct scenario *scenario,
         append_update_fault(text, scenario, fault);
         return;
     }
+    if (verify_fails_operation(fault->kind)) {
+        append_operation_fault(text, scenario, fault);
+        if (!kind->timeless && !at_any_time) {
+            append_moment(text, scenario, &fault->when);
+        }
+        return;
+    }
     if (kind->cause == VERIFY_BY_NODE) {
         cau_text_say(text, scenario->nodes[fault->target].name);
     } else if (kind->cause == VERIFY_BY_SITE) {
@@ -128,6 +151,7 @@ void verify_describe_faults(struct cau_text *text, const struct scenario *scenar
         append_fault(text, scenario, &placement->faults[i], verify_happens_anyway(result));
     }
     cau_text_say(text, placement->count == 0 ? "nothing fails" : "");
+    cau_text_say(text, result->with_run.unfenced ? ", so that fencing fails" : "");
     if (result->timing.kind == SIM_TIMING_STRAGGLER) {
         cau_text_printf(text, " (%s as straggler)", scenario->nodes[result->timing.node].name);
     } else if (result->timing.kind != SIM_TIMING_TYPICAL) {
@@ -179,9 +203,14 @@ void verify_describe_cost(struct cau_text *text, const struct scenario *scenario
                           const struct verify_result *result)
 {
     const struct verify_cost *cost = &result->with_run;
-    uint32_t all =
-        (uint32_t)(cost->no_quorum > 0) + mentions_service(result) + mentions_nodes(result);
+    uint32_t all = (uint32_t)cost->stale + (cost->no_quorum > 0) + mentions_service(result) +
+                   mentions_nodes(result);
     uint32_t left = all;
+    if (cost->stale) {
+        append_joint(text, all, &left);
+        cau_text_printf(text, "an outdated replica of %s is promoted (writes can be lost)",
+                        scenario->services[cost->stale_service].name);
+    }
     if (cost->no_quorum > 0 && has_unrealistic_length(result)) {
         append_joint(text, all, &left);
         cau_text_say(text, "quorum is lost");
@@ -272,6 +301,10 @@ static char *effect_cell(const struct scenario *scenario, const struct verify_re
         append_outage(&text, "lost", cost->no_quorum);
     } else if (result->with_run.no_quorum > 0) {
         cau_text_say(&text, "quorum holds");
+    }
+    if (cost->stale) {
+        cau_text_item(&text, "; ", "outdated replica of %s promoted",
+                      scenario->services[cost->stale_service].name);
     }
     if (mentions_service(result) && cost->down > 0) {
         cau_text_item(&text, "; ", "%s", scenario->services[result->service].name);

@@ -169,6 +169,13 @@ static void add_timeless(const struct builder *builder)
     for (uint32_t node = 0; node < scenario->node_count; node++) {
         add(builder, VERIFY_NO_RETURN, node, 0, SIM_NEVER);
     }
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        const struct scenario_role *role = &scenario->roles[i];
+        if (role->managed) {
+            add(builder, VERIFY_FAILED_STOP, role->node, role->service, SIM_NEVER);
+            add(builder, VERIFY_FAILED_START, role->node, role->service, SIM_NEVER);
+        }
+    }
     for (uint32_t u = 0; u < scenario->update_count; u++) {
         uint32_t first = 0;
         while (!is_alike(&scenario->updates[first], &scenario->updates[u])) {
@@ -197,13 +204,22 @@ static void add_timed(const struct builder *builder)
     for (uint32_t node = 0; node < scenario->node_count; node++) {
         add_each_duration(builder, VERIFY_CRASH, node);
         if (scenario->fencing && scenario->fencing_action == FENCING_REBOOT &&
-            scenario->nodes[node].fencing_delay != SIM_NEVER) { /* which ends a hang */
+            scenario_fence_needs(&scenario->nodes[node]) !=
+                FENCE_NEEDS_REPAIR) { /* which ends a hang */
             add_short_and_permanent(builder, VERIFY_HANG, node, unnoticed);
         } else {
             add_each_duration(builder, VERIFY_HANG, node);
         }
         add_each_duration(builder, VERIFY_ISOLATE, node);
         add_short_and_permanent(builder, VERIFY_DISK_FULL, node, SHORT);
+    }
+    /* A monitor that only restarts its service is tried on request, since each moment counts. */
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        const struct scenario_role *role = &scenario->roles[i];
+        if (role->managed &&
+            (role->on_fail.monitor != RECOVERY_RESTART || builder->catalog->has_all_monitors)) {
+            add(builder, VERIFY_FAILED_MONITOR, role->node, role->service, SIM_NEVER);
+        }
     }
     for (uint32_t site = 0; scenario->site_count > 1 && site < scenario->site_count; site++) {
         if (has_nodes(scenario, site)) {
@@ -253,7 +269,7 @@ void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scen
                          uint32_t kinds, bool permanent, bool has_storage)
 {
     const struct builder builder = {ret, scenario, kinds};
-    *ret = (struct verify_catalog){0};
+    *ret = (struct verify_catalog){.has_all_monitors = (kinds & VERIFY_KINDS_NAMED) != 0};
     if (!permanent) {
         choose_durations(ret, scenario);
     }

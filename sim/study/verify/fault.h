@@ -14,6 +14,8 @@
  *     ISOLATE, SITE_LINK   1 for verify_rejoining_cut
  *     UPDATE_FAILS         how often it fails on each node, 0 for always
  *     UPDATE_BREAKS        a service
+ *     FAILED_STOP, _START, _MONITOR
+ *                          a service; if it has only one role, on whichever node that is
  *     COORDINATOR_DEATH    enum verify_successor; the fault lasts until that one starts */
 enum verify_kind {
 #define SEARCH(kind, number, ...) VERIFY_##kind = number,
@@ -59,6 +61,12 @@ extern const struct verify_kind_info verify_kinds[VERIFY_KINDS];
 
 /* The bits of the kinds that also harm a cluster that is not being updated. */
 uint32_t verify_kinds_without_run(void);
+
+static inline bool verify_fails_operation(enum verify_kind kind)
+{
+    return kind == VERIFY_FAILED_STOP || kind == VERIFY_FAILED_START ||
+           kind == VERIFY_FAILED_MONITOR;
+}
 
 /* A node that is cut off for this long rejoins before it is fenced, so its loss must be detected a
  * second time. */
@@ -127,6 +135,7 @@ struct verify_catalog {
     uint32_t kinds;                           /* bits of those that occur */
     sim_nsec durations[VERIFY_DURATIONS_MAX]; /* rising; the last is SIM_NEVER */
     uint32_t duration_count;
+    bool has_all_monitors; /* VERIFY_FAILED_MONITOR is tried on every role */
 };
 
 /* `kinds` has a bit for each enum verify_kind. `permanent`: only faults that last for ever.

@@ -82,13 +82,14 @@ static void merge_effect(struct verify_effect *into, struct verify_effect from)
         (seconds >= known ? from.services : 0) | (known >= seconds ? into->services : 0);
     into->most.down = MAX(into->most.down, from.most.down);
     into->most.no_quorum = MAX(into->most.no_quorum, from.most.no_quorum);
+    into->most.stale |= from.most.stale;
     into->most.out = MAX(into->most.out, from.most.out);
 }
 
 static void add_effect(struct verify_effects *effects, enum verify_kind kind,
                        const struct verify_result *result)
 {
-    uint8_t harm = (uint8_t)(1u << result->harm);
+    uint16_t harm = (uint16_t)(1u << result->harm);
     effects->harms[kind] |= harm;
     if (result->with_run.down == SIM_NEVER || result->with_run.no_quorum == SIM_NEVER) {
         effects->permanent[kind] |= harm;
@@ -228,6 +229,9 @@ static bool has_effect(const struct verify_effect *effect, const struct verify_r
                    (cost->down == 0 || effect->services >> result->service % 64 & 1);
     if (result->harm == VERIFY_LEFT_OUT) {
         return most->out >= cost->out;
+    }
+    if (result->harm == VERIFY_STALE) {
+        return most->stale;
     }
     if (cost->no_quorum == 0) {
         return as_long;

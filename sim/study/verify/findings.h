@@ -39,8 +39,8 @@ struct verify_longest {
 
 /* What the single faults that begin at one moment can do. */
 struct verify_effects {
-    uint8_t harms[VERIFY_KINDS];     /* a bit for each harm */
-    uint8_t permanent[VERIFY_KINDS]; /* the same, of faults after which quorum or a service stays
+    uint16_t harms[VERIFY_KINDS];     /* a bit for each harm */
+    uint16_t permanent[VERIFY_KINDS]; /* the same, of faults after which quorum or a service stays
                                         lost */
     struct verify_effect {
         struct verify_cost most;

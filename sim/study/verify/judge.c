@@ -12,8 +12,8 @@
 #define SLACK (30 * VERIFY_SECOND)
 
 const char *const verify_harm_words[VERIFY_HARMS] = {
-    "None",   "RunIncomplete", "NodesLeftOut", "OutageAnyway", "QuorumLostAnyway",
-    "Outage", "QuorumLost",    "Defect"};
+    "None",   "RunIncomplete", "NodesLeftOut",   "OutageAnyway", "QuorumLostAnyway",
+    "Outage", "QuorumLost",    "StalePromotion", "Defect"};
 
 /* a - b, but not below 0, where SIM_NEVER is infinite. */
 static sim_nsec excess(sim_nsec a, sim_nsec b)
@@ -49,10 +49,12 @@ void verify_judge_init(struct verify_judge *ret, const struct verify_base *base,
     crash.count = 1;
     for (uint32_t node = 0; node < scenario->node_count; node++) {
         struct verify_measures idle;
+        /* Where a loss of power needs a person, a hang shows what a failover takes. */
+        bool needs_power = scenario_fence_needs(&scenario->nodes[node]) == FENCE_NEEDS_NODE_POWER;
         crash.faults[0] = (struct verify_fault){.when = {.at = VERIFY_SECOND},
                                                 .lasts = SIM_NEVER,
                                                 .target = node,
-                                                .kind = VERIFY_CRASH};
+                                                .kind = needs_power ? VERIFY_HANG : VERIFY_CRASH};
         run_idle(ret, &crash, &idle);
         for (uint32_t i = 0; i < scenario->service_count; i++) {
             if (idle.down[i] != SIM_NEVER && idle.down[i] > ret->failover[i]) {
@@ -147,6 +149,9 @@ static enum verify_harm blame(const struct verify_judge *judge,
     uint32_t by_run = worst_service(judge, measures, idle);
     sim_nsec no_quorum = excess(measures->no_quorum, judge->planned.no_quorum);
     result->service = by_run < none ? by_run : result->service;
+    if (measures->stale && !idle->stale && sim_timing_is_realistic(result->timing)) {
+        return VERIFY_STALE;
+    }
     if (excess(no_quorum, idle->no_quorum) > (idle->no_quorum > 0 ? SLACK : 0)) {
         return VERIFY_QUORUM;
     }
@@ -174,7 +179,12 @@ static struct verify_cost cost_of(const struct scenario *scenario,
         lost += measures->down[i] == SIM_NEVER;
     }
     return (struct verify_cost){service < scenario->service_count ? measures->down[service] : 0,
-                                measures->no_quorum, measures->out, lost};
+                                measures->no_quorum,
+                                measures->out,
+                                lost,
+                                measures->stale_service,
+                                measures->stale,
+                                measures->unfenced};
 }
 
 void verify_result_set_service(const struct scenario *scenario,
@@ -208,7 +218,7 @@ void verify_judge(const struct verify_judge *judge, const struct verify_placemen
                                   .guessed = measures->guessed,
                                   .orphaned = measures->orphaned};
     if (measures->no_quorum > judge->planned.no_quorum || measures->out > judge->planned.out ||
-        worst_service(judge, measures, NULL) < scenario->service_count) {
+        measures->stale || worst_service(judge, measures, NULL) < scenario->service_count) {
         verify_judge_idle(judge, placement, idle);
         ret->harm = (uint8_t)blame(judge, measures, idle, ret);
     }
@@ -234,7 +244,8 @@ bool verify_timing_applies(struct sim_timing timing, const struct sim_requiremen
     if (requirement->quantity == SIM_DURATION) {
         return !timing.no_deadlines;
     }
-    return requirement->quantity == SIM_DOWNTIME || sim_timing_is_realistic(timing);
+    return requirement->quantity == SIM_DOWNTIME || requirement->quantity == SIM_STALE_PROMOTION ||
+           sim_timing_is_realistic(timing);
 }
 
 int64_t verify_measured(const struct scenario *scenario, const struct sim_requirement *requirement,
@@ -242,6 +253,9 @@ int64_t verify_measured(const struct scenario *scenario, const struct sim_requir
 {
     if (requirement->quantity == SIM_DURATION) {
         return measures->orphaned ? SIM_NEVER : measures->length;
+    }
+    if (requirement->quantity == SIM_STALE_PROMOTION) {
+        return measures->stale;
     }
     if (requirement->quantity != SIM_DOWNTIME) {
         return requirement->quantity == SIM_NO_QUORUM ? measures->no_quorum : measures->out;

@@ -16,6 +16,7 @@ enum verify_harm {
     VERIFY_QUORUM_ANYWAY,
     VERIFY_OUTAGE, /* longer than without a run */
     VERIFY_QUORUM,
+    VERIFY_STALE,  /* a replica that is behind is promoted, which would not happen without a run */
     VERIFY_DEFECT, /* an invariant is broken, or the simulation crashed */
     VERIFY_HARMS
 };
@@ -26,6 +27,8 @@ struct verify_cost {
     sim_nsec down, no_quorum;
     uint32_t out;
     uint32_t lost_services; /* how many stay down */
+    uint32_t stale_service;
+    bool stale, unfenced;
 };
 
 struct verify_result {

@@ -44,7 +44,7 @@ static char *apply_option(enum option option, const struct verify_result *result
 static char *describe_gain(const struct verify_timings *changed, const struct verify_result *result)
 {
     enum verify_cause cause = verify_kinds[result->placement.faults[0].kind].cause;
-    for (uint32_t harm = MAX(result->harm, VERIFY_OUTAGE); harm <= VERIFY_QUORUM; harm++) {
+    for (uint32_t harm = MAX(result->harm, VERIFY_OUTAGE); harm < VERIFY_DEFECT; harm++) {
         const struct verify_pass *pass = verify_timings_worst_group(changed, harm, cause);
         if (pass != NULL) {
             const struct verify_cost *cost = &pass->findings->groups[0][harm][cause].worst.with_run;
@@ -147,13 +147,33 @@ static const char *quorum_remedy(const struct scenario *scenario, enum verify_ca
            "node restarts";
 }
 
+static const char *operation_remedy(const struct verify_result *result, enum verify_kind kind)
+{
+    if (result->with_run.down == SIM_NEVER || kind == VERIFY_FAILED_MONITOR) {
+        return "an on-fail of that operation which lets the cluster recover the service elsewhere";
+    }
+    return kind == VERIFY_FAILED_STOP ? "a shorter timeout of that stop, if the service allows it"
+                                      : "a shorter timeout of that start, if the service allows it";
+}
+
 /* A change to the cluster, or a manual step; NULL if none is known. */
 static const char *advise(const struct scenario *scenario, const struct verify_result *result)
 {
-    enum verify_cause cause = verify_kinds[result->placement.faults[0].kind].cause;
+    enum verify_kind kind = result->placement.faults[0].kind;
+    enum verify_cause cause = verify_kinds[kind].cause;
     if (cause == VERIFY_BY_COORDINATOR) {
         bool abandoned = result->status == CAU_STATUS_NONE || result->why == CAU_WHY_LOCK_LOST;
         return abandoned ? "continue the run with `caucus run --take-over`" : NULL;
+    }
+    if (result->harm == VERIFY_STALE) {
+        return "an additional replica that stays in sync while the others are updated";
+    }
+    if (result->with_run.unfenced && result->with_run.no_quorum == 0) {
+        return "a second fence level that works when the first does not, such as SBD";
+    }
+    if (kind == VERIFY_FAILED_STOP || kind == VERIFY_FAILED_START ||
+        kind == VERIFY_FAILED_MONITOR) {
+        return operation_remedy(result, kind);
     }
     if (result->harm == VERIFY_QUORUM || result->harm == VERIFY_QUORUM_ANYWAY) {
         return quorum_remedy(scenario, cause);

@@ -54,7 +54,7 @@ static void add_longest_failover(struct verify_cases *cases, const struct verify
 static void add_singles(struct verify_cases *cases, const struct verify_timings *timings)
 {
     bool by_run = false;
-    for (uint32_t harm = VERIFY_LEFT_OUT; harm <= VERIFY_QUORUM; harm++) {
+    for (uint32_t harm = VERIFY_LEFT_OUT; harm < VERIFY_DEFECT; harm++) {
         for (uint32_t cause = 0; cause < VERIFY_CAUSES; cause++) {
             struct verify_pass *pass = verify_timings_worst_group(timings, harm, cause);
             if (pass != NULL) {
@@ -125,11 +125,12 @@ static void add_longest(struct verify_cases *cases, const struct verify_timings 
 static int compare_severity(const void *a, const void *b)
 {
     const struct verify_case *both[] = {a, b};
-    int64_t keys[2][8];
+    int64_t keys[2][9];
     for (size_t i = 0; i < 2; i++) {
         const struct verify_result *result = &both[i]->result;
         const struct verify_cost *cost = &result->with_run;
         const int64_t key[] = {-(int64_t)both[i]->id.faults,
+                               result->harm == VERIFY_STALE,
                                result->harm != VERIFY_LEFT_OUT,
                                !both[i]->is_failover,
                                (cost->down == SIM_NEVER) + (cost->no_quorum == SIM_NEVER),
@@ -158,6 +159,7 @@ void verify_cases_select(const struct verify_timings *timings, struct verify_cas
     add_singles(ret, timings);
     for (uint32_t faults = 1; faults <= search->faults; faults++) {
         if (faults > 1) {
+            add_combination(ret, &timings->passes[0], faults, VERIFY_STALE);
             add_combination(ret, &timings->passes[0], faults, VERIFY_QUORUM);
             add_combination(ret, &timings->passes[0], faults, VERIFY_OUTAGE);
         }
@@ -192,6 +194,17 @@ uint32_t verify_worst_singles(const struct verify_cases *cases, const struct ver
         }
     }
     return count;
+}
+
+const struct verify_case *verify_quorum_single(const struct verify_cases *cases)
+{
+    for (uint32_t i = 0; i < cases->count; i++) {
+        const struct verify_case *one = &cases->list[i];
+        if (verify_is_row(one) && one->id.faults == 1 && one->result.with_run.no_quorum > 0) {
+            return one;
+        }
+    }
+    return NULL;
 }
 
 const struct verify_case *verify_longer_single(const struct verify_cases *cases,

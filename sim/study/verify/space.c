@@ -365,6 +365,7 @@ void verify_space_run(struct verify_space *space, const struct verify_placement 
 {
     struct verify_moments moments = {0};
     if (placement->count == 0 || verify_kinds[last_of(placement)->kind].timeless ||
+        last_of(placement)->kind == VERIFY_FAILED_MONITOR || /* a snapshot has no fail counts */
         !verify_snapshots_run(&space->snapshots, &space->base, space->judge.seed, placement,
                               &moments, ret)) {
         run_whole(space, placement, false, &moments, ret);

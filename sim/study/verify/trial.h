@@ -11,18 +11,21 @@
  * aftermath, which begins only when the faults have ended. SIM_NEVER: no recovery by then. */
 struct verify_measures {
     sim_nsec no_quorum;
-    sim_nsec *down;       /* by service; malloc'd */
-    sim_nsec end;         /* of the run */
-    sim_nsec length;      /* of the run, without the wait for its first window */
-    uint32_t out;         /* nodes that are off, outside the cluster or in our standby at last */
-    uint32_t out_node;    /* one of them, if possible one in standby */
-    uint32_t unpatched;   /* RESULT_UNPATCHED */
-    uint32_t lost;        /* RESULT_NODES_LOST */
-    uint8_t status;       /* enum cau_status; NONE: the last coordinator died, or waits */
-    uint8_t why;          /* enum cau_reason */
-    bool aborted;         /* as in MEASURE_ABORTED */
-    bool orphaned;        /* the last coordinator died with its node */
-    bool took_node_out;   /* the run drained or restarted one */
+    sim_nsec *down;         /* by service; malloc'd */
+    sim_nsec end;           /* of the run */
+    sim_nsec length;        /* of the run, without the wait for its first window */
+    uint32_t out;           /* nodes that are off, outside the cluster or in our standby at last */
+    uint32_t out_node;      /* one of them, if possible one in standby */
+    uint32_t unpatched;     /* RESULT_UNPATCHED */
+    uint32_t lost;          /* RESULT_NODES_LOST */
+    uint8_t status;         /* enum cau_status; NONE: the last coordinator died, or waits */
+    uint8_t why;            /* enum cau_reason */
+    uint32_t stale_service; /* with `stale` */
+    bool stale;             /* a replica was promoted while it was behind */
+    bool unfenced;          /* fencing has failed */
+    bool aborted;           /* as in MEASURE_ABORTED */
+    bool orphaned;          /* the last coordinator died with its node */
+    bool took_node_out;     /* the run drained or restarted one */
     bool guessed;         /* the scenario does not know where roles go in a state that it reached */
     uint32_t guessed_out; /* the most nodes that were out in such a state */
     char violation[VERIFY_VIOLATION_MAX]; /* the first broken invariant, or "" */

@@ -5,6 +5,7 @@
 #include "core/util/alloc.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 static const struct scenario_when never = {.at = SIM_NEVER, .node = CAU_NO_NODE};
 static const struct scenario_expect no_expectation = {
@@ -41,7 +42,7 @@ static void clear_rates(struct verify_base *base)
 static void make_lists(struct verify_base *base)
 {
     const struct scenario *s = &base->scenario;
-    uint32_t most = s->node_count > s->site_count ? s->node_count : s->site_count, used = 0;
+    uint32_t most = MAX(MAX(s->node_count, s->site_count), s->service_count), used = 0;
     base->indexes = xcalloc(most, sizeof *base->indexes);
     for (uint32_t i = 0; i < most; i++) {
         base->indexes[i] = i;
@@ -112,6 +113,7 @@ static struct scenario_fault *add_entry(struct verify_variant *variant,
         .when = when_of(variant, fault, 0),
         .coordinator = traits & HITS_COORDINATOR ? variant->scenario.coordinator_count - 1 : 0,
         .part = CAU_TURN_WHOLE,
+        .fails_after = SIM_NEVER,
         .repair = {.law = LAW_FIXED, .a = traits & UNTIL_REPAIR ? fault->lasts : SIM_NEVER},
         .lasts = {.law = LAW_FIXED, .a = traits & UNTIL_LASTS ? fault->lasts : SIM_NEVER}};
     if (traits & HITS_NODE) {
@@ -134,10 +136,23 @@ static void add_site_power(struct verify_variant *variant, const struct verify_f
 {
     const struct verify_base *base = variant->base;
     struct scenario_fault *entry = add_entry(variant, fault, FAULT_CRASH);
+    entry->with_site = true;
     entry->nodes = &base->site_nodes[base->site_first[fault->target]];
     entry->node_count = base->site_first[fault->target + 1] - base->site_first[fault->target];
     if (has_witness_at_a_site(&base->scenario) && base->scenario.witness_site == fault->target) {
         add_entry(variant, fault, FAULT_WITNESS_LOST);
+    }
+}
+
+static void add_failed_operation(struct verify_variant *variant, const struct verify_fault *fault)
+{
+    const struct verify_base *base = variant->base;
+    struct scenario_fault *entry = add_entry(variant, fault, verify_kinds[fault->kind].entry);
+    entry->services = &base->indexes[fault->detail];
+    entry->service_count = 1;
+    if (base->scenario.services[fault->detail].role_count == 1) {
+        entry->nodes = base->indexes;
+        entry->node_count = base->scenario.node_count;
     }
 }
 
@@ -205,6 +220,8 @@ static void add(struct verify_variant *variant, const struct verify_fault *fault
         change_update(variant, fault);
     } else if (fault->kind == VERIFY_SITE_POWER) {
         add_site_power(variant, fault);
+    } else if (verify_fails_operation(fault->kind)) {
+        add_failed_operation(variant, fault);
     } else if (fault->kind == VERIFY_STOP) {
         add_stop(variant, fault);
     } else {

@@ -139,6 +139,9 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
                             service->name);
         }
     }
+    if (scenario_has_fence_needs(scenario, FENCE_NEEDS_UNSTATED)) {
+        cau_text_say(text, "; assuming that fencing always works");
+    }
     sim_append_given_durations(text, "; with the given durations", worst->timings.scenario);
     sim_append_ignored_options(text, "; ignoring ", scenario);
     if (scenario->captured && scenario->note != NULL && *scenario->note != '\0') {

@@ -529,11 +529,12 @@ bool sim_baseline_newly_failed(struct sim_world *w, uint32_t coordinator, uint32
 
 uint32_t sim_fixed_service(const struct sim_world *w, uint32_t node)
 {
-    for (uint32_t i = nodes(w)[node].first_role; w->has_unmanaged && i != NONE;
+    for (uint32_t i = nodes(w)[node].first_role; sim_has_fixed_roles(w) && i != NONE;
          i = roles(w)[i].next) {
         const struct scenario_role *role = &w->scenario->roles[i];
 
-        if (!role->managed && role->guarded && roles(w)[i].state == SIM_ROLE_RUNNING) {
+        if (role->guarded && (sim_role_is_blocked(w, i) ||
+                              (!role->managed && roles(w)[i].state == SIM_ROLE_RUNNING))) {
             return role->service;
         }
     }
@@ -587,7 +588,7 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     const uint64_t *set = services_of(w, ret->node);
     uint32_t all = w->scenario->service_count;
 
-    if (w->has_unmanaged) {
+    if (sim_has_fixed_roles(w)) {
         ret->role_fixed = id_of(w, sim_fixed_service(w, ret->node));
     }
     if (w->has_replicas) {

@@ -99,8 +99,9 @@ void sim_failures_clear(struct sim_world *w, uint32_t node)
 
 void sim_failures_clean_up(struct sim_world *w, uint32_t node)
 {
-    if (nodes(w)[node].fail_counts > 0) {
+    if (nodes(w)[node].fail_counts > 0 || sim_node_is_blocked(w, node)) {
         sim_failures_clear(w, node);
+        sim_roles_unblock(w, node);
         w->membership++; /* roles may go elsewhere now */
         sim_roles_disturb(w, node);
         sim_touch(w, node);
@@ -164,8 +165,10 @@ bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    if (!w->starts_can_fail || !((roles(w)[role].replaced && !s->rejoins) ||
-                                 sim_service_is_broken_on(w, s->service, node))) {
+    if (roles(w)[role].will_fail) {
+        sim_happen_node(w, SIM_START_FAULT, node, role);
+    } else if (!w->starts_can_fail || !((roles(w)[role].replaced && !s->rejoins) ||
+                                        sim_service_is_broken_on(w, s->service, node))) {
         return false;
     }
     sim_failures_of(w, node)[s->service] |= START_FAILED;
@@ -177,6 +180,50 @@ bool sim_start_fails(struct sim_world *w, uint32_t role, uint32_t node)
         sim_happen_node(w, SIM_SERVICE_CHANGED, node, s->service);
     }
     return true;
+}
+
+/* ---- failed stops, and blocked roles ---- */
+
+void sim_stop_fails(struct sim_world *w, uint32_t role)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+    uint32_t node = roles(w)[role].node;
+
+    sim_happen_node(w, SIM_STOP_FAILED, node, role);
+    sim_role_fail(w, role, s->on_fail.stop == RECOVERY_BLOCK ? RECOVERY_BLOCK : RECOVERY_FENCE);
+    if (!sim_service_up(w, s->service)) {
+        services(w)[s->service].failed = true;
+        sim_happen_node(w, SIM_SERVICE_CHANGED, node, s->service);
+    }
+}
+
+bool sim_role_is_blocked(const struct sim_world *w, uint32_t role)
+{
+    return roles(w)[role].state == SIM_ROLE_FAILED && roles(w)[role].recovery == RECOVERY_BLOCK;
+}
+
+bool sim_node_is_blocked(const struct sim_world *w, uint32_t node)
+{
+    for (uint32_t i = nodes(w)[node].first_role; w->failed_roles > 0 && i != NONE;
+         i = roles(w)[i].next) {
+        if (sim_role_is_blocked(w, i)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_node_is_unclean(const struct sim_world *w, uint32_t node)
+{
+    for (uint32_t i = nodes(w)[node].first_role; w->failed_roles > 0 && i != NONE;
+         i = roles(w)[i].next) {
+        const struct role *r = &roles(w)[i];
+
+        if (r->state == SIM_ROLE_FAILED && (r->stop_failed || r->recovery == RECOVERY_FENCE)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- failed migrations ---- */
@@ -209,7 +256,7 @@ void sim_monitor_fails(struct sim_world *w, uint32_t role)
 
     set_count(w, service, node, sim_fail_count(w, service, node) + 1, 0);
     sim_happen_node(w, SIM_MONITOR_FAILED, node, role);
-    sim_role_recover(w, role);
+    sim_role_fail(w, role, w->scenario->roles[role].on_fail.monitor);
 }
 
 /* Returns how long the role runs on its node before an update makes it fail, or SIM_NEVER. */

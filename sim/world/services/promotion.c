@@ -96,6 +96,7 @@ void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kin
     } else {
         r->timer_score = NONE;
         r->scored = deserves_score(w, role);
+        sim_transition_abort(w);
     }
     services(w)[w->scenario->roles[role].service].replicas_current = false;
     if (r->node != NONE) {
@@ -165,7 +166,8 @@ static bool is_candidate(struct sim_world *w, uint32_t role)
     const struct scenario_role *s = &w->scenario->roles[role];
 
     return r->state == SIM_ROLE_RUNNING && r->phase == REPLICA_UNPROMOTED && r->scored &&
-           s->score >= 0 && s->managed && sim_eligible(w, r->node) && !is_leaving(w, role);
+           s->score >= 0 && s->managed && sim_eligible(w, r->node) && !is_leaving(w, role) &&
+           !sim_placement_promotes_none(w, w->place, s->service);
 }
 
 /* The failback Immediate demands its promotion, which no hold prevents. */
@@ -204,7 +206,7 @@ bool sim_promotion_strands_follower(const struct sim_world *w, uint32_t role)
     return false;
 }
 
-bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b)
+bool sim_promotion_prefers(const struct sim_world *w, uint32_t place, uint32_t a, uint32_t b)
 {
     if (b != NONE && sim_promotion_strands_follower(w, a) != sim_promotion_strands_follower(w, b)) {
         return sim_promotion_strands_follower(w, b);
@@ -215,6 +217,9 @@ bool sim_promotion_prefers(const struct sim_world *w, uint32_t a, uint32_t b)
     if (b == NONE || is_called_back(w, a) != is_called_back(w, b)) {
         return b == NONE || is_called_back(w, a);
     }
+    if (sim_placement_promotes(w, place, a) != sim_placement_promotes(w, place, b)) {
+        return sim_placement_promotes(w, place, a);
+    }
     return w->scenario->roles[a].score > w->scenario->roles[b].score;
 }
 
@@ -224,7 +229,7 @@ static uint32_t best_candidate(struct sim_world *w, const struct scenario_servic
 
     for (uint32_t i = 0; i < service->role_count; i++) {
         if (is_candidate(w, service->roles[i]) &&
-            sim_promotion_prefers(w, service->roles[i], best)) {
+            sim_promotion_prefers(w, w->place, service->roles[i], best)) {
             best = service->roles[i];
         }
     }
@@ -234,7 +239,8 @@ static uint32_t best_candidate(struct sim_world *w, const struct scenario_servic
 static bool stays_promoted(struct sim_world *w, uint32_t role)
 {
     return roles(w)[role].phase == REPLICA_PROMOTED && !roles(w)[role].yields &&
-           !is_leaving(w, role);
+           !is_leaving(w, role) &&
+           !sim_placement_promotes_none(w, w->place, w->scenario->roles[role].service);
 }
 
 uint32_t sim_primary_node(struct sim_world *w, uint32_t service, uint32_t preferred)
@@ -318,12 +324,13 @@ static void elect(struct sim_world *w, const struct scenario_service *service)
         for (uint32_t i = 0; i < service->role_count; i++) {
             const struct role *r = &roles(w)[service->roles[i]];
             bool going = r->state == SIM_ROLE_STOPPING || r->state == SIM_ROLE_LOST ||
+                         r->state == SIM_ROLE_FAILED ||
                          (r->state == SIM_ROLE_RUNNING && is_leaving(w, service->roles[i]));
 
             taken += r->phase != REPLICA_UNPROMOTED || (going && r->was_primary && !r->replaced);
         }
         if (best == NONE || taken >= service->promoted_count ||
-            !sim_role_may_act(w, roles(w)[best].node)) {
+            !sim_role_may_act(w, roles(w)[best].node) || !sim_transition_may_start(w)) {
             return;
         }
         begin(w, best, REPLICA_PROMOTING);

@@ -35,6 +35,9 @@ static uint32_t own_node(const struct sim_world *w, const struct question *q, ui
     uint32_t here = moving ? r->target : r->state == SIM_ROLE_LOST ? NONE : r->node;
     uint32_t wish = w->scenario->place_count > 0 ? q->wishes[role] : SIM_ANYWHERE;
 
+    if (sim_role_is_blocked(w, role)) {
+        return NONE;
+    }
     if (!s->managed || (here != NONE && nodes(w)[here].maintenance)) {
         return here;
     }
@@ -69,7 +72,11 @@ static uint32_t primary(const struct sim_world *w, const struct question *q, uin
 {
     const struct scenario_service *s = &w->scenario->services[service];
     uint32_t best = NONE, present = NONE;
+    uint32_t place = q->wishes == supposed(w) ? w->supposed_place : w->place;
 
+    if (sim_placement_promotes_none(w, place, service)) {
+        return NONE;
+    }
     for (uint32_t i = 0; s->promoted_count > 0 && i < s->role_count; i++) {
         const struct role *r = &roles(w)[s->roles[i]];
         uint32_t node = own_node(w, q, s->roles[i]);
@@ -84,7 +91,7 @@ static uint32_t primary(const struct sim_world *w, const struct question *q, uin
             }
         }
         if ((node == r->node || q->patient) && would_have_score(w, q, s->roles[i]) &&
-            sim_promotion_prefers(w, s->roles[i], best)) {
+            sim_promotion_prefers(w, place, s->roles[i], best)) {
             best = s->roles[i];
         }
     }
@@ -205,7 +212,7 @@ static void judge(struct sim_world *w, uint32_t coordinator, const struct questi
 
     drain.budget.others_out = q->others_out;
     cau_hosts_budget(&drain.budget, &all, q->out);
-    drain.fixed = w->has_unmanaged && sim_fixed_service(w, q->out) == service;
+    drain.fixed = sim_has_fixed_roles(w) && sim_fixed_service(w, q->out) == service;
     drain.electing = w->has_replicas && !cau_service_is_up(&row, &drain.after) &&
                      would_elect(w, coordinator, q, service);
     enum cau_reason why = cau_drain_objection(&row, &drain);
