@@ -6,10 +6,11 @@ foreach(pair IN ITEMS node-init=usr/sbin/tb-init witness-init=usr/sbin/tb-witnes
                       node-power=usr/sbin/reboot node-systemctl=usr/bin/systemctl
                       node-kexec=usr/sbin/kexec
                       service-agent=usr/lib/ocf/resource.d/testbed/service
-                      fence_testbed=usr/sbin/fence_testbed)
+                      fence_testbed=usr/sbin/fence_testbed fence_testbed=usr/sbin/fence_testbed_board
+                      fence_testbed=usr/sbin/fence_testbed_strip)
     string(REGEX MATCH "^(.*)=(.*)$" _ "${pair}")
     set(path "${CMAKE_MATCH_2}")
-    string(MAKE_C_IDENTIFIER "${CMAKE_MATCH_1}" name)
+    string(MAKE_C_IDENTIFIER "${path}" name)
     file(READ "${DIR}/${CMAKE_MATCH_1}" bytes HEX)
     string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
     string(REGEX REPLACE "(0x..,0x..,0x..,0x..,0x..,0x..,0x..,0x..,)" "\\1\n" bytes "${bytes}")

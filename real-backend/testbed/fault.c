@@ -25,7 +25,8 @@ const struct tb_fault tb_faults[SCENARIO_FAULT_KINDS] = {
 #include "scenarios/format/faults.def"
 };
 
-char *tb_fault_order(enum scenario_fault_kind kind, bool begin, const char *whom, sim_nsec delay)
+char *tb_fault_order(enum scenario_fault_kind kind, bool begin, const char *whom, sim_nsec delay,
+                     const char *operation)
 {
     const struct tb_fault *fault = &tb_faults[kind];
     const char *order = begin ? fault->begin : fault->end;
@@ -36,6 +37,8 @@ char *tb_fault_order(enum scenario_fault_kind kind, bool begin, const char *whom
     for (; *order != '\0'; order++) {
         if (*order == '#') {
             cau_text_printf(&text, "%" PRId64, delay / 1000000);
+        } else if (*order == '$') {
+            cau_text_say(&text, operation);
         } else if (*order != '%') {
             cau_text_add(&text, order, 1);
         }
@@ -98,7 +101,8 @@ int tb_cmd_fault(int argc, char **argv)
     if (state == NULL) {
         return cau_say_why("testbed fault", why, CAU_EXIT_UNREACHABLE);
     }
-    CAU_OWNED char *order = tb_fault_order((enum scenario_fault_kind)kind, true, argv[1], delay);
+    CAU_OWNED char *order =
+        tb_fault_order((enum scenario_fault_kind)kind, true, argv[1], delay, "* never");
     return give("testbed fault", state, order);
 }
 
@@ -133,7 +137,7 @@ static int heal(const char *state, const struct scenario *s, const char *node, c
         if (single != (node != NULL) || !heals(s, kind, power)) {
             continue;
         }
-        CAU_OWNED char *order = tb_fault_order(kind, false, node != NULL ? node : "", 0);
+        CAU_OWNED char *order = tb_fault_order(kind, false, node != NULL ? node : "", 0, "");
         int one = give("testbed heal", state, order);
         code = one != 0 ? one : code;
     }

@@ -29,7 +29,8 @@ struct tb_fault {
 extern const struct tb_fault tb_faults[SCENARIO_FAULT_KINDS];
 
 /* The order to begin or to end a fault, malloc'd; NULL when there is none. `whom` is a name, or
- * names apart by commas. */
-char *tb_fault_order(enum scenario_fault_kind kind, bool begin, const char *whom, sim_nsec delay);
+ * names apart by commas. `operation` is "SERVICE MS" for the order `fail`. */
+char *tb_fault_order(enum scenario_fault_kind kind, bool begin, const char *whom, sim_nsec delay,
+                     const char *operation);
 
 #endif

@@ -68,6 +68,7 @@ int tb_profiles(const char *state_dir, const struct scenario *scenario,
 /* Through the state directory's socket `control`. The answer is "ok", "ok TEXT" or "no SENTENCE".
  *
  *   kill NODE            power lost; stays off until `on`
+ *   blackout NODE        the same, and the fence devices of its site have no power either
  *   on NODE | off NODE   the power button: boots | orderly
  *   reset NODE           off, and on again after the node's boot time
  *   hang NODE | wake NODE    its processes stand still
@@ -82,15 +83,17 @@ int tb_profiles(const char *state_dir, const struct scenario *scenario,
  *   witness off | witness on
  *   repository broken | repository whole
  *   storage NODE degraded | storage NODE ok
- *   status               ok {"nodes":[{"name","power","boots","address"}...],"delay":true}
- *   fence NODE off|on|reboot|status   the fence agent's, also through the nodes' own socket
- *   connect NODE         ok, and beside it (SCM_RIGHTS) a connection to the node's sshd, made at
- *                        the outside place
- *   enter NODE           ok, and beside it a pidfd of the node's init, for setns(2): see node.h
- *   end                  everything goes away
+ *   fail NODE ACTION SERVICE MS|never   the next start, stop, promote or demote of SERVICE (* is
+ * any) fails after MS, or hangs. Given for several nodes, it strikes only once operation ACTION
+ * SERVICE   the resource agent's question, through the nodes' own socket status               ok
+ * {"nodes":[{"name","power","boots","address"}...],"delay":true} fence NODE off|on|reboot|status
+ * the fence agent's, also through the nodes' own socket connect NODE         ok, and beside it
+ * (SCM_RIGHTS) a connection to the node's sshd, made at the outside place enter NODE           ok,
+ * and beside it a pidfd of the node's init, for setns(2): see node.h end everything goes away
  *
  * kill, reset and fence are answered when the node is off. A node that was switched off by kill or
- * off, or never on, is brought back by `on` only: fencing finds it off and leaves it so.
+ * off, or never on, is brought back by `on` only: fencing finds it off and leaves it so. Fencing
+ * fails if the device lacks what the scenario's fence_needs names.
  */
 char *tb_order(const char *state_dir, char **reterr_why, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

@@ -77,9 +77,10 @@ static char *check_node(const struct scenario *s, uint32_t i)
             "nodes[%u].%s: must be left out on a testbed; only `caucus simulate` supports it", i,
             n->eligible_after > 0 ? "eligible_after" : "impaired");
     }
-    if (n->fencing_delay > 0) {
+    if (scenario_fence_needs(n) == FENCE_NEEDS_REPAIR ||
+        n->fence_needs != s->nodes[0].fence_needs) {
         return xasprintf(
-            "nodes[%u].fencing_delay: must be left out on a testbed; use cluster.fencing.delay", i);
+            "nodes[%u].fence_needs: a testbed has one fence device, which all nodes share", i);
     }
     if (n->conflict_groups != 0) {
         return xasprintf("nodes[%u].conflict_groups: must be empty on a testbed: a cluster does "
@@ -243,6 +244,10 @@ static bool can_inject(enum scenario_fault_kind kind)
 
 static char *check_play(const struct scenario *s)
 {
+    if (s->confirm_after > 0) {
+        return xstrdup("cluster.fencing.confirm_after: must be left out on a testbed; use "
+                       "`stonith_admin --confirm`");
+    }
     if (s->message_loss > 0) {
         return xasprintf(
             "network.message_loss: must be 0 on a testbed: ssh does not lose messages");
@@ -261,6 +266,9 @@ static char *check_play(const struct scenario *s)
     for (uint32_t i = 0; i < s->fault_count; i++) {
         if (!can_inject(s->faults[i].kind)) {
             return xasprintf("faults[%u].kind: this kind works only in a simulation", i);
+        }
+        if (s->faults[i].service_count > 1) {
+            return xasprintf("faults[%u].services: must name at most one service on a testbed", i);
         }
         if (s->faults[i].when.repeats) {
             return xasprintf("faults[%u].%s: a testbed injects a fault only once; use at or when",

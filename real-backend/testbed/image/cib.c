@@ -51,6 +51,9 @@ static void add_config(struct cau_text *text, const struct scenario *s,
         static const char *const policies[] = {"stop", "freeze", "ignore", "demote", "suicide"};
         add_pair(text, own, "no-quorum-policy", "%s", policies[s->no_quorum_policy]);
     }
+    if (s->migration_limit > 0) {
+        add_pair(text, own, "migration-limit", "%u", s->migration_limit);
+    }
     if (s->enable_soft_reboot) {
         add_pair(text, own, "caucus-enable-soft-reboot", "true");
     }
@@ -155,14 +158,26 @@ static void add_promotable(struct cau_text *text, const char *id, const struct d
 
 static void add_fence(struct cau_text *text, const struct scenario *s)
 {
-    cau_text_say(text, "  <primitive id=\"fence\" class=\"stonith\" type=\"fence_testbed\">"
-                       "<instance_attributes id=\"fence-ia\">"
-                       "<nvpair id=\"fence-pcmk_host_list\" name=\"pcmk_host_list\" value=\"");
+    enum scenario_fence_needs needs = scenario_fence_needs(&s->nodes[0]);
+    CAU_TEXT(delays);
+    bool differ = false;
+    cau_text_printf(text,
+                    "  <primitive id=\"fence\" class=\"stonith\" type=\"fence_testbed%s\">"
+                    "<instance_attributes id=\"fence-ia\">"
+                    "<nvpair id=\"fence-pcmk_host_list\" name=\"pcmk_host_list\" value=\"",
+                    needs == FENCE_NEEDS_NODE_POWER   ? "_board"
+                    : needs == FENCE_NEEDS_SITE_POWER ? "_strip"
+                                                      : "");
     for (uint32_t i = 0; i < s->node_count; i++) {
         cau_text_printf(text, "%s%s", i > 0 ? " " : "", s->nodes[i].name);
+        cau_text_item(&delays, ";", "%s:%us", s->nodes[i].name,
+                      (unsigned)((s->fencing_delay + s->nodes[i].fencing_delay) / 1000000000));
+        differ |= s->nodes[i].fencing_delay > 0;
     }
     cau_text_say(text, "\"/>");
-    if (s->fencing_delay >= 1000000000) {
+    if (differ) { /* this form needs Pacemaker 2.1.2 */
+        add_pair(text, "fence", "pcmk_delay_base", "%s", delays.data);
+    } else if (s->fencing_delay >= 1000000000) {
         add_pair(text, "fence", "pcmk_delay_base", "%us",
                  (unsigned)(s->fencing_delay / 1000000000));
     }

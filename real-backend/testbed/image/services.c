@@ -20,7 +20,8 @@
 static bool has_service_keys(const struct scenario_role *role)
 {
     return *role->service_name != '\0' || role->node_count > 0 || !role->managed ||
-           role->promotable || role->migrate > 0 || role->monitor != DEFAULT_MONITOR;
+           role->promotable || role->migrate > 0 || role->monitor != DEFAULT_MONITOR ||
+           role->stop_timeout > 0 || role->start_timeout > 0 || role->on_fail.given;
 }
 
 bool tb_plays_services(const struct scenario *s)
@@ -32,6 +33,9 @@ bool tb_plays_services(const struct scenario *s)
     }
     for (uint32_t i = 0; i < s->update_count; i++) {
         plays |= s->updates[i].break_count > 0;
+    }
+    for (uint32_t i = 0; i < s->fault_count; i++) {
+        plays |= (scenario_fault_traits[s->faults[i].kind] & WITH_TIMEOUT) != 0;
     }
     return plays;
 }
@@ -215,28 +219,37 @@ static void append_operations(struct cau_text *text, const struct scenario *s, u
     const struct {
         const char *name, *role;
         int64_t interval_ms;
+        sim_nsec timeout; /* 0: the usual one */
+        uint8_t on_fail;
         bool wanted;
     } operations[] = {
-        {"start", NULL, 0, true},
-        {"stop", NULL, 0, true},
-        {"promote", NULL, 0, role->promotable},
-        {"demote", NULL, 0, role->promotable},
-        {"migrate_to", NULL, 0, migrates},
-        {"migrate_from", NULL, 0, migrates},
-        {"monitor", NULL, role->monitor / MILLISECOND, true},
+        {"start", NULL, 0, role->start_timeout, role->on_fail.start, true},
+        {"stop", NULL, 0, role->stop_timeout, role->on_fail.stop, true},
+        {.name = "promote", .wanted = role->promotable},
+        {.name = "demote", .wanted = role->promotable},
+        {.name = "migrate_to", .wanted = migrates},
+        {.name = "migrate_from", .wanted = migrates},
+        {"monitor", NULL, role->monitor / MILLISECOND, 0, role->on_fail.monitor, true},
         /* Pacemaker tells two monitors apart by their intervals. */
-        {"monitor", promoted, role->monitor / MILLISECOND - 1, role->promotable},
+        {"monitor", promoted, role->monitor / MILLISECOND - 1, 0, role->on_fail.monitor,
+         role->promotable},
     };
     cau_text_say(text, "   <operations>");
     for (size_t i = 0; i < ARRAY_SIZE(operations); i++) {
         if (!operations[i].wanted) {
             continue;
         }
-        cau_text_printf(text,
-                        "<op id=\"" OWN "service%u-op%zu\" name=\"%s\" interval=\"%" PRId64
-                        "ms\" timeout=\"%" PRId64 "ms\"",
-                        service, i, operations[i].name, operations[i].interval_ms,
-                        operation_timeout(s, service) / MILLISECOND);
+        cau_text_printf(
+            text,
+            "<op id=\"" OWN "service%u-op%zu\" name=\"%s\" interval=\"%" PRId64
+            "ms\" timeout=\"%" PRId64 "ms\"",
+            service, i, operations[i].name, operations[i].interval_ms,
+            (operations[i].timeout > 0 ? operations[i].timeout : operation_timeout(s, service)) /
+                MILLISECOND);
+        if (operations[i].on_fail != RECOVERY_RESTART) {
+            cau_text_printf(text, " on-fail=\"%s\"",
+                            operations[i].on_fail == RECOVERY_BLOCK ? "block" : "fence");
+        }
         if (operations[i].role != NULL) {
             cau_text_printf(text, " role=\"%s\"", operations[i].role);
         }

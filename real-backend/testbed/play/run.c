@@ -53,6 +53,23 @@ void stage_seen(struct stage *stage, uint32_t node, uint8_t state)
 
 /* ---- what happens ------------------------------------------------------------------------- */
 
+/* See tb_fault_order. */
+static char *order_of(const struct scenario *s, const struct scenario_fault *f, bool begin,
+                      const char *whom)
+{
+    CAU_TEXT(operation);
+    if (begin && f->with_site) {
+        return xasprintf("blackout %s", whom);
+    }
+    cau_text_say(&operation, f->service_count > 0 ? s->services[f->services[0]].name : "*");
+    if (f->fails_after == SIM_NEVER) {
+        cau_text_say(&operation, " never");
+    } else {
+        cau_text_printf(&operation, " %lld", (long long)(f->fails_after / 1000000));
+    }
+    return tb_fault_order(f->kind, begin, whom, f->delay, operation.data);
+}
+
 /* Gives the orders of a fault's begin or end. False: one was refused. */
 static bool order_fault(struct stage *stage, const struct scenario_fault *f, bool begin)
 {
@@ -67,7 +84,7 @@ static bool order_fault(struct stage *stage, const struct scenario_fault *f, boo
         for (uint32_t k = 0; k < f->site_count; k++) {
             cau_text_printf(&whom, "%s%s", k > 0 ? "," : "", s->sites[f->sites[k]].name);
         }
-        CAU_OWNED char *order = tb_fault_order(f->kind, begin, whom.data, f->delay);
+        CAU_OWNED char *order = order_of(s, f, begin, whom.data);
         if (order != NULL) {
             stage_tell(stage, "%s", order);
             answer = tb_order(stage->play->state, &why, "%s", order);

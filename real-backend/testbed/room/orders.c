@@ -2,6 +2,7 @@
 #include "core/util/json_write.h"
 #include "core/util/units.h"
 #include "real-backend/testbed/image/made.h"
+#include "real-backend/testbed/room/failures.h"
 #include "real-backend/testbed/room/node.h"
 #include "real-backend/testbed/room/room.h"
 
@@ -64,13 +65,14 @@ static void do_kill(const struct order *o)
 {
     tb_power_cut(o->room, o->node);
     o->node->unplugged = true;
+    o->node->blackout = !o->yes;
     o->node->again = false;
     answer_when_off(o, o->node);
 }
 
 static void do_on(const struct order *o)
 {
-    o->node->unplugged = o->node->never = false;
+    o->node->unplugged = o->node->blackout = o->node->never = false;
     if (o->node->power == TB_OFF) {
         tb_power_later(o->node);
     }
@@ -119,6 +121,10 @@ static void do_fence(const struct order *o)
     }
     if (!off && !reboot && strcmp(action, "on") != 0) {
         tb_answer(o->client, "no %s: off, on, reboot or status was expected", action);
+        return;
+    }
+    if (!tb_fence_device_works(o->room, o->client->from, o->node)) {
+        tb_answer(o->client, "no the fence device of %s does not answer", o->node->name);
         return;
     }
     tb_fact(o->room, o->node->name, "fenced", action);
@@ -203,6 +209,7 @@ static int find_site(const struct order *o, const char *name)
 /* The witness's own place is reached from everywhere: only sites are parted. */
 static void part(const struct order *o, uint32_t side)
 {
+    o->room->far_sites = side;
     for (uint32_t a = 0; a < o->room->scenario->site_count && o->room->wire != NULL; a++) {
         for (uint32_t b = 0; b < a; b++) {
             tb_bridge_cut(o->room->wire, a, b, ((side >> a ^ side >> b) & 1) != 0);
@@ -355,6 +362,22 @@ static void do_migration(const struct order *o)
     set_condition(o, "testbed-migration", "broken");
 }
 
+static void do_fail(const struct order *o)
+{
+    const char *problem = tb_failure_add(o->room, o->node, o->words + 1);
+    tb_answer(o->client, problem != NULL ? "no %s" : "ok", problem);
+}
+
+/* The agent of the scenario's services asks before each operation. */
+static void do_operation(const struct order *o)
+{
+    const struct tb_machine *node = o->client->from;
+    const char *after = node != NULL && !node->witness
+                            ? tb_failure_claim(o->room, node, o->words[0], o->words[1])
+                            : NULL;
+    tb_answer(o->client, after != NULL ? "ok %s" : "ok", after);
+}
+
 /* Its program ends and says so to the nodes: what they lose is a vote, at once. */
 static void do_witness(const struct order *o)
 {
@@ -473,6 +496,7 @@ static const struct {
     void (*carry_out)(const struct order *order);
 } orders[] = {
     {"kill", 1, NODE, true, do_kill},
+    {"blackout", 1, NODE, false, do_kill},
     {"on", 1, NODE, true, do_on},
     {"off", 1, NODE, true, do_off},
     {"reset", 1, NODE, true, do_reset},
@@ -491,6 +515,8 @@ static const struct {
     {"repository", 1, 0, true, do_repository},
     {"storage", 2, NODE, true, do_storage},
     {"migration", 2, NODE, true, do_migration},
+    {"fail", 4, NODE, true, do_fail},
+    {"operation", 2, DOOR | QUIET, true, do_operation},
     {"status", 0, QUIET, true, do_status},
     {"fence", 2, NODE | DOOR | QUIET, true, do_fence},
     {"monitor", 0, DOOR | QUIET, true, do_monitor},
@@ -500,7 +526,7 @@ static const struct {
 };
 
 #define ORDERS    ARRAY_SIZE(orders)
-#define WORDS_MAX 4
+#define WORDS_MAX 5
 
 /* Cuts the line into words; -1 when they are too many. */
 static int split_line(char *line, char *words[WORDS_MAX + 1])

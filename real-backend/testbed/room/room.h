@@ -54,6 +54,7 @@ struct tb_machine {
     char state[16]; /* what its init said last: "starting", "running", ... */
     bool cut, hung, full;
     bool unplugged; /* fencing cannot switch it on, only an order can */
+    bool blackout;  /* its site has lost power with it */
     bool again;     /* ON: boots again as soon as it is off */
     bool soft;      /* the coming boot leaves the firmware out */
     /* of the next boot only */
@@ -78,6 +79,13 @@ struct tb_client {
     int64_t patience; /* until when, monotonic ms */
 };
 
+/* An operation that is to fail. */
+struct tb_failure {
+    char action[16], service[128], after[16]; /* the words of the order `fail`; no action: unused */
+    bool on[TB_NODES_MAX];
+};
+#define TB_FAILURES 8
+
 struct tb_room {
     const struct scenario *scenario;
     const struct tb_setup *setup;
@@ -91,6 +99,8 @@ struct tb_room {
     struct tb_machine machines[TB_NODES_MAX + 1];
     struct tb_net here, outside;
     struct tb_bridge *wire; /* NULL: one site only */
+    uint32_t far_sites;     /* a bit for each site on one side of a split */
+    struct tb_failure failures[TB_FAILURES];
     bool outside_cut, repository_broken, ends;
     int control, facts;
     struct tb_client clients[TB_CLIENTS];

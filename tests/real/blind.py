@@ -1,0 +1,357 @@
+#!/usr/bin/env python3
+"""A blind test of the simulation against real nodes.
+
+Each seed draws a cluster and one fault from what the testbed can do, whether or not the simulator knows that fault.
+The test captures the cluster and records the prediction and the worst case. Only then does it update one node, inject
+the fault, and measure each service's outage from the records of the testbed's supervisor.
+
+It fails if an outage exceeds the worst case by more than 10 % and 5 s, unless the verdict names the cause as not
+covered, or if fewer than nine in ten outages are within 25 % or 5 s of the prediction.
+"""
+import argparse
+import concurrent.futures
+import json
+import math
+import os
+import random
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from datetime import datetime
+from pathlib import Path
+
+CAUCUS = os.environ.get("CAUCUS", "caucus")
+LAYOUTS = ["two_node", "qdevice", "three", "sites"]
+FAULT_LENGTH = 50  # seconds; longer than fencing takes to give up
+POLICY = {"recover_limit": "90s", "reboot_timeout_minutes": 2, "quorum_wait_minutes": 1, "max_retries_per_node": 0}
+# The names under which a verdict may list a fault as not covered.
+NAMES = {"failed_promote": "failed_promotion", "failed_demote": "failed_demotion"}
+
+
+def draw_cluster(rng, layout):
+    count = {"three": 3, "sites": 4}.get(layout, 2)
+    nodes = [{"name": f"node{i + 1}"} for i in range(count)]
+    names = [node["name"] for node in nodes]
+    scenario = {
+        "caucus": 1, "name": "blind",
+        "cluster": {"name": "real", "detection": "6600ms", "lock_settle": "8s", "fencing": {"delay": "2s"}},
+        "network": {"sharing": "none"},
+        "node_defaults": {"shutdown": "1s", "boot": "15s", "startup": "1s",
+                          "fence_needs": rng.choice(["nothing", "site_power", "node_power"])},
+        "nodes": nodes, "plugins": [{"name": "apt", "scan": "1s"}],
+        "updates": [{"id": "linux-image", "install": "8s", "restart": True}],
+        "policy": {"force": True, **POLICY}}
+    if layout == "two_node":
+        scenario["cluster"]["quorum"] = {"two_node": True}
+        rng.choice(nodes)["fencing_delay"] = "8s"
+    elif layout != "three":
+        scenario["cluster"]["quorum"] = {"witness": {"algorithm": "ffsplit"}}
+    if layout in ("two_node", "sites"):
+        scenario["sites"] = [{"name": "east"}, {"name": "west"}]
+        for i, node in enumerate(nodes):
+            node["site"] = "east" if i < count / 2 else "west"
+
+    slow = rng.choice([None, ("web", "stop"), ("web", "start"), ("db", "start"), ("db", "stop"), ("db", "promote")])
+    length = f"{rng.randrange(20, 31)}s"
+
+    def role(service, **keys):
+        keys.update(service=service, monitor="2s", stop="1s", start="1s", stop_timeout="40s", start_timeout="40s")
+        if slow is not None and slow[0] == service:
+            keys[slow[1]] = length
+        return keys
+
+    web = role("web", name="web", node=rng.choice(names))
+    if rng.random() < 0.2:
+        web["on_fail"] = {"stop": "block", "start": "block", "monitor": "fence"}
+    hosts = rng.sample(names, min(count, 3))
+    scenario["roles"] = [web] + [
+        role("db", name=f"db{i + 1}", node=host, promotable=True, promoted=i == 0, promote="1s", demote="1s",
+             score=100 - i, nodes=sorted(hosts)) for i, host in enumerate(hosts)]
+    return scenario
+
+
+def draw_fault(rng, scenario, is_race):
+    """Returns the node to update, and the fault in the words of a scenario, even if it has none for its kind."""
+    web, primary = scenario["roles"][0]["node"], scenario["roles"][1]["node"]
+    kinds = ["crash"] * 3 + ["hang", "hang", "isolate", "failed_stop", "failed_stop", "failed_start", "failed_monitor",
+                             rng.choice(["failed_promote", "failed_demote"])]
+    kinds += ["site_power", "partition"] * 2 if "sites" in scenario else []
+    kind = "partition" if is_race else rng.choice(kinds)
+    if kind in ("failed_stop", "failed_start", *NAMES):
+        service = "db" if kind in NAMES else rng.choice(["web", "web", "db"])
+        updated = web if service == "web" else primary
+        fault = {"kind": kind, "at": "0s", "services": [service], "fails_after": rng.choice(["never", "never", "2s"])}
+        return updated, fault
+    updated = rng.choice([role["node"] for role in scenario["roles"]])
+    state = rng.choice(["Suspending", "Installing", "Resuming", "Resuming"] + ([] if is_race else ["Restarting"]))
+    fault = {"kind": kind, "when": {"node": updated, "state": state, "after": f"{rng.randrange(2, 6)}s"}}
+    if kind == "failed_monitor":
+        fault["services"] = ["web"]
+    elif kind in ("site_power", "partition"):
+        fault["sites"] = [rng.choice(["east", "west"])]
+    else:
+        others = [node["name"] for node in scenario["nodes"] if node["name"] != updated]
+        fault["nodes"] = [rng.choice([node for node in (web, primary) if node != updated] or others)]
+    if kind != "failed_monitor":
+        fault["lasts" if kind in ("isolate", "partition") else "repair"] = f"{FAULT_LENGTH}s"
+    return updated, fault
+
+
+def draw(seed):
+    """The layouts take turns, and every other pair with two_node has a fence race."""
+    rng = random.Random(seed)
+    layout = LAYOUTS[seed % len(LAYOUTS)]
+    scenario = draw_cluster(rng, layout)
+    is_race = seed % (2 * len(LAYOUTS)) == 0
+    if is_race:
+        scenario["node_defaults"]["fence_needs"] = "nothing"
+    return (layout, scenario, *draw_fault(rng, scenario, is_race))
+
+
+def seconds(text):
+    return int(text.rstrip("s"))
+
+
+class Trial:
+    def __init__(self, seed, work):
+        self.seed, self.work = seed, work / str(seed)
+        self.work.mkdir()
+        self.layout, self.scenario, self.updated, self.fault = draw(seed)
+        self.nodes = [node["name"] for node in self.scenario["nodes"]]
+        self.env = {**os.environ, "CAUCUS_TESTBED": str(self.work / "bed"), "CAUCUS_TESTBED_OWNER": str(os.getpid()),
+                    "XDG_STATE_HOME": str(self.work / "home")}
+
+    def call(self, *words, program=CAUCUS, check=True):
+        done = subprocess.run([program, *map(str, words)], env=self.env, cwd=self.work, capture_output=True, text=True,
+                              stdin=subprocess.DEVNULL)
+        if check and done.returncode != 0:
+            raise RuntimeError(f"seed {self.seed}: {words} ended with {done.returncode}: {done.stderr}")
+        return done
+
+    def order(self, *words):
+        self.call("testbed", "order", *words, check=words[0] != "hang")  # a node that is off cannot hang
+
+    def on(self, node, *command, check=True):
+        return self.call("testbed", "shell", node, *command, check=check).stdout
+
+    # ---- before the run ----
+
+    def capture(self, program):
+        """Fencing, timeouts and placement come from the cluster. Only the durations are given."""
+        self.call("capture", "--cib", "cib.xml", "--corosync-conf", "corosync.conf", "--fencing-time", "500ms",
+                  "--out", "captured.json", program=program)
+        captured = json.loads(self.call("scenario", "expand", "captured.json", program=program).stdout)
+        (self.work / "captured.json").unlink()
+        for role in captured["roles"]:
+            own = next(one for one in self.scenario["roles"] if one["service"] == role.get("service", role["name"]))
+            role.update({key: own[key] for key in ("stop", "start", "promote", "demote") if key in own})
+            role.pop("unknown", None)
+            role.pop("unmeasured", None)
+        for node in captured["nodes"]:
+            node.update({key: self.scenario["node_defaults"][key] for key in ("shutdown", "boot", "startup")})
+            node["site"] = next(one for one in self.scenario["nodes"] if one["name"] == node["name"]).get("site", "east")
+        captured["sites"] = self.scenario.get("sites", [{"name": "east"}])
+        for key in ("coordinators", "links", "measured"):
+            captured.pop(key, None)
+        captured.update({key: self.scenario[key] for key in ("plugins", "updates", "network")})
+        captured["policy"] = {**POLICY, "nodes": [self.updated]}
+        return captured
+
+    def predict(self, program, name):
+        """Returns each service's predicted and longest outage, and whether the verdict names the fault as not covered."""
+        captured, kind = self.capture(program), self.fault["kind"]
+        (self.work / f"{name}.json").write_text(json.dumps(captured))
+        verify = ["verify", f"{name}.json", "--faults", 1, "--jobs", 1, "--format", "json",
+                  "--require", "down:web<=1d", "--require", "down:db<=1d", "--require", "out<=99"]
+        done = self.call(*verify, "--fault-kinds", {"partition": "site_link"}.get(kind, kind), program=program, check=False)
+        done = done if done.stdout else self.call(*verify, program=program, check=False)
+        web, db, passed = json.loads(done.stdout)["Requirements"]
+        worst = {service: math.inf if one["WorstSeconds"] is None else one["WorstSeconds"]
+                 for service, one in (("web", web), ("db", db))}
+        cause = "isolated_node_fences" if kind == "isolate" else NAMES.get(kind, kind)
+        is_named = kind != "partition" and cause in passed.get("NotCovered", [])
+
+        # The second coordinator changes nothing, but keeps the simulation going after the run.
+        captured["coordinators"] = [{"name": "c1"}, {"name": "later", "start": "15m", "policy": {"what_if": True}}]
+        for faults in ([{**self.fault, "kind": "crash" if kind == "site_power" else kind}], []):
+            (self.work / f"{name}-fault.json").write_text(json.dumps({**captured, "faults": faults}))
+            if self.call("simulate", f"{name}-fault.json", "--engine", "heap", "--out", name, program=program,
+                         check=False).returncode <= 5:
+                break
+        return {"predicted": read_prediction(self.work / name / "services.ndjson"), "worst": worst, "not_covered": is_named}
+
+    # ---- the run ----
+
+    def await_state(self, run):
+        when = self.fault["when"]
+        while run.poll() is None:
+            for line in (self.work / "records").read_text().splitlines():
+                if f'"{when["node"]}"' in line and f'"Status":"{when["state"]}"' in line.replace('": "', '":"'):
+                    time.sleep(seconds(when["after"]))
+                    return
+            time.sleep(0.1)
+        raise RuntimeError(f"seed {self.seed}: the run ended before {when}")
+
+    def inject(self):
+        kind = self.fault["kind"]
+        nodes = self.fault.get("nodes") or [node["name"] for node in self.scenario["nodes"]
+                                            if node.get("site") in self.fault.get("sites", [])]
+        if kind == "failed_monitor":
+            for node in self.nodes:
+                self.on(node, "sh", "-c", "cd /run/testbed-services && grep -q ^started web && rm web && "
+                        "echo service web stopped >/run/testbed/tell", check=False)
+            return
+        begin, end = {"crash": ("kill", "on"), "site_power": ("blackout", "on"), "hang": ("hang", None),
+                      "isolate": ("cut", "join"), "partition": ("split", "unsplit")}[kind]
+        for target in self.fault["sites"] if kind == "partition" else nodes:
+            self.order(begin, target)
+        time.sleep(FAULT_LENGTH)
+        for words in [["unsplit"]] if kind == "partition" else [[end, node] for node in nodes]:
+            if end is not None:
+                self.order(*words)
+        if kind == "hang" and '"hung"' in self.call("testbed", "order", "status").stdout:
+            self.order("reset", nodes[0])
+
+    def update(self):
+        if "at" in self.fault:
+            after = self.fault["fails_after"]
+            for node in self.nodes:
+                self.order("fail", node, self.fault["kind"].removeprefix("failed_"), self.fault["services"][0],
+                           after if after == "never" else 1000 * seconds(after))
+        with open(self.work / "records", "w") as records, open(self.work / "log", "w") as log:
+            run = subprocess.Popen([CAUCUS, "run", "testbed", "--profile", "bed/profile.json", "--nodes", self.updated,
+                                    "--no-forecast", "--format", "json", "--out", "run"], env=self.env, cwd=self.work,
+                                   stdin=subprocess.DEVNULL, stdout=records, stderr=log)
+            try:
+                if "when" in self.fault:
+                    self.await_state(run)
+                    self.inject()
+                run.wait(900)
+            finally:
+                run.kill()
+        self.call("testbed", "wait", 60, check=False)  # a blocked service never settles
+        time.sleep(5)
+        return run.returncode
+
+    def run(self, baseline):
+        (self.work / "bed.json").write_text(json.dumps(self.scenario))
+        try:
+            self.call("testbed", "up", "bed.json")
+            (self.work / "cib.xml").write_text(self.on("node1", "cibadmin", "--query"))
+            (self.work / "corosync.conf").write_text(self.on("node1", "cat", "/etc/corosync/corosync.conf"))
+            result = {"seed": self.seed, "own": self.predict(CAUCUS, "own")}
+            if baseline:
+                result["baseline"] = self.predict(baseline, "baseline")
+            print(f"seed {self.seed}, {self.layout}, update of {self.updated}: {json.dumps(self.fault)}\n"
+                  f"  predicted {json.dumps(result['own'])}", flush=True)
+            began = time.time()
+            result["exit"] = self.update()
+            shutil.copy(self.work / "bed/facts.ndjson", self.work)
+            result["measured"] = measure(self.work / "facts.ndjson", self.scenario, began)
+            for node in self.nodes:
+                (self.work / f"{node}.log").write_text(self.on(node, "cat", "/var/log/pacemaker/pacemaker.log", check=False))
+            print(f"seed {self.seed}: measured {json.dumps(result['measured'])}, exit code {result['exit']}", flush=True)
+            (self.work / "result.json").write_text(json.dumps(result))
+            return result
+        finally:
+            self.call("testbed", "down", check=False)
+
+
+def sum_outages(changes):
+    """`changes` are pairs of a time and whether the service is up. An outage that does not end is infinite."""
+    total, since = 0, None
+    for at, is_up in changes:
+        if is_up and since is not None:
+            total += at - since
+        since = None if is_up else at if since is None else since
+    return round(total, 1) if since is None else math.inf
+
+
+def read_prediction(path):
+    rows = [json.loads(line) for line in path.read_text().splitlines()]
+    return {service: sum_outages((datetime.fromisoformat(row["Timestamp"].replace("Z", "+00:00")).timestamp(),
+                                  row["State"] != "Down") for row in rows if row.get("Service") == service)
+            for service in ("web", "db")}
+
+
+def measure(path, scenario, began):
+    """A service is up while an instance serves on a node that clients can reach.
+
+    During a split, the clients are on the side that serves longest, as they are on the surviving side in a simulation.
+    """
+    facts = [json.loads(line) for line in path.read_text().splitlines()]
+    sites = {node["name"]: node.get("site") for node in scenario["nodes"]}
+
+    def outage(service, word, client_site):
+        serving, away, is_split, changes = set(), set(), False, []
+        for fact in facts:
+            node, words = fact.get("node"), fact.get("text", "").split()
+            if fact["fact"] == "service" and words[0] == service and words[1] != "drained":
+                (serving.add if words[1] == word else serving.discard)(node)
+            elif fact["fact"] in ("down", "off", "killed") or words[:1] in (["kill"], ["blackout"], ["hang"]):
+                serving.discard(node)
+            elif fact["fact"] == "order" and words[0] in ("cut", "join"):
+                (away.add if words[0] == "cut" else away.discard)(words[1])
+            elif fact["fact"] == "order" and words[0] in ("split", "unsplit"):
+                is_split = words[0] == "split"
+            changes.append((max(fact["at"] / 1000, began),
+                            any(not is_split or sites[one] == client_site for one in serving - away)))
+        return sum_outages(changes)
+
+    sides = [{"web": outage("web", "started", site), "db": outage("db", "promoted", site)} for site in set(sites.values())]
+    return min(sides, key=lambda side: sum(side.values()))
+
+
+def judge(results, whose):
+    """Prints the misses and the totals, and returns whether the predictions are good enough."""
+    count = close = beyond = excused = 0
+    for result in results:
+        verdict = result[whose]
+        for service, measured in result["measured"].items():
+            predicted, worst = verdict["predicted"][service], verdict["worst"][service]
+            is_close = measured == predicted or (math.isfinite(predicted) and abs(measured - predicted) <= max(5, predicted / 4))
+            is_beyond = measured > worst + max(5, worst / 10)
+            if measured == predicted == 0:
+                continue
+            if not is_close or is_beyond:
+                print(f"{whose}: seed {result['seed']}, {service}: measured {measured} s, predicted {predicted} s, "
+                      f"worst case {worst} s{', not covered' if verdict['not_covered'] else ''}")
+            count += 1
+            close += is_close
+            beyond += is_beyond and not verdict["not_covered"]
+            excused += is_beyond and verdict["not_covered"]
+    print(f"{whose}: {close} of {count} outages in {len(results)} runs are close to the prediction; {beyond} exceed the worst "
+          f"case, and {excused} more do so for a cause that the verdict names")
+    return beyond == 0 and close >= 0.9 * count > 0
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("first", type=int, nargs="?", default=1, help="the first seed")
+    parser.add_argument("count", type=int, nargs="?", default=32, help="how many seeds")
+    parser.add_argument("--jobs", type=int, default=3, help="how many testbeds run side by side")
+    parser.add_argument("--baseline", help="another `caucus`, whose predictions of the same runs are judged too")
+    parser.add_argument("--keep", type=Path, help="a new directory in which everything stays")
+    options = parser.parse_args()
+    if os.geteuid() != 0 or shutil.which("crm_simulate", path=os.environ["PATH"] + ":/usr/sbin") is None:
+        print("skipped: needs root and crm_simulate")
+        return 77
+    with tempfile.TemporaryDirectory(prefix="caucus-blind.") as temporary:
+        work = (options.keep or Path(temporary)).resolve()
+        work.mkdir(exist_ok=True)
+        with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
+            futures = [pool.submit(Trial(seed, work).run, options.baseline)
+                       for seed in range(options.first, options.first + options.count)]
+    errors = [future.exception() for future in futures if future.exception() is not None]
+    results = [future.result() for future in futures if future.exception() is None]
+    for error in errors:
+        print(f"error: {error!r}")
+    if options.baseline:
+        judge(results, "baseline")
+    return 0 if judge(results, "own") and not errors else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
