@@ -35,33 +35,41 @@ static void run_idle(const struct verify_judge *judge, const struct verify_place
     verify_variant_done(&variant);
 }
 
+/* Records what the loss of a node costs without a run. Returns whether its fencing failed. */
+static bool measure_failover(struct verify_judge *judge, uint32_t node, enum verify_kind kind)
+{
+    const struct verify_placement loss = {.faults = {{.when = {.at = VERIFY_SECOND},
+                                                      .lasts = SIM_NEVER,
+                                                      .target = node,
+                                                      .kind = (uint8_t)kind}},
+                                          .count = 1};
+    struct verify_measures idle;
+    run_idle(judge, &loss, &idle);
+    for (uint32_t i = 0; i < judge->base->scenario.service_count; i++) {
+        if (idle.down[i] == SIM_NEVER) {
+            judge->needs_person |= idle.unfenced;
+        } else if (idle.down[i] > judge->failover[i]) {
+            judge->failover[i] = idle.down[i];
+        }
+    }
+    free(idle.down);
+    return idle.unfenced;
+}
+
 void verify_judge_init(struct verify_judge *ret, const struct verify_base *base, uint64_t seed,
                        const struct verify_measures *planned)
 {
     const struct scenario *scenario = &base->scenario;
-    struct verify_placement crash = {0};
     *ret =
         (struct verify_judge){.base = base,
                               .seed = seed,
                               .planned = *planned,
                               .failover = xcalloc(scenario->service_count, sizeof *ret->failover)};
-    run_idle(ret, &crash, &ret->nothing);
-    crash.count = 1;
+    run_idle(ret, &(struct verify_placement){0}, &ret->nothing);
     for (uint32_t node = 0; node < scenario->node_count; node++) {
-        struct verify_measures idle;
-        /* Where a loss of power needs a person, a hang shows what a failover takes. */
-        bool needs_power = scenario_fence_needs(&scenario->nodes[node]) == FENCE_NEEDS_NODE_POWER;
-        crash.faults[0] = (struct verify_fault){.when = {.at = VERIFY_SECOND},
-                                                .lasts = SIM_NEVER,
-                                                .target = node,
-                                                .kind = needs_power ? VERIFY_HANG : VERIFY_CRASH};
-        run_idle(ret, &crash, &idle);
-        for (uint32_t i = 0; i < scenario->service_count; i++) {
-            if (idle.down[i] != SIM_NEVER && idle.down[i] > ret->failover[i]) {
-                ret->failover[i] = idle.down[i];
-            }
+        if (measure_failover(ret, node, VERIFY_CRASH)) {
+            measure_failover(ret, node, VERIFY_HANG); /* a management board can fence that */
         }
-        free(idle.down);
     }
     /* A failover may include a second detection; see verify_rejoining_cut. */
     for (uint32_t i = 0; scenario->fencing && i < scenario->service_count; i++) {
@@ -146,7 +154,8 @@ static enum verify_harm blame(const struct verify_judge *judge,
                               const struct verify_measures *idle, struct verify_result *result)
 {
     uint32_t none = judge->base->scenario.service_count;
-    uint32_t by_run = worst_service(judge, measures, idle);
+    result->by_weak_fencing = judge->needs_person && measures->unfenced && idle->unfenced;
+    uint32_t by_run = result->by_weak_fencing ? none : worst_service(judge, measures, idle);
     sim_nsec no_quorum = excess(measures->no_quorum, judge->planned.no_quorum);
     result->service = by_run < none ? by_run : result->service;
     if (measures->stale && !idle->stale && sim_timing_is_realistic(result->timing)) {
@@ -275,6 +284,9 @@ static struct verify_cost weight(const struct verify_result *result)
         cost.down = excess(cost.down, result->unavoidable);
         cost.no_quorum = excess(cost.no_quorum, result->without_run.no_quorum);
         cost.out = (uint32_t)excess(cost.out, result->without_run.out);
+    }
+    if (result->by_weak_fencing) {
+        cost = verify_happens_anyway(result) ? result->without_run : (struct verify_cost){0};
     }
     cost.down = result->harm == VERIFY_LEFT_OUT ? 0 : cost.down / VERIFY_SECOND;
     cost.no_quorum /= VERIFY_SECOND;

@@ -42,6 +42,7 @@ struct verify_result {
     uint32_t out_node; /* if any is out */
     uint8_t harm;      /* enum verify_harm */
     uint8_t status, why;
+    bool by_weak_fencing;   /* its downtime is that of `needs_person`, wherever the services were */
     bool guessed, orphaned; /* as in struct verify_measures */
     char rule[6];           /* of a defect: the invariant, "S2"; "" for a crash */
 };
@@ -57,6 +58,8 @@ struct verify_judge {
     struct verify_measures planned; /* the run without faults */
     sim_nsec
         *failover; /* by service: the longest that a node's crash interrupts it without a run */
+    bool
+        needs_person; /* without a run, a node's loss of power leaves a service down and unfenced */
     struct verify_measures nothing; /* no run and no fault */
 };
 

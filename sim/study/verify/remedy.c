@@ -171,8 +171,8 @@ static const char *advise(const struct scenario *scenario, const struct verify_r
     if (result->with_run.unfenced && result->with_run.no_quorum == 0) {
         return "a second fence level that works when the first does not, such as SBD";
     }
-    if (kind == VERIFY_FAILED_STOP || kind == VERIFY_FAILED_START ||
-        kind == VERIFY_FAILED_MONITOR) {
+    if (verify_fails_operation(kind) && result->harm != VERIFY_LEFT_OUT &&
+        result->with_run.no_quorum == 0) {
         return operation_remedy(result, kind);
     }
     if (result->harm == VERIFY_QUORUM || result->harm == VERIFY_QUORUM_ANYWAY) {
