@@ -210,9 +210,9 @@ foreach(entry IN ITEMS
         cli.rare=60 cli.replication=20 cli.replication_local=10 cli.resume_startup=20 cli.role_ends=70
         cli.role_schedule=30 cli.safer_policy=20 cli.same_figures=50 cli.shared_cib=20 cli.slurm=30
         cli.stop_waiting=10 cli.tables=30 cli.tune=70 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
-        golden.engines=240 golden.seeds=290 manual.real_output=20 plugin.apt=60 plugin.cases_apt=10
-        plugin.cases_dnf=80 plugin.cases_zypper=110 plugin.effect_apt=20 plugin.effect_dnf=190 plugin.effect_zypper=60
-        plugin.kernels=70 plugin.many=160 plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350
+        golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.cases_apt=10
+        plugin.cases_dnf=80 plugin.cases_zypper=110 plugin.effect_apt=20
+        plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350
         real.ordinary=100 real.verdicts=10 released.interrupted_run=30 released.resting_role=60
         released.waiting_run=10 schema.schema=90 swarm.mutants=70 verify.policies=50)
     string(REPLACE "=" ";" entry ${entry})

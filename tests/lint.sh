@@ -1,6 +1,7 @@
 #!/bin/sh
-# lint.sh [BUILD] - clang-tidy (.clang-tidy) on all C that BUILD or the newest build compiles, shellcheck (.shellcheckrc)
-# on shell scripts, pyflakes on Python, mypy on typed Python, perl -c on Perl, eslint on JavaScript.
+# lint.sh [--since COMMIT] [BUILD] - clang-tidy (.clang-tidy) on all C that BUILD or the newest build compiles,
+# ShellCheck (.shellcheckrc) on shell scripts, pyflakes on Python, mypy on typed Python, perl -c on Perl, eslint on
+# JavaScript. With --since, the first two check only the files that changed.sh prints.
 # Ends with 1 when one of them finds something.
 #
 # .ci/run calls it, tests/run.sh does not: clang-tidy takes minutes. For one file: clang-tidy -p build-ci FILE
@@ -8,13 +9,23 @@ set -eu
 cd "$(dirname "$0")/.."
 . tests/phase.sh
 
+since=
+if [ "${1-}" = --since ]; then
+    since=${2:?--since needs a commit}
+    shift 2
+fi
+
+# Filters a list of files by --since.
+select_files() {
+    if [ -n "$since" ]; then grep -Fxf "$logs/changed.txt"; else cat; fi
+}
 # Files whose first line fits a pattern.
 begins() {
     find .ci core scenarios sim real-backend analysis tests -type f -size -200k -exec \
         awk -v like="$1" 'FNR == 1 && $0 ~ like { print FILENAME } { nextfile }' {} +
 }
 shell() {
-    begins '^#!.*/(ba)?sh$|^# shellcheck shell=' | xargs shellcheck
+    begins '^#!.*/(ba)?sh$|^# shellcheck shell=' | select_files | xargs -r shellcheck
 }
 perl_scripts() {
     begins '^#!.*perl' | xargs -n 1 perl -c
@@ -33,8 +44,9 @@ c_files() {
         "$logs/compile_commands.json" >"$logs/lint/compile_commands.json"
     # Each process has a filter of its own: it writes that count in pieces, which would mix with another's.
     # shellcheck disable=SC2016 # the inner shell expands it
-    ! jq -r '.[].file' "$logs/compile_commands.json" | grep -v -e "^$PWD/build" -e /tidy/bad/ |
-        xargs -P "$(nproc)" -n 1 sh -c 'clang-tidy -p "$0" --quiet "$1" 2>&1 |
+    ! jq -r --arg top "$PWD/" '.[].file | ltrimstr($top)' "$logs/lint/compile_commands.json" |
+        grep -v -e ^build -e /tidy/bad/ | select_files |
+        xargs -r -P "$(nproc)" -n 1 sh -c 'clang-tidy -p "$0" --quiet "$1" 2>&1 |
             grep -v "^[0-9]* warnings* generated[.]\$"' "$logs/lint" | grep .
 }
 
@@ -43,6 +55,7 @@ newest=$(find build*/compile_commands.json ! -path 'build-packaged/*' -printf '%
 logs=${1:-${newest#* }}
 [ -n "$logs" ] || { echo "lint.sh: there is no build here; tests/run.sh makes one" >&2; exit 1; }
 phase lint-install sh tests/install.sh lint
+[ -z "$since" ] || tests/changed.sh "$since" >"$logs/changed.txt"
 phase lint-shell shell
 phase lint-perl perl_scripts
 phase lint-python find real-backend tests -name '*.py' -exec pyflakes3 '{}' +

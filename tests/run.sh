@@ -1,7 +1,9 @@
 #!/bin/sh
 # run.sh                - installs what is missing, builds with warnings as errors, runs the tests.
 # run.sh --sanitizers   - those that need no cluster, under AddressSanitizer and UndefinedBehaviorSanitizer.
+#                         With --build-only, it does not run them.
 # run.sh --packaged     - only builds, with the packages' optimization, under which the compiler finds more warnings.
+#                         With --since COMMIT, it compiles only the files that changed.sh prints, and links nothing.
 # run.sh --long LABEL   - builds, and runs the tests of one label, including the long ones. See also release.sh.
 #
 # One line a phase; its output is in build-ci/NAME.log (or build-debug, build-packaged), and shown if it fails.
@@ -11,14 +13,24 @@ top=$(cd "$(dirname "$0")/.." && pwd)
 cd "$top"
 . tests/phase.sh
 
-jobs=$(nproc)
-case $#:${1-} in
-0:) preset=ci target=all jobs=$((2 * jobs)) && set -- --preset ci ;; # many of these tests mostly wait
-1:--sanitizers) preset=debug target=tests_sanitized && set -- --preset debug ;;
-1:--packaged) preset=packaged target=all ;;
-2:--long) preset=ci target=all jobs=1 && set -- --preset long -L "^$2\$" ;;
+# Compiles the C files of this build that have changed since the commit $since.
+# shellcheck disable=SC2317 # phase calls it
+compile_changed() {
+    tests/changed.sh "$since" >"$logs/changed.txt" &&
+        jq -r --arg top "$top/" '.[].file | ltrimstr($top)' "$logs/compile_commands.json" >"$logs/sources.txt" &&
+        grep -Fxf "$logs/changed.txt" "$logs/sources.txt" | sed "s|.*|$top/&^|" | xargs -r -d '\n' ninja -C "$logs"
+}
+
+jobs=$(nproc) since=
+case $#:${1-}:${2-} in
+0::) preset=ci target=all jobs=$((2 * jobs)) && set -- --preset ci ;; # many of these tests mostly wait
+1:--sanitizers:) preset=debug target=tests_sanitized && set -- --preset debug ;;
+2:--sanitizers:--build-only) preset=debug target=tests_sanitized && set -- ;;
+1:--packaged:) preset=packaged target=all && set -- ;;
+3:--packaged:--since) preset=packaged since=$3 && set -- ;;
+2:--long:*) preset=ci target=all jobs=1 && set -- --preset long -L "^$2\$" ;;
 *)
-    echo "usage: tests/run.sh [--sanitizers | --packaged | --long LABEL]" >&2
+    echo "usage: tests/run.sh [--sanitizers [--build-only] | --packaged [--since COMMIT] | --long LABEL]" >&2
     exit 64
     ;;
 esac
@@ -26,8 +38,12 @@ esac
 logs=build-$preset
 phase install sh tests/install.sh test
 phase configure cmake --preset "$preset"
-phase build cmake --build --preset "$preset" --target "$target"
-[ "$preset" != packaged ] || exit 0
+if [ -n "$since" ]; then
+    phase build compile_changed
+else
+    phase build cmake --build --preset "$preset" --target "$target"
+fi
+[ $# -gt 0 ] || exit 0 # there is nothing for ctest
 code=0
 ctest "$@" -j "$jobs" --output-log "$logs/tests.log" || code=$?
 printf '\nThe slowest tests:\n'

@@ -57,7 +57,8 @@ compare() {
     fi
 }
 
-for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json; do
+shared=scenarios/cases/eight-nodes-one-uplink.json
+for scenario in $({ list_scenarios && echo "$shared"; } | sort -u); do
     compare "$scenario" 1
 done
 need 20 "scenarios on both engines" "$uncontended"
@@ -67,7 +68,6 @@ for seed in 1 2 3 4 5 6 7 8; do
 done
 
 # The comparison can fail: where links are shared, the engines do tell different stories.
-shared=scenarios/cases/eight-nodes-one-uplink.json
 run "$tmp/shared-simgrid" "$shared" --engine simgrid || fail "$shared on SimGrid"
 run "$tmp/shared-heap" "$shared" --engine heap || fail "$shared on the heap"
 if cmp -s "$tmp/shared-simgrid/trace.txt" "$tmp/shared-heap/trace.txt"; then

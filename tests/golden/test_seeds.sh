@@ -36,7 +36,7 @@ engines=heap
 count=0
 program=$plain
 for engine in $engines; do
-    for scenario in scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/weather.json; do
+    for scenario in $(list_scenarios) tests/golden/weather.json; do
         [ "$scenario" != scenarios/cases/thousand-nodes.json ] || [ "$engine" = heap ] || continue
         twice "$scenario" --engine "$engine"
         count=$((count + 1))

@@ -1,5 +1,5 @@
 #!/bin/sh
-# test_effect_zypper.sh - the cases of effect_cases.sh with zypper, and its own of that kind.
+# effect_zypper.sh - the cases of effect_cases.sh with zypper, and its own of that kind.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/apt_box.sh"
@@ -7,7 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/cases.sh"
 . "$here/effect_cases.sh"
 manager=zypper
-make_rpm_root "$here/test_effect_zypper.sh" suse
+make_rpm_root "$here/effect_zypper.sh" suse
 prepare_node
 
 hold() { inside zypper addlock "$1" >/dev/null; }

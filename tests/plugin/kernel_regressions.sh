@@ -1,5 +1,5 @@
 #!/bin/sh
-# Short histories of kernels.sh: those that once did harm, and two seeds. The long test has more.
+# Short histories of kernels.sh: those that once did harm, and two seeds. plugin.kernel_histories has more.
 set -eu
 while read -r history; do
     # shellcheck disable=SC2086 # a list of words

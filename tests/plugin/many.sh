@@ -1,5 +1,5 @@
 #!/bin/sh
-# test_many.sh - a scan, staging and installation of 1,000 packages with apt, dnf and zypper: nothing is dropped, not
+# many.sh - a scan, staging and installation of 1,000 packages with apt, dnf and zypper: nothing is dropped, not
 # even a failure that much output follows. MANAGERS chooses among them.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
@@ -57,11 +57,11 @@ many_rpms() {
 
 if [ "$manager" = apt ]; then
     . "$here/deb_box.sh"
-    make_deb_root "$here/test_many.sh"
+    make_deb_root "$here/many.sh"
     many_debs
 else
     . "$here/rpm_box.sh"
-    make_rpm_root "$here/test_many.sh" "$([ "$manager" = dnf ] && echo rhel || echo suse)"
+    make_rpm_root "$here/many.sh" "$([ "$manager" = dnf ] && echo rhel || echo suse)"
     many_rpms
 fi
 updates=$(for name in $names; do echo "$name=2"; done)

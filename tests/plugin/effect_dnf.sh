@@ -1,5 +1,5 @@
 #!/bin/sh
-# test_effect_dnf.sh - the cases of effect_cases.sh with dnf, and its own of that kind.
+# effect_dnf.sh - the cases of effect_cases.sh with dnf, and its own of that kind.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 . "$here/apt_box.sh"
@@ -7,7 +7,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/cases.sh"
 . "$here/effect_cases.sh"
 manager=dnf
-make_rpm_root "$here/test_effect_dnf.sh" rhel
+make_rpm_root "$here/effect_dnf.sh" rhel
 prepare_node
 
 hold() { echo "excludepkgs=$1" >>"$root/etc/dnf/dnf.conf"; }
