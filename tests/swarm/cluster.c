@@ -2,6 +2,7 @@
  * refuses it, so the tables need not know which keys go together. */
 #include "tests/swarm/cluster.h"
 
+#include "core/util/alloc.h"
 #include "core/util/owned.h"
 #include "scenarios/format/plan.h"
 #include "tests/swarm/dice.h"
@@ -199,6 +200,38 @@ static const struct row service_policy_rows[] = {
     {15, "min_instances", "['web=1','db=1']|['web=2']|['web=majority']|['db=2']"},
     {0},
 };
+
+/* How Pacemaker recovers. See add_recovery_keys(). */
+static const struct row recovery_cluster_rows[] = {
+    {30, "migration_limit", "1|1|<2-4>"},
+    {0},
+};
+
+static const struct row recovery_fencing_rows[] = {
+    {50, "confirm_after", "'<10-180>s'|'<3-40>m'"},
+    {30, "serial", "true"},
+    {0},
+};
+
+static const struct row recovery_role_rows[] = {
+    {25, "stop_timeout", "'<20-120>s'|'<2-20>m'"},
+    {25, "start_timeout", "'<20-120>s'|'<2-20>m'"},
+    {35, "on_fail",
+     "{'stop':'block'}|{'stop':'block'}|{'start':'block'}|{'start':'fence'}|{'monitor':'block'}|"
+     "{'monitor':'fence'}|{'stop':'block','start':'block','monitor':'block'}"},
+    {0},
+};
+
+/* A drain that times out leaves a transition in progress, which delays all that follows. */
+static const struct row short_drain_rows[] = {
+    {100, "drain_limit", "'<10-30>s'"},
+    {100, "suspend_retries_per_node", "<0-3>"},
+    {0},
+};
+
+static const char *const fence_needs[] = {
+    "'node_power'", "'node_power'", "'site_power'",
+    "'node_power'|'node_power'|'site_power'|'site_power'|'nothing'|'nothing'|'repair'"};
 
 /* Some options matter only if several rare things coincide. A theme draws those together. */
 static const struct theme {
@@ -546,15 +579,20 @@ __attribute__((noinline)) static char *draft(struct draft *d, uint64_t number)
     return text;
 }
 
+static bool starts_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
 /* Adds the keys about failed monitors. They depend on the cluster's number alone. */
 static char *add_failure_keys(const struct draft *d, char *text)
 {
     const char *roles = strstr(text, "\"roles\":"), *end = strstr(roles, "\"plugins\":");
     CAU_TEXT(changed);
     for (const char *p = text; *p != '\0'; p++) {
-        if (p > roles && p < end && strncmp(p, "\"name\":", strlen("\"name\":")) == 0) {
+        if (p > roles && p < end && starts_with(p, "\"name\":")) {
             cau_text_say(&changed, d->failure_keys);
-        } else if (d->unstable && strncmp(p, "\"breaks", strlen("\"breaks")) == 0) {
+        } else if (d->unstable && starts_with(p, "\"breaks")) {
             cau_text_say(&changed, "\"failure_interval\":\"90s\",\"destabilizes");
             p += strlen("\"breaks");
         }
@@ -562,6 +600,73 @@ static char *add_failure_keys(const struct draft *d, char *text)
     }
     free(text);
     return cau_text_take(&changed);
+}
+
+static void put_leading_rows(struct draft *d, const struct row *rows)
+{
+    if (!put_rows(d, rows, true)) {
+        fputc(',', d->file);
+    }
+}
+
+/* Copies `text` to d->file, with further keys before those of the cluster, nodes, roles and
+ * policy. */
+static void put_with_recovery_keys(struct draft *d, const char *text)
+{
+    const char *cluster = strstr(text, "\"quorum\":"), *fencing = strstr(text, "\"fencing\":{");
+    const char *nodes = strstr(text, "\"nodes\":"), *roles = strstr(text, "\"roles\":");
+    const char *end = strstr(roles, "\"plugins\":");
+    const char *needs = fence_needs[roll(&d->dice) % ARRAY_SIZE(fence_needs)];
+    bool has_devices = chance(&d->dice, 70), has_role_keys = chance(&d->dice, 60);
+    const char *policy = strstr(end, "\"policy\":{") + strlen("\"policy\":{");
+    bool has_short_drain = chance(&d->dice, 12) && *policy != '}' &&
+                           strstr(policy, "drain_limit") == NULL &&
+                           strstr(policy, "suspend_retries_per_node") == NULL;
+    for (const char *p = text; *p != '\0'; p++) {
+        if (p == policy && has_short_drain) {
+            put_leading_rows(d, short_drain_rows);
+        }
+        if (p == cluster) {
+            put_leading_rows(d, recovery_cluster_rows);
+        }
+        if (p == cluster && fencing == NULL) {
+            put(d, "'fencing':{");
+            put_rows(d, recovery_fencing_rows, true);
+            put(d, "},");
+        } else if (fencing != NULL && p == fencing + strlen("\"fencing\":{")) {
+            put_leading_rows(d, recovery_fencing_rows);
+        } else if (has_devices && p > nodes && p < roles && starts_with(p, "\"name\":")) {
+            put(d, "'fence_needs':");
+            put(d, needs);
+            put(d, ",");
+        } else if (has_role_keys && p > roles && p < end && starts_with(p, "\"name\":")) {
+            put_leading_rows(d, recovery_role_rows);
+        }
+        fputc(*p, d->file);
+    }
+}
+
+/* Gives some clusters fence devices that can fail, timeouts and on_fail. These have their own dice,
+ * so the other keys do not depend on them. Not inlined, like draft(). */
+__attribute__((noinline)) static char *add_recovery_keys(uint64_t number, char *text)
+{
+    struct draft d = {.dice = {.state = number * 0xA0761D6478BD642Fu + 2},
+                      .nodes = 1,
+                      .sites = 1,
+                      .density = 100};
+    char *changed = NULL;
+    size_t size;
+    if (!chance(&d.dice, 40)) {
+        return text;
+    }
+    d.file = open_memstream(&changed, &size);
+    if (d.file == NULL) {
+        abort();
+    }
+    put_with_recovery_keys(&d, text);
+    fclose(d.file);
+    free(text);
+    return changed;
 }
 
 static bool can_run(const struct scenario *scenario, char **reterr_why)
@@ -593,7 +698,7 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
                   : &no_theme;
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
         free(why);
-        char *text = add_failure_keys(&d, draft(&d, number));
+        char *text = add_recovery_keys(number, add_failure_keys(&d, draft(&d, number)));
         struct scenario *scenario = scenario_read(text, strlen(text), NULL, &why);
         remove_earlier_run(&d);
         if (scenario != NULL && can_run(scenario, &why)) {

@@ -194,13 +194,16 @@ static void draw_migration_fault(struct placed *p, const struct scenario *cluste
     }
 }
 
-/* Turns some faults into a failing stop or start. The dice are a copy. */
-static void draw_operation_fault(struct placed *p, const struct scenario *cluster, struct dice dice)
+/* Turns some faults into a failing stop or start, and lets some crashes take the power of the
+ * site's fence devices. The dice are a copy. */
+static void draw_recovery_fault(struct placed *p, const struct scenario *cluster, struct dice dice)
 {
     dice.state ^= UINT64_C(0x73746f70);
     if (cluster->role_count > 0 && chance(&dice, 8)) {
         p->kind = chance(&dice, 65) ? FAULT_FAILED_STOP : FAULT_FAILED_START;
+        p->any_service = chance(&dice, 40);
     }
+    p->with_site = p->kind == FAULT_CRASH && chance(&dice, p->node_count > 1 ? 70 : 15);
 }
 
 void placement_add(struct placement *placement, const struct scenario *cluster,
@@ -225,7 +228,7 @@ void placement_add(struct placement *placement, const struct scenario *cluster,
     draw_nodes(p, cluster, moments, index, dice);
     draw_service_fault(p, cluster, placement->count > 1 ? &p[-1] : NULL, *dice);
     draw_migration_fault(p, cluster, *dice);
-    draw_operation_fault(p, cluster, *dice);
+    draw_recovery_fault(p, cluster, *dice);
     if (p->kind == FAULT_COORDINATOR_DEATH && chance(dice, 40)) {
         p->part = (uint8_t)between(dice, 0, CAU_TURN_WHOLE - 1);
     }
@@ -259,9 +262,9 @@ static void add_fault(struct scenario *s, struct placed *p, uint32_t coordinator
         .sites = p->sites,
         .site_count = (traits & HITS_PAIR) != 0 ? 2 : (traits & HITS_SIDE) != 0,
         .services = traits & (WITH_SERVICES | WITH_ANY_SERVICES) ? &p->service : NULL,
-        .service_count = (traits & (WITH_SERVICES | WITH_ANY_SERVICES)) != 0,
+        .service_count = (traits & (WITH_SERVICES | WITH_ANY_SERVICES)) != 0 && !p->any_service,
         .coordinator = (traits & HITS_COORDINATOR) != 0 ? coordinator : 0,
-        .with_site = p->kind == FAULT_CRASH && p->node_count > 1,
+        .with_site = p->with_site,
         .fails_after = traits & WITH_TIMEOUT && p->lasts < MINUTE ? p->lasts : SIM_NEVER,
         .part = p->part,
         .part_given = p->part != CAU_TURN_WHOLE,

@@ -40,6 +40,8 @@ struct placed {
     uint8_t part;      /* enum cau_turn_part */
     uint8_t successor; /* enum successor; it starts `delay` later */
     bool repeats;      /* by a rate, not at a moment */
+    bool with_site;    /* a crash also cuts the power of fence devices */
+    bool any_service;  /* a failing stop or start does not name `service` */
     uint8_t per;       /* enum scenario_per: with a probability for each such operation instead */
 };
 

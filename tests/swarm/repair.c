@@ -18,7 +18,11 @@ void repair_end_faults(struct sim_world *w)
     for (uint32_t f = 0; f < w->scenario->fault_count; f++) {
         w->scenario->faults[f].when = (struct scenario_when){.at = 0, .node = CAU_NO_NODE};
         faults(w)[f].armed = false;
+        if (scenario_fault_traits[w->scenario->faults[f].kind] & WITH_TIMEOUT) {
+            faults(w)[f].active = 0; /* it may still wait for a stop or start */
+        }
     }
+    w->armed_operations = 0;
     for (uint32_t i = 0; i < w->notes_used; i++) {
         uint8_t kind = notes(w)[i].place != NONE ? notes(w)[i].kind : TIMER_KINDS;
         if (kind == TIMER_HEAL) {
@@ -129,6 +133,15 @@ void repair_feature_sets(struct sim_world *w)
     }
 }
 
+/* As the report advises: the node is switched off, and its fencing confirmed. */
+static void confirm_fencing(struct sim_world *w, uint32_t node)
+{
+    if (nodes(w)[node].fence_state == FENCE_FAILED) {
+        sim_timer_drop(w, &nodes(w)[node].timer_fence);
+        sim_fencing_timer(w, node);
+    }
+}
+
 static void bring_back(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
@@ -168,8 +181,9 @@ static void repair_node(struct sim_world *w, uint32_t node)
         sim_timer_drop(w, &n->timer_resync);
         sim_power_resynced(w, node);
     }
+    confirm_fencing(w, node);
     bring_back(w, node);
-    sim_failures_clean_up(w, node);
+    sim_failures_clean_up(w, node); /* which also unblocks its roles */
     w->membership++;
     sim_offer(w, node);
     sim_roles_disturb(w, node);
@@ -184,7 +198,7 @@ static bool is_calm(const struct sim_world *w)
             return false;
         }
     }
-    return w->idle;
+    return w->idle && w->failed_roles == 0;
 }
 
 /* With wait_for_all and last_man_standing, that can last until the whole cluster is restarted. */
