@@ -6,6 +6,16 @@ const struct scenario *sim_world_scenario(const struct sim_world *w)
     return w->scenario;
 }
 
+/* Fencing that has begun goes on when the node rejoins, but the node is then a clean member. */
+static bool is_to_be_fenced(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+    bool is_member = n->running && sim_part(w, node) == w->strongest;
+
+    return n->fence_state != FENCE_NONE && n->fence_state != FENCE_RESETTING &&
+           (!is_member || n->must_be_fenced);
+}
+
 void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_truth *ret)
 {
     const struct node *n = &nodes(w)[node];
@@ -31,6 +41,7 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .quorate = sim_quorate(w, node),
                                    .clean = (n->running || n->left_clean) &&
                                             !sim_node_is_unclean(w, node),
+                                   .to_be_fenced = is_to_be_fenced(w, node),
                                    .unfenced = n->fence_state == FENCE_FAILED,
                                    .blocked = sim_node_is_blocked(w, node),
                                    .shut_down = n->shut_down,

@@ -132,7 +132,7 @@ static inline bool sim_manages(const struct sim_world *w, uint32_t node)
                                         sim_part(w, node) == w->strongest));
 }
 
-/* clients.c */
+/* services/clients.c */
 void sim_clients_node_changed(struct sim_world *w, uint32_t node); /* it was lost, or cut off */
 void sim_clients_choose_site(struct sim_world *w);
 void sim_clients_sites_changed(struct sim_world *w);

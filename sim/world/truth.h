@@ -7,9 +7,8 @@
  *     updates.c  what a node lacks  agent.c    operations on a node
  *     store.c    lock replicas      ops.c      messages, results, deadlines
  *     observe.c  views              faults.c   faults, triggers, requests
- *     fencing.c  who is fenced      clients.c  what clients see of a service
- *     transition.c  when Pacemaker may begin an action
- *     services/  instances, replicas, and the facts for the service guard
+ *     fencing.c  who is fenced      transition.c  when an action may begin
+ *     services/  instances, replicas, what clients see, and the facts for the service guard
  *     world.c    the block, the dispatcher, the read-only face
  */
 #ifndef SIM_TRUTH_H

@@ -47,6 +47,8 @@ static const struct {
     [FAULT_ADD_RESOURCE] = {SOON WEB, "resource_added"},
     [FAULT_DELETE_RESOURCE] = {SOON WEB, "resource_deleted"},
     [FAULT_FAILED_MIGRATION] = {ON2, "migration_broken"},
+    [FAULT_FAILED_STOP] = {SOON WEB, "stop_failed"},
+    [FAULT_FAILED_START] = {SOON WEB, "start_fault"},
 };
 
 static struct scenario *with_fault(const char *kind, const char *members)
