@@ -178,13 +178,17 @@ void cau_node_error(struct cau_core *core, struct cau_node *node, enum cau_reaso
     if (why == CAU_WHY_NODE_LOST && node->facts.shut_down && node->stored.watch != CAU_WATCH_OFF) {
         why = CAU_WHY_UNCHECKED; /* an orderly shutdown has only interrupted its checks */
     }
+    bool is_loss = why == CAU_WHY_NODE_LOST;
+    if (is_loss && node->facts.member && !node->facts.clean) {
+        why = CAU_WHY_NODE_UNCLEAN; /* it still runs [SPEC 9.21] */
+    }
     if (node->error == CAU_WHY_NONE) {
         bool fenced = why == CAU_WHY_NODE_LOST && node->local.fenced;
         node->attempt.error_service = cau_service_of(core, node, (uint8_t)why);
         node->error = (uint8_t)(fenced ? CAU_WHY_FENCED : why);
         cau_node_date_trouble(core, node);
         bool back = node->state >= CAU_NODE_RESUMING;
-        if (why == CAU_WHY_NODE_LOST && back && cau_canary_is(core, node)) {
+        if (is_loss && back && cau_canary_is(core, node)) {
             cau_run_stop(core, CAU_WHY_CANARY_FAILED); /* a retry would hide it [SPEC 2.12] */
         }
     }

@@ -68,7 +68,6 @@ static uint8_t now_known(uint8_t why)
     return cau_reason_has(why, CAU_REASON_NODE_DOWN) ? CAU_WHY_FENCED : why;
 }
 
-/* Once for each fencing since the run began, whoever may have wanted it. */
 /* Reports, once each time, that only a person can help the node [SPEC 9.21]. */
 static void report_need_of_help(struct cau_core *core, struct cau_node *node,
                                 struct cau_actions *ret)
@@ -83,6 +82,7 @@ static void report_need_of_help(struct cau_core *core, struct cau_node *node,
     node->local.blocked = node->facts.blocked;
 }
 
+/* Once for each fencing since the run began, whoever may have wanted it. */
 void cau_down_report_fencing(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     if (core->state <= CAU_RUN_LOCKING || core->state >= CAU_RUN_REPORTING) {

@@ -181,10 +181,9 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     bool overdue = core->now >= node->step.limit;
     if (core->observer_count == 0 || core->view_at < node->barrier_at) {
         bool gives_up = overdue && cau_stopping(core); /* else the lock's expiry ends it */
-        if (gives_up && is_judged(core, node)) {
-            fail_recovery(core, node, CAU_WHY_SERVICE_NOT_RECOVERED, 0, ret);
-        } else if (gives_up && node->error == CAU_WHY_NONE && !node->stored.stopped) {
-            /* A node that cannot be seen does not succeed [SPEC 3.5]. */
+        /* A node that cannot be seen does not succeed, and is not blamed [SPEC 3.5, 9.21]. */
+        node->attempt.check_skipped |= gives_up && is_judged(core, node);
+        if (gives_up && node->error == CAU_WHY_NONE && !node->stored.stopped) {
             cau_node_error(core, node, (enum cau_reason)core->stop_why, ret);
         }
         node->step.limit = overdue ? CAU_NEVER : node->step.limit;

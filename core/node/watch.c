@@ -76,12 +76,14 @@ static bool is_silent_canary(const struct cau_core *core, const struct cau_node 
            cau_canary_is(core, node);
 }
 
-static void fail_silent_canary(struct cau_core *core, struct cau_node *node,
-                               struct cau_actions *ret)
+/* Fails a node that has not crashed: a silent canary, or a member that stays unclean. */
+static void fail_member(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    cau_run_stop(core, CAU_WHY_CANARY_FAILED);
+    if (cau_canary_is(core, node)) {
+        cau_run_stop(core, CAU_WHY_CANARY_FAILED);
+    }
     set_watch(core, node, CAU_WATCH_AWAY);
-    fail_node(core, node, CAU_WHY_NODE_UNREACHABLE, ret);
+    fail_node(core, node, node->facts.clean ? CAU_WHY_NODE_UNREACHABLE : CAU_WHY_NODE_UNCLEAN, ret);
 }
 
 /* Returns the reason for which the node would fail its return now, or CAU_WHY_NONE. */
@@ -103,10 +105,11 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
     if (facts->lacks != CAU_WHY_NONE && (!lost || facts->lacks != CAU_WHY_NODE_UNVERIFIED)) {
         return (enum cau_reason)facts->lacks;
     }
-    bool not_repaired = (facts->still_down && cau_recovery_obstacle(core, node) == CAU_WHY_NONE) ||
-                        (lost && facts->instance_lost == facts->monitor_failed);
+    bool not_repaired =
+        facts->still_down || (lost && facts->instance_lost == facts->monitor_failed);
     if (node->incidents.observing && not_repaired) {
-        return CAU_WHY_SERVICE_FAILED;
+        enum cau_reason obstacle = cau_recovery_obstacle(core, node); /* [SPEC 9.21] */
+        return obstacle != CAU_WHY_NONE ? obstacle : CAU_WHY_SERVICE_FAILED;
     }
     return lost ? CAU_WHY_SERVICE_NOT_RECOVERED : CAU_WHY_NONE;
 }
@@ -130,7 +133,7 @@ static void fail_for_services(struct cau_core *core, struct cau_node *node, stru
     name_lost_service(node, why);
     node->local.unrecovered = true;
     cau_service_stop_run(core, why, node->service);
-    if (why == cau_maintenance_reason(core, node)) {
+    if (why == cau_maintenance_reason(core, node) || why == cau_recovery_obstacle(core, node)) {
         cau_mark_broken(core, node, CAU_WHY_UNCHECKED, 0, 0);
     } else {
         cau_mark_broken(core, node, why, node->service, 0);
@@ -237,6 +240,10 @@ static void report_doubt(struct cau_core *core, struct cau_node *node, struct ca
 
 static void update_doubt(struct cau_core *core, struct cau_node *node)
 {
+    if (node->epoch.doubt_reported == CAU_WHY_OTHER_NODE_UNCLEAN &&
+        cau_recovery_obstacle(core, node) == CAU_WHY_NONE) {
+        node->epoch.doubt_since = CAU_NEVER; /* the repair can begin only now [SPEC 9.21] */
+    }
     cau_watch_set_doubt(core, node, find_doubt(core, node));
     bool counts = node->epoch.doubt != CAU_DOUBT_NONE && view_is_reliable(core);
     node->epoch.doubt_since = counts ? cau_msec_min(node->epoch.doubt_since, core->now) : CAU_NEVER;
@@ -257,8 +264,8 @@ void cau_watch_advance(struct cau_core *core, struct cau_node *node, struct cau_
     judge_presence(core, node, ret);
     update_doubt(core, node);
     if (core->now >= cau_doubt_end(core, node)) {
-        if (node->epoch.doubt == CAU_DOUBT_DOWN && is_in_cluster(node)) {
-            fail_silent_canary(core, node, ret);
+        if (node->epoch.doubt == CAU_DOUBT_DOWN && node->facts.member) {
+            fail_member(core, node, ret);
         } else if (node->epoch.doubt == CAU_DOUBT_DOWN) {
             fail_for_crash(core, node, ret);
         } else if (node->epoch.doubt == CAU_DOUBT_RETURN) {
@@ -305,7 +312,9 @@ void cau_watch_conclude(struct cau_core *core, struct cau_node *node, struct cau
     bool booted = node->stored.watch == CAU_WATCH_ON && has_booted(node);
     if ((down || booted) && !node->facts.shut_down) {
         /* Without quorum or lock, one that is down may only be out of reach. */
-        fail_node(core, node, booted ? CAU_WHY_NODE_CRASHED : CAU_WHY_NODE_LOST, ret);
+        enum cau_reason loss =
+            node->facts.member && !node->facts.clean ? CAU_WHY_NODE_UNCLEAN : CAU_WHY_NODE_LOST;
+        fail_node(core, node, booted ? CAU_WHY_NODE_CRASHED : loss, ret);
     } else if (node->status == CAU_STATUS_SUCCEEDED && cau_node_runs_old_kernel(core, node)) {
         cau_node_revise(core, node, CAU_WHY_OLD_KERNEL, ret);
     }

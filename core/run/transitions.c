@@ -190,9 +190,21 @@ bool cau_run_lacks_required_node(const struct cau_core *core)
 }
 
 /* The lock is ours. */
+/* Their facts may have come before the lock, when nothing is reported yet [SPEC 9.21]. */
+static void touch_nodes_in_need_of_help(struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        struct cau_node *node = cau_node_at(core, i);
+        if (node->facts.fencing_failed || node->facts.blocked) {
+            cau_touch(core, node);
+        }
+    }
+}
+
 void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
 {
     emit_map(core, ret);
+    touch_nodes_in_need_of_help(core);
     if (core->plan.mode == CAU_MODE_RECOVER) {
         recover_only(core, ret);
     } else if (core->lock.took_over || core->after_replay) {
