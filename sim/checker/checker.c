@@ -145,6 +145,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
         return; /* of single updates */
     }
     if (record->transient && cau_reason_has(record->why, CAU_REASON_REMARK)) {
+        fencing_remark(c, coordinator, record);
         return; /* neither an error nor a step */
     }
     c->now = checker_time(c, coordinator, record->at);

@@ -162,10 +162,30 @@ static void on_loss(struct sim_checker *c, const struct sim_world *world,
     c->last_loss = event->at;
 }
 
+static void on_fault(struct sim_checker *c, const struct sim_world *world,
+                     const struct sim_event *event)
+{
+    on_loss(c, world, event);
+    c->last_fault = event->at;
+}
+
+/* A failed stop leaves its node unclean, and so does any operation whose on_fail is `fence`. */
+static void on_operation_failed(struct sim_checker *c, const struct sim_world *world,
+                                const struct sim_event *event)
+{
+    const struct scenario_on_fail *on_fail = &c->scenario->roles[event->value].on_fail;
+    uint8_t recovery = event->kind == SIM_START_FAILED ? on_fail->start : on_fail->monitor;
+    if (event->kind == SIM_STOP_FAILED || (recovery == RECOVERY_FENCE && c->scenario->fencing)) {
+        on_fault(c, world, event);
+    }
+}
+
 static void on_incident(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event)
 {
-    (void)world;
+    if (event->kind == SIM_MONITOR_FAILED) {
+        on_operation_failed(c, world, event);
+    }
     c->nodes[event->node].incident_at = event->at;
     c->any_failed_migration |= event->kind == SIM_MIGRATION_FAILED;
     c->any_failed_monitor |= event->kind == SIM_MONITOR_FAILED;
@@ -176,13 +196,6 @@ static void on_standby_ended(struct sim_checker *c, const struct sim_world *worl
 {
     on_loss(c, world, event);
     c->nodes[event->node].standby_ended_at = event->at;
-}
-
-static void on_fault(struct sim_checker *c, const struct sim_world *world,
-                     const struct sim_event *event)
-{
-    on_loss(c, world, event);
-    c->last_fault = event->at;
 }
 
 static void on_node_lost(struct sim_checker *c, const struct sim_world *world,
@@ -284,6 +297,8 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_STANDBY_ENDED] = on_standby_ended,
     [SIM_MAINTENANCE_SET] = on_loss,
     [SIM_INELIGIBLE] = on_loss,
+    [SIM_STOP_FAILED] = on_operation_failed,
+    [SIM_START_FAILED] = on_operation_failed,
     [SIM_MONITOR_FAILED] = on_incident,
     [SIM_MIGRATION_FAILED] = on_incident,
     [SIM_BANNED] = on_incident,

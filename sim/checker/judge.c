@@ -20,6 +20,8 @@ static const struct {
     [FACT_MAINTENANCE] = {CAU_CONDITION_MAINTENANCE, "in maintenance mode"},
     [FACT_OLD_KERNEL] = {CAU_CONDITION_OLD_KERNEL, "on its old kernel"},
     [FACT_RESTART_NEEDED] = {CAU_CONDITION_RESTART_NEEDED, "in need of a restart"},
+    [FACT_UNFENCED] = {CAU_CONDITION_UNFENCED, "unfenced"},
+    [FACT_BLOCKED] = {CAU_CONDITION_BLOCKED, "blocked"},
 };
 
 /* ---- What the world does ---- */
@@ -36,6 +38,9 @@ static void sample_node(struct sim_checker *c, uint32_t node, sim_nsec now)
                              sim_world_in_maintenance(c->judge.world),
         [FACT_OLD_KERNEL] = actual.old_kernel,
         [FACT_RESTART_NEEDED] = actual.restart_needed,
+        [FACT_UNFENCED] = actual.unfenced,
+        [FACT_BLOCKED] = actual.blocked && actual.running,
+        [FACT_TO_BE_FENCED] = actual.to_be_fenced,
         [FACT_DEGRADED] =
             actual.impaired != 0 && (checker_lost_capabilities(c, c->judge.world, node) &
                                      ~(1u << IMPAIRED_REPLICATION_QUERY)) != 0,
@@ -45,6 +50,7 @@ static void sample_node(struct sim_checker *c, uint32_t node, sim_nsec now)
         judged->holds[i] = holds[i];
     }
     judged->exit_was_orderly &= !actual.running;
+    judged->was_unclean |= !actual.clean;
 }
 
 static void sample_all(struct sim_checker *c, sim_nsec now)
@@ -216,6 +222,7 @@ static void check_mark(struct sim_checker *c, uint32_t node, sim_nsec now)
     uint8_t mark = actual_node(c->judge.world, node).mark;
     bool named = (judged->run.conditions & CAU_CONDITION_MARKED) != 0;
     const char *flaw = NULL;
+    check_mark_blames_no_delay(c, node, mark, now);
     if (c->judge.observed && named != (mark != CAU_WHY_NONE)) {
         flaw = named ? "is reported as marked, but is not" : "is marked, but not reported so";
     } else if (c->nodes[node].was_marked || run_options(c)->policy.rollback) {
@@ -393,7 +400,9 @@ static void check_fact(struct sim_checker *c, uint32_t node, enum judged_fact fa
     /* Across a split a node looks down, and only the node itself knows about its kernel. */
     bool split = c->splits > 0 || c->last_heal >= settled;
     bool absent = (judged->run.conditions & ABSENT) != 0 || judged->since[FACT_DOWN] >= settled;
-    if ((fact == FACT_DOWN && named && split) ||
+    bool looks_down = (judged->run.conditions & CAU_CONDITION_DOWN) != 0;
+    if ((fact == FACT_DOWN && named && (split || judged->holds[FACT_TO_BE_FENCED])) ||
+        (fact == FACT_BLOCKED && looks_down && split) ||
         (absent && (fact == FACT_OLD_KERNEL || fact == FACT_RESTART_NEEDED))) {
         return;
     }
@@ -524,7 +533,8 @@ static void on_node_result(struct sim_checker *c, const struct cau_record *recor
     bool says_lost =
         record->why == CAU_WHY_NODE_CRASHED || cau_reason_has(record->why, CAU_REASON_NODE_DOWN);
     bool undisturbed = !judged->was_lost && c->last_cut_change == LONG_AGO && !c->refused;
-    if (violates(c, RULE_S71, says_lost && undisturbed)) {
+    bool is_unclean = record->why == CAU_WHY_NODE_UNCLEAN && judged->was_unclean;
+    if (violates(c, RULE_S71, says_lost && undisturbed && !is_unclean)) {
         checker_violation(c, c->now, "S71: %s fails with %s, but %s", node_name(c, record->node),
                           cau_word(&cau_words_reason, record->why),
                           judged->run.was_shut_down ? "was shut down" : "was not lost");
@@ -591,6 +601,9 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
         c->judge.has_result = false;
         return;
     }
+    if (record->transient || record->type == CAU_REC_NODE_RESULT) {
+        sample_all(c, c->now);
+    }
     if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
         on_locking(c);
     } else if (record->type == CAU_REC_NODE_RESULT) {
@@ -604,4 +617,5 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
     }
     idle_windows_record(c, record);
     incidents_record(c, record);
+    fencing_record(c, record);
 }

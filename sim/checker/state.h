@@ -225,7 +225,10 @@ enum judged_fact {
     FACT_MAINTENANCE,
     FACT_OLD_KERNEL,
     FACT_RESTART_NEEDED,
+    FACT_UNFENCED,
+    FACT_BLOCKED,
     FACT_DEGRADED, /* it can do less than before its drain; the account has no word for that */
+    FACT_TO_BE_FENCED,
     JUDGED_FACTS
 };
 
@@ -242,14 +245,16 @@ struct judged_node {
         uint32_t conditions;        /* as reported */
         uint8_t waits_for;          /* enum cau_reason */
         uint8_t status;             /* of its latest result */
+        uint8_t false_blame;        /* a reason that it got while Pacemaker could start nothing */
         bool changed;               /* updated or restarted */
         bool crash_is_known, was_shut_down, has_failed;
-    } run;                        /* in the run that has the lock, or had it last */
-    sim_nsec since[JUDGED_FACTS]; /* when `holds` last changed */
-    sim_nsec fenced_at;           /* last, or 0 */
+    } run;                              /* in the run that has the lock, or had it last */
+    sim_nsec since[JUDGED_FACTS];       /* when `holds` last changed */
+    sim_nsec fenced_at;                 /* last, or 0 */
+    uint64_t reported_by[JUDGED_FACTS]; /* coordinators that have made a remark of the fact */
     bool holds[JUDGED_FACTS];
     bool exit_was_orderly; /* it is down because somebody shut it down */
-    bool was_lost, ever_changed;
+    bool was_lost, was_unclean, ever_changed;
 };
 
 struct judge_state {
@@ -538,6 +543,11 @@ bool judge_is_known(const struct sim_checker *c, sim_nsec at, sim_nsec now);
 void judge_event(struct sim_checker *c, const struct sim_event *event);
 void judge_record(struct sim_checker *c, const struct cau_record *record);
 void judge_exit_codes(struct sim_checker *c, const struct sim_outcome *outcome);
+
+/* outstanding_fencing.c */
+void fencing_record(struct sim_checker *c, const struct cau_record *record);
+void fencing_remark(struct sim_checker *c, uint32_t coordinator, const struct cau_record *record);
+void check_mark_blames_no_delay(struct sim_checker *c, uint32_t node, uint8_t mark, sim_nsec now);
 
 /* idle_windows.c */
 #define IDLE_WINDOWS 8 /* in a row [SPEC 2.14] */

@@ -74,8 +74,8 @@ static void on_start_failed(struct service_checker *c, const struct sim_world *w
     }
 }
 
-static void on_monitor_failed(struct service_checker *c, const struct sim_world *world,
-                              const struct sim_event *event)
+static void on_role_failed(struct service_checker *c, const struct sim_world *world,
+                           const struct sim_event *event)
 {
     (void)world;
     c->last_change = event->at;
@@ -162,6 +162,18 @@ static void on_cluster_halted(struct service_checker *c, const struct sim_world 
     }
 }
 
+/* No service can start any more. The fault is the loss that called for the fencing, so a drain that
+ * began when that was known is still judged. */
+static void on_fencing_failed(struct service_checker *c, const struct sim_world *world,
+                              const struct sim_event *event)
+{
+    (void)world;
+    (void)event;
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        c->trouble_at[i] = MAX(c->trouble_at[i], c->parent->last_fault);
+    }
+}
+
 static void on_split(struct service_checker *c, const struct sim_world *world,
                      const struct sim_event *event)
 {
@@ -185,7 +197,9 @@ static void (*const handlers[SIM_EVENTS])(struct service_checker *, const struct
     [SIM_INSTALLED] = on_installed,
     [SIM_CLEANED_UP] = on_stack_gone,
     [SIM_START_FAILED] = on_start_failed,
-    [SIM_MONITOR_FAILED] = on_monitor_failed,
+    [SIM_MONITOR_FAILED] = on_role_failed,
+    [SIM_STOP_FAILED] = on_role_failed,
+    [SIM_FENCING_FAILED] = on_fencing_failed,
     [SIM_FAILURES_EXPIRED] = on_expired,
     [SIM_BANNED] = on_configured,
     [SIM_RESOURCE_ADDED] = on_configured,

@@ -15,6 +15,7 @@ struct row {
     const char *followed; /* the run's, if that differs */
     void (*change_view)(struct cau_view *view, struct cau_node_facts *node);
     void (*change_operation)(struct sim_operation *op);
+    bool judges_results;
 };
 
 static const struct row *current;
@@ -79,7 +80,13 @@ static void run(const struct row *row)
     current = row;
     decider.step = step;
     watch.operation = on_operation;
-    CU_ASSERT_EQUAL_FATAL(sim_run(&options, &outcome, &why), 0);
+    struct sim_play *play = sim_play_begin(&options, &why);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(play);
+    if (row->judges_results) {
+        sim_checker_judge_results(checker, sim_play_world(play));
+    }
+    sim_play_on(play);
+    sim_play_end(play, &outcome);
     sim_checker_end(checker, &outcome);
 
     const char *first = sim_checker_first(checker);
@@ -100,7 +107,9 @@ static void check_rows(const struct row *rows, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
         run(&rows[i]);
-        run(&(struct row){.keys = rows[i].keys, .expected = rows[i].expected});
+        run(&(struct row){.keys = rows[i].keys,
+                          .expected = rows[i].expected,
+                          .judges_results = rows[i].judges_results});
     }
     current = NULL;
 }
@@ -263,11 +272,56 @@ static void test_options(void)
     check_rows(rows, COUNT(rows));
 }
 
+static void hide_unclean(struct cau_view *view, struct cau_node_facts *node)
+{
+    (void)view;
+    node->clean = true;
+}
+
+static void hide_need_of_help(struct cau_view *view, struct cau_node_facts *node)
+{
+    (void)view;
+    node->fencing_failed = node->blocked = false;
+}
+
+static void invent_need_of_help(struct cau_view *view, struct cau_node_facts *node)
+{
+    (void)view;
+    node->blocked = true;
+}
+
+/* node5 loses power while node1 restarts. */
+#define UNFENCED                                                                                   \
+    CLUSTER("[{'count':5,'name':'node%','fence_needs':'node_power'}]")                             \
+    KERNEL ",'faults':[{'kind':'crash','nodes':['node5'],'at':'6m'}]"
+#define BLOCKED                                                                                    \
+    TRIO ",'roles':[{'name':'r','node':'node1','on_fail':{'stop':'block'}}],"                      \
+         "'faults':[{'kind':'failed_stop','services':['r'],'at':'0s'}]"
+
+static void test_outstanding_fencing(void)
+{
+    static const struct row rows[] = {
+        {"S87: node1 is blamed", UNFENCED ",'roles':[" WEB(1) "," WEB(2) "]", NODE1_FIRST,
+         .change_view = hide_unclean, .judges_results = true},
+        {"S87: node1 is marked GateTimeout", UNFENCED, NODE1_FIRST ",'gate':['healthy']",
+         .change_view = hide_unclean, .judges_results = true},
+        {"S88: node5 is unfenced", UNFENCED, NODE1_FIRST, .change_view = hide_need_of_help,
+         .judges_results = true},
+        {"S88: node1 is blocked", BLOCKED, NODE1_FIRST, .change_view = hide_need_of_help,
+         .judges_results = true},
+        {"S88: NodeBlocked is reported", TRIO, "", .change_view = invent_need_of_help,
+         .judges_results = true},
+    };
+
+    check_rows(rows, COUNT(rows));
+}
+
 static const struct unit_test tests[] = {
     {"quorum is judged after a join", test_quorum_after_a_join},
     {"services", test_services},
     {"gates", test_gates},
     {"options", test_options},
+    {"outstanding fencing", test_outstanding_fencing},
 };
 
 int main(void)
