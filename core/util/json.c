@@ -2,6 +2,7 @@
 #include "core/util/json.h"
 
 #include "core/util/decode.h"
+#include "core/util/json_comments.h"
 #include "core/util/json_cursor.h"
 #include "core/util/text.h"
 
@@ -144,7 +145,7 @@ cJSON *json_parse(const char *text, size_t size, char **reterr_why)
     if (!*reterr_why && (!cau_json_skip(&json) || !cau_json_end(&json))) {
         *reterr_why = describe(copy, &json);
     } else if (!*reterr_why) {
-        cJSON_Minify(copy); /* comments go */
+        json_minify(copy);
         drop_commas(copy);
         ret = cJSON_Parse(copy);
         if (!ret) { /* the syntax is valid, so it is beyond a limit of cJSON */

@@ -33,6 +33,21 @@ bool json_has_comments(const char *text)
     return *text != '\0';
 }
 
+void json_minify(char *text)
+{
+    char *to = text;
+    for (const char *at = text, *end; *at != '\0'; at = end) {
+        end = skip_token(at);
+        if (*at == '"') {
+            memmove(to, at, (size_t)(end - at));
+            to += end - at;
+        } else if (!is_comment(at) && (unsigned char)*at > ' ') {
+            *to++ = *at;
+        }
+    }
+    *to = '\0';
+}
+
 /* Lists the comments, and for each the quoted key of its member, or "". */
 static void collect_comments(const char *text, struct strv *comments, struct strv *keys)
 {

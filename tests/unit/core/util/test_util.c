@@ -190,10 +190,23 @@ static void test_json_getters(void)
     CU_ASSERT((parsed == NULL) == (message != NULL)); /* newer versions of cJSON accept it */
 }
 
+static void test_json_trailing_backslash(void)
+{
+    const char *text = "{\"share\": \"\\\\files\\\\\", // a \"comment\n"
+                       " \"gate\": \"a b // c /* d */\", /* e */ \"quote\": \"\\\" f\" , }";
+    char *why = NULL;
+    JSON_OWNED *tree = json_parse(text, strlen(text), &why);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(tree);
+    CU_ASSERT_STRING_EQUAL(json_get_string(tree, "share", ""), "\\files\\");
+    CU_ASSERT_STRING_EQUAL(json_get_string(tree, "gate", ""), "a b // c /* d */");
+    CU_ASSERT_STRING_EQUAL(json_get_string(tree, "quote", ""), "\" f");
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
         {"running out of memory aborts", test_out_of_memory},
+        {"a JSON string that ends in a backslash", test_json_trailing_backslash},
         {"arrays grow", test_array_append},
         {"lists of strings", test_strv},
         {"lines and prefixes", test_lines_and_prefixes},
