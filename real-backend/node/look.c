@@ -55,7 +55,7 @@ struct watch {
     char *name; /* in the cluster; NULL: the host name has to do */
     char *boot, *not_at_boot;
     struct kernel_seen kernel;
-    bool kernel_failed, follows_shutdown;
+    bool kernel_failed, follows_shutdown, runs_cluster;
     struct storage storage;
     struct sbd sbd;
     struct replication_probe replication;
@@ -268,6 +268,7 @@ static void tell(struct watch *watch, cau_msec at, cau_msec age, uint64_t asked)
                            .waiting_kernel = wire_text(now->waiting),
                            .old_kernel = watch->kernel.passed_over,
                            .follows_shutdown = watch->follows_shutdown,
+                           .runs_cluster = watch->runs_cluster,
                            .apart = now->apart};
     said.look.has_cluster = watch->cluster;
     if (watch->cluster) {
@@ -397,6 +398,14 @@ static void watch_done(struct watch *watch)
     free(watch->marks);
 }
 
+/* Returns whether Corosync or Pacemaker answers on this machine. */
+static bool runs_cluster(void)
+{
+    CAU_OWNED char *quorum = look_quorum();
+    CAU_OWNED char *tag = quorum == NULL ? look_tag() : NULL;
+    return quorum != NULL || tag != NULL;
+}
+
 void look_watch(int out, int asked, bool cluster, bool clusterless)
 {
     struct watch watch = {.out = out,
@@ -404,6 +413,7 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
                           .clusterless = clusterless,
                           .recovers = !clusterless,
                           .follows_shutdown = boot_follows_shutdown(),
+                          .runs_cluster = clusterless && runs_cluster(),
                           .boot = boot_id(),
                           .pace.events = -1,
                           .now.apart = !clusterless};
@@ -444,6 +454,7 @@ void node_look(struct node_job *job)
                           .lock_wanted = job->request->lock,
                           .replication.waits_for_slow = !job->request->cluster,
                           .not_at_boot = job->clusterless ? NULL : service_not_at_boot(),
+                          .runs_cluster = job->clusterless && runs_cluster(),
                           .now.apart = !job->clusterless};
     kernel_running(&watch.uts);
     while (watch.asked_count > 0) {

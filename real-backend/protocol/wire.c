@@ -213,7 +213,7 @@ static const struct cau_field node_rows[] = {
     PLAIN(struct wire_node, kernel_failed, BOOL), PLAIN(struct wire_node, replication, TEXT),
     PLAIN(struct wire_node, kernel, TEXT),        PLAIN(struct wire_node, waiting_kernel, TEXT),
     PLAIN(struct wire_node, old_kernel, BOOL),    PLAIN(struct wire_node, follows_shutdown, BOOL),
-    PLAIN(struct wire_node, sbd_delay_ms, UINT),
+    PLAIN(struct wire_node, sbd_delay_ms, UINT),  PLAIN(struct wire_node, runs_cluster, BOOL),
 };
 static const struct cau_fields node = WIRE_FIELDS(struct wire_node, "node", node_rows);
 

@@ -220,6 +220,7 @@ struct wire_node {
     uint64_t sbd_delay_ms;      /* by which sbd delays each start of Pacemaker, if it is in use */
     bool old_kernel;            /* it has booted since that one was installed */
     bool follows_shutdown;      /* its previous boot is known to have ended in an orderly way */
+    bool runs_cluster; /* it was asked as a single machine, but Corosync or Pacemaker answers */
     bool has_sbd_disks;
     bool restart_needed;
     bool kernel_failed; /* see trial.h */

@@ -729,6 +729,12 @@ int run_check_name(const struct run_request *request, const struct real_answer *
     return translate_plugins(request, answer);
 }
 
+/* Returns whether the command is a run, a rollback, or the check before one. */
+static bool leads_to_update(const struct run_request *request)
+{
+    return request->command != NULL && (request->command->which & (RUN_RUN | RUN_CHECK)) != 0;
+}
+
 int run_reach(const struct run_request *request, struct real_cluster *ret_cluster,
               struct real_answer *ret_answer)
 {
@@ -745,6 +751,11 @@ int run_reach(const struct run_request *request, struct real_cluster *ret_cluste
         why = xasprintf("%s: name: the cluster is called \"%s\", not \"%s\"", request->cluster,
                         name, expected);
         code = CAU_EXIT_INPUT;
+    } else if (code == 0 && ret_answer->look.node.runs_cluster && leads_to_update(request)) {
+        why = xasprintf("--backend local is for a machine without a cluster, but Corosync or "
+                        "Pacemaker runs on %s; leave the option out to update its cluster",
+                        ret_answer->look.node.name);
+        code = CAU_EXIT_REFUSED;
     } else if (code == 0) {
         ret_cluster->large_look_ms = trim_look_ms(&ret_answer->look);
         code = run_check_name(request, ret_answer);

@@ -35,6 +35,7 @@ ends 4 stop root@n1
 
 echo "a single machine"
 export CAUCUS_NODE_ROOT="$paper/n1"
+for tool in cibadmin corosync-quorumtool; do ln -sf /bin/false "$paper/bin/$tool"; done
 coordinate local --backend local --force --window "$later" --cau-plugin-name exec \
     --cau-plugin-arguments "Command=$paper/bin/update"
 await logged "^caucus run: .*$day"
