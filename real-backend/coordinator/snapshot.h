@@ -38,6 +38,7 @@ struct snapshot_node {
     bool shutting_down; /* it has requested its shutdown */
     bool expected_down; /* after a shutdown or a fencing, or because a new DC has never met it */
     cau_msec fencing_failed_at; /* the last attempt that failed, or 0 */
+    cau_msec last_action_at;    /* its newest start, stop or probe, by its own clock; or 0 */
     bool unclean;               /* the scheduler wants it fenced */
     bool fencing_pending;       /* by the fencer's history */
     bool qdevice_votes;         /* its QDevice daemon is alive and casts its vote */

@@ -105,6 +105,9 @@ static void read_history(struct snapshot *snapshot, struct snapshot_node *node,
     {
         stopped |= result->action == CIB_STOP || result->action == CIB_START;
         snapshot->idle &= !node->facts.member || (!result->pending && result->rc != 193);
+        if (result->interval_ms == 0 && !result->pending) {
+            node->last_action_at = cau_msec_max(node->last_action_at, result->changed_at * 1000);
+        }
     }
     if (probe != NULL && probe->is_monitor && probe->interval_ms == 0 && probe->rc == 0) {
         readings_set(&node->found, MEASURE_FOUND, history->resource,
@@ -170,10 +173,13 @@ static void read_fencing(struct snapshot *snapshot, const xmlNode *history)
             node->facts.fenced_at = time_of(xml_attribute(at, "completed"));
         }
     }
+    /* A failed attempt stays in the history. Pacemaker runs no action on a node that it wants
+     * fenced, so a later action shows that the attempt belongs to an earlier incident. */
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         struct snapshot_node *node = &snapshot->nodes[i];
-        node->facts.fencing_failed =
-            node->unclean && node->fencing_failed_at > node->facts.fenced_at;
+        node->facts.fencing_failed = node->unclean &&
+                                     node->fencing_failed_at > node->facts.fenced_at &&
+                                     node->fencing_failed_at >= node->last_action_at;
     }
 }
 

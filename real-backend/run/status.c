@@ -236,7 +236,6 @@ static char *format_remarks(const struct shown *shown)
     return cau_text_take(&remarks);
 }
 
-/* One line for each node. Remarks that do not fit the terminal follow the table. */
 static const char *presence_of(const struct cau_node_facts *facts)
 {
     if (facts->fencing_failed) {
@@ -248,6 +247,7 @@ static const char *presence_of(const struct cau_node_facts *facts)
                             : "online";
 }
 
+/* One line for each node. Remarks that do not fit the terminal follow the table. */
 static void print_nodes(const struct known *known)
 {
     const struct snapshot *snapshot = &known->answer->snapshot;

@@ -192,8 +192,11 @@ static bool is_about_votes(const char *id)
 bool cau_account_has_remedy(const struct cau_report *report, const struct cau_first_cause *cause)
 {
     uint32_t conditions = cau_report_node(report, cause->node)->conditions;
-    return (conditions & (CAU_CONDITION_DOWN | CAU_CONDITION_OLD_KERNEL)) != 0 ||
-           is_about_votes(cause->id) || is_reason(cause->id, CAU_WHY_NOT_OBSERVED) ||
+    const uint32_t advised = CAU_CONDITION_DOWN | CAU_CONDITION_UNFENCED | CAU_CONDITION_BLOCKED |
+                             CAU_CONDITION_OLD_KERNEL;
+    return (conditions & advised) != 0 || is_about_votes(cause->id) ||
+           is_reason(cause->id, CAU_WHY_NOT_OBSERVED) ||
+           is_reason(cause->id, CAU_WHY_OTHER_NODE_UNCLEAN) ||
            is_reason(cause->id, CAU_WHY_STILL_BROKEN) ||
            is_reason(cause->id, CAU_WHY_REPAIR_UNPROVEN);
 }
@@ -396,10 +399,15 @@ static void advise_on_each_node(struct cau_account *account, const struct cau_st
     }
 }
 
-static void advise_node_repairs(struct cau_account *account, const struct cau_standing *standing)
+void cau_account_advise_urgent(struct cau_account *account, const struct cau_standing *standing)
 {
     advise_on_each_node(account, standing, CAU_CONDITION_UNFENCED, CAU_ADVICE_CONFIRM_FENCING);
     advise_on_each_node(account, standing, CAU_CONDITION_BLOCKED, CAU_ADVICE_UNBLOCK);
+}
+
+static void advise_node_repairs(struct cau_account *account, const struct cau_standing *standing)
+{
+    cau_account_advise_urgent(account, standing);
     advise_on_nodes(account, standing, CAU_CONDITION_DOWN, CAU_ADVICE_BRING_BACK);
     advise_on_nodes(account, standing, CAU_CONDITION_LOCKED_OUT, CAU_ADVICE_UPGRADE_PACEMAKER);
     advise_on_nodes(account, standing, CAU_CONDITION_UNREACHABLE, CAU_ADVICE_RECONNECT);
@@ -408,12 +416,18 @@ static void advise_node_repairs(struct cau_account *account, const struct cau_st
 
 static void advise_service_repairs(struct cau_account *account, const struct cau_standing *standing)
 {
-    if (standing->services_down.count > 0) {
+    /* The advice on these nodes has explained the outage. A blocked one also has its cleanup. */
+    STRV blocked = nodes_with(standing, CAU_CONDITION_BLOCKED);
+    bool explained = blocked.count > 0 || any_node_has(standing, CAU_CONDITION_UNFENCED);
+    if (standing->services_down.count > 0 && !explained) {
         CAU_OWNED char *names = cau_join_names(&standing->services_down, SERVICES_LISTED);
         cau_account_advise(account, CAU_ADVICE_SHOW_FAILURES,
                            &(struct cau_advice_values){.services = names});
     }
     for (size_t i = 0; i < standing->fail_count_count; i++) {
+        if (strv_contains(&blocked, standing->fail_counts[i].node)) {
+            continue;
+        }
         CAU_TEXT(node);
         CAU_TEXT(service);
         cau_text_word(&node, standing->fail_counts[i].node);

@@ -73,6 +73,9 @@ void cau_account_describe(struct cau_account *account, const struct cau_standing
 /* Returns "is down, is marked" for a node's conditions, malloc'd. */
 char *cau_account_describe_node(uint32_t conditions);
 
+/* Adds to `next` the remedies for unfenced and blocked nodes, which cannot wait for a run's end. */
+void cau_account_advise_urgent(struct cau_account *account, const struct cau_standing *standing);
+
 /* Adds to `next` the repairs that these nodes and services need. */
 void cau_account_advise_repairs(struct cau_account *account, const struct cau_standing *standing);
 

@@ -56,6 +56,8 @@ char *cau_advice_format(enum cau_advice advice, const struct cau_advice_values *
 char *cau_advice_format_simulated(enum cau_advice advice, const struct cau_advice_values *values)
 {
     static const char *const steps[ARRAY_SIZE(texts)] = {
+        [CAU_ADVICE_CONFIRM_FENCING] = "make sure that {nodes} is off, and confirm its fencing",
+        [CAU_ADVICE_UNBLOCK] = "stop the blocked service on {nodes} by hand, and clean it up",
         [CAU_ADVICE_BRING_BACK] = "bring back {nodes}",
         [CAU_ADVICE_EXPLAIN_CRASH] = "find out why {nodes} went down",
         [CAU_ADVICE_START_NODES] = "start {nodes} again",

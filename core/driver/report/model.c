@@ -46,6 +46,18 @@ const char *cau_report_remark(const struct cau_node_result *node, const cJSON *e
     if (why == CAU_WHY_MONITOR_FAILED && node->service_failure != NULL) {
         return NULL; /* it was not the only failure */
     }
+    /* Their messages have remedies, which would be harmful once the trouble is over. While it
+     * lasts, the node's conditions give them. */
+    if (why == CAU_WHY_NODE_UNFENCED) {
+        return node->conditions & CAU_CONDITION_UNFENCED
+                   ? NULL
+                   : "its fencing had failed, so no service could start for a time";
+    }
+    if (why == CAU_WHY_NODE_BLOCKED) {
+        return node->conditions & CAU_CONDITION_BLOCKED
+                   ? NULL
+                   : "a failed service was blocked on it for a time";
+    }
     return cau_reason_has(why, CAU_REASON_REMARK) ? json_get_string(error, "Message", NULL) : NULL;
 }
 

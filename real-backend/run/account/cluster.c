@@ -183,6 +183,7 @@ void run_account_of_cluster(struct cau_account *ret, const struct run_request *r
     struct cau_advice_values values = {
         .cluster = cluster, .run = command, .options = json_get_string(options, "Run", NULL)};
     if (running) {
+        cau_account_advise_urgent(ret, &standing);
         advise_on_run(ret, snapshot, past, values);
         return;
     }

@@ -117,9 +117,29 @@ static void test_pending_fencing(void)
     CU_ASSERT_FALSE(awaits_fencing("bww")); /* a leftover in the history */
 }
 
+static void test_old_fencing_failure(void)
+{
+    struct snapshot_node node = {
+        .id = (char[]){"1"}, .facts = {.member = true, .clean = true}, .fencing_failed_at = 1000};
+    const struct snapshot snapshot = {.nodes = &node, .node_count = 1, .has_fencing_history = true};
+    struct departure departure = {0}, successor = {0};
+    departure_on_snapshot(&departure, &snapshot, &node, true);
+
+    node.facts = (struct cau_node_facts){.fencing_failed = true};
+    departure_on_snapshot(&departure, &snapshot, &node, false);
+    CU_ASSERT_FALSE(departure_has_new_fencing_failure(&departure, &node));
+    departure_on_snapshot(&successor, &snapshot, &node, false);
+    CU_ASSERT_TRUE(departure_has_new_fencing_failure(&successor, &node));
+
+    node.fencing_failed_at = 2000;
+    departure_on_snapshot(&departure, &snapshot, &node, false);
+    CU_ASSERT_TRUE(departure_has_new_fencing_failure(&departure, &node));
+}
+
 static const struct unit_test tests[] = {
     {"sequences of events", test_sequences},
     {"a node that rejoins before it is fenced", test_pending_fencing},
+    {"a fencing that failed before the node was lost", test_old_fencing_failure},
 };
 
 int main(void)

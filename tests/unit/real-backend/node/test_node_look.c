@@ -276,8 +276,8 @@ static void simulated_by_text(void)
     drop_tools();
 }
 
-/* Of 500 events two remain for a node: a pending one, and the newest that switched it off. As
- * Pacemaker 2.0.5 and 2.1.5 print them. */
+/* Of 500 events three remain for a node: a pending one, the newest that switched it off, and the
+ * newest that failed. As Pacemaker 2.0.5 and 2.1.5 print them. */
 static void fenced_last(void)
 {
     static const char history[] =
@@ -302,7 +302,9 @@ static void fenced_last(void)
               "  <fence_event action=\"off\" target=\"n1\" client=\"a\" origin=\"n2\" "
               "status=\"success\" completed=\"2026-12-18 17:00:00Z\"/>"
               "  <fence_event status=\"success\" delegate=\"n1\" action=\"reboot\" target=\"n11\" "
-              "client=\"a\" origin=\"n2\" completed=\"2026-12-18 16:00:00Z\"/></fencing>");
+              "client=\"a\" origin=\"n2\" completed=\"2026-12-18 16:00:00Z\"/>"
+              "  <fence_event action=\"reboot\" target=\"n2\" client=\"a\" origin=\"n1\" "
+              "status=\"failed\" completed=\"2026-12-18 14:00:00Z\"/></fencing>");
     CU_ASSERT_PTR_NULL(none);
     free(last);
     free(none);
