@@ -95,7 +95,11 @@ static void check_service(struct sim_checker *c, const struct sim_world *world,
 {
     const struct scenario_service *service = &c->scenario->services[index];
     const struct cau_options *options = &c->scenario->coordinators[event->coordinator].options;
-    if (service->role_count < 2 || !service->guarded || options->policy.pause != CAU_PAUSE_AUTO ||
+    struct sim_service_truth
+        actual; /* a deleted one is not guarded, but may still run [SPEC 9.18] */
+    sim_world_service(world, index, &actual);
+    if (service->role_count < 2 || !service->guarded || actual.absent ||
+        options->policy.pause != CAU_PAUSE_AUTO ||
         scenario_service_is_named(c->scenario, index, options->may_stop, options->may_stop_count)) {
         return;
     }

@@ -101,7 +101,8 @@ static bool are_equal(const struct verify_measures *a, const struct verify_measu
            a->out == b->out && a->out_node == b->out_node && a->unpatched == b->unpatched &&
            a->status == b->status && a->why == b->why && a->orphaned == b->orphaned &&
            a->aborted == b->aborted && a->lost == b->lost && a->took_node_out == b->took_node_out &&
-           a->guessed == b->guessed && a->guessed_out == b->guessed_out &&
+           a->guessed == b->guessed && a->guessed_out == b->guessed_out && a->stale == b->stale &&
+           a->stale_service == b->stale_service && a->unfenced == b->unfenced &&
            strcmp(a->violation, b->violation) == 0 &&
            (services == 0 || memcmp(a->down, b->down, services * sizeof *a->down) == 0);
 }
@@ -124,6 +125,9 @@ static void compare_pass(struct verify_space *space, uint64_t cluster, uint32_t 
         uint64_t extensions;
         if (!verify_space_find(space, (struct verify_id){number, 1}, &placement)) {
             continue;
+        }
+        if (placement.faults[0].kind == VERIFY_FAILED_MONITOR) {
+            continue; /* the search runs it whole, since a snapshot has no fail counts */
         }
         verify_space_run(space, &placement, &fast, &extensions);
         struct verify_trial *trial = verify_snapshots_branch(&snapshots, &space->base,
