@@ -151,7 +151,7 @@ void verify_describe_faults(struct cau_text *text, const struct scenario *scenar
         append_fault(text, scenario, &placement->faults[i], verify_happens_anyway(result));
     }
     cau_text_say(text, placement->count == 0 ? "nothing fails" : "");
-    cau_text_say(text, result->with_run.unfenced ? ", so that fencing fails" : "");
+    cau_text_say(text, result->with_run.unfenced ? ", and fencing fails" : "");
     if (result->timing.kind == SIM_TIMING_STRAGGLER) {
         cau_text_printf(text, " (%s as straggler)", scenario->nodes[result->timing.node].name);
     } else if (result->timing.kind != SIM_TIMING_TYPICAL) {
