@@ -49,7 +49,7 @@ static void happened(void *ctx, const struct sim_world *world, const struct sim_
     struct sim_play *play = ctx;
 
     if ((!play->options.quiet || what->kind == SIM_SUSPENDED || what->kind == SIM_RESTARTING) &&
-        play->aftermath_end == 0) {
+        what->kind != SIM_TRANSITION && play->aftermath_end == 0) {
         keep(play, world, what);
     }
     if (play->options.watch != NULL) {

@@ -360,6 +360,9 @@ static void cut_sites(struct sim_world *w, uint32_t fault, uint32_t node, bool o
     (void)fault;
     (void)node;
     w->obstacles += one(on);
+    if (on) {
+        sim_transition_stall(w);
+    }
     sim_sites_update(w);
     sim_clients_sites_changed(w);
     ways_changed(w, on);

@@ -126,6 +126,7 @@ void sim_fencing_node_lost(struct sim_world *w, uint32_t node)
 {
     if (w->strongest != NONE && sim_part(w, node) == w->strongest) {
         nodes(w)[node].missed_at = sim_later(w->now, w->scenario->detection);
+        sim_transition_stall(w);
     }
 }
 

@@ -457,7 +457,7 @@ void sim_settle(struct sim_world *w)
         tell(w, &s, s.order[i]);
     }
     w->membership++;
-    w->ways_moved = false;
+    w->ways_moved = w->stalled = false;
     miss(w, &s);
     sim_quorum_changed(w, everywhere);
     sim_set_clear(moved(w), all);

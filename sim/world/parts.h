@@ -108,12 +108,18 @@ void sim_fencing_timer(struct sim_world *w, uint32_t node);
 /* transition.c */
 static inline bool sim_transition_is_active(const struct sim_world *w)
 {
-    return w->acting > 0 || w->fencing[FENCE_RUNNING] > 0;
+    return w->acting > 0 || w->fencing[FENCE_RUNNING] > 0 || w->stalled;
 }
 /* The cluster has changed. No action begins until those in progress have ended. */
 static inline void sim_transition_abort(struct sim_world *w)
 {
     w->aborted |= sim_transition_is_active(w);
+}
+/* A member is lost. No message passes until the next membership has formed. */
+static inline void sim_transition_stall(struct sim_world *w)
+{
+    w->stalled = sim_transition_is_active(w);
+    w->aborted |= w->stalled;
 }
 /* Starts, promotions and live migrations are ordered after all fencing. */
 static inline bool sim_transition_may_start(const struct sim_world *w)

@@ -5,6 +5,9 @@
  * until the last of them has ended (pcmk__execute_graph). Only then does the scheduler plan the
  * next transition. So one slow action delays the recovery of unrelated services.
  *
+ * Between the loss of a member and its detection, Corosync delivers no message. So a transition
+ * does not get past the actions that were in progress at the loss.
+ *
  * Fencing is an action like any other. Stops and demotions go on beside it, but starts, promotions
  * and live migrations wait for all fencing, on every node (order_start_vs_fencing).
  *
@@ -27,7 +30,8 @@ void sim_transition_advance(struct sim_world *w)
 {
     bool must_fence = w->fencing[FENCE_WAITING] > 0;
 
-    if (w->fencing[FENCE_RUNNING] > 0 || (must_fence ? has_action_on_member(w) : w->acting > 0)) {
+    if (w->stalled || w->fencing[FENCE_RUNNING] > 0 ||
+        (must_fence ? has_action_on_member(w) : w->acting > 0)) {
         w->aborted |= must_fence;
         return;
     }

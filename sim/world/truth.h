@@ -428,8 +428,9 @@ struct sim_world {
     uint32_t armed_operations;      /* faults that wait for a stop or a start */
     uint32_t place, supposed_place; /* whose primaries the scheduler wants; or NONE */
     bool fencing_has_failed;        /* at some time */
-    bool aborted;                   /* see transition.c */
-    bool quorate;                   /* some partition is */
+    bool stalled; /* a member was lost during the transition, and is not missed yet */
+    bool aborted; /* see transition.c */
+    bool quorate; /* some partition is */
     bool witness_up;
     bool ways_moved;       /* somebody can reach another one than at the last settling */
     uint32_t witness_lost; /* faults that take it away */

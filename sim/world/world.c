@@ -508,6 +508,9 @@ static void follow_up(struct sim_world *w)
     if (idle != w->idle) {
         w->idle = idle;
         sim_touch_cluster(w);
+        if (!idle) {
+            sim_happen_node(w, SIM_TRANSITION, CAU_NO_NODE, 0);
+        }
     }
     if (w->look_dirty) {
         w->look_dirty = false;

@@ -65,6 +65,7 @@ enum sim_event_kind {
     SIM_FENCING_FAILED = 71,
     SIM_FENCING_CONFIRMED, /* by a person; SIM_FENCED follows */
     SIM_ROLE_BLOCKED,      /* value = role; on `node` */
+    SIM_TRANSITION,        /* an idle cluster has begun to act; only for watchers, and in no log */
     SIM_EVENTS = 80        /* no number reaches it */
 };
 
