@@ -148,7 +148,6 @@ class Trial:
             own = next(one for one in self.scenario["roles"] if one["service"] == role.get("service", role["name"]))
             role.update({key: own[key] for key in ("stop", "start", "promote", "demote") if key in own})
             role.pop("unknown", None)
-            role.pop("unmeasured", None)
         for node in captured["nodes"]:
             node.update({key: self.scenario["node_defaults"][key] for key in ("shutdown", "boot", "startup")})
             node["site"] = next(one for one in self.scenario["nodes"] if one["name"] == node["name"]).get("site", "east")
@@ -246,6 +245,8 @@ class Trial:
                 result["baseline"] = self.predict(baseline, "baseline")
             print(f"seed {self.seed}, {self.layout}, update of {self.updated}: {json.dumps(self.fault)}\n"
                   f"  predicted {json.dumps(result['own'])}", flush=True)
+            # Every node sees the load of the whole machine, and Pacemaker would throttle them all.
+            self.on("node1", "crm_attribute", "--name", "load-threshold", "--update", "10000%")
             began = time.time()
             result["exit"] = self.update()
             shutil.copy(self.work / "bed/facts.ndjson", self.work)
