@@ -24,7 +24,7 @@ static const struct {
     {"boot problems", " slow_boot startup_fail old_kernel update_falls_back "},
     {"administrators' changes",
      " power_off standby maintenance ineligible ban add_resource delete_resource "},
-    {"slow links or storage", " slow_link storage_degraded repository_broken "},
+    {"slow nodes, links or storage", " high_load slow_link storage_degraded repository_broken "},
 };
 
 static size_t find_group(const char *kind)

@@ -255,6 +255,7 @@ void sim_promotion_init(struct sim_world *w);
 void sim_promotion_run(struct sim_world *w, bool act);
 void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase phase);
 void sim_promotion_action_ended(struct sim_world *w, uint32_t role);
+void sim_promotion_started(struct sim_world *w, uint32_t role);
 void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind);
 /* Would replica `a` be promoted rather than `b` in that place? `b` and `place` may be NONE. */
 bool sim_promotion_prefers(const struct sim_world *w, uint32_t place, uint32_t a, uint32_t b);

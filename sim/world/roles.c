@@ -572,6 +572,9 @@ static void start_ended(struct sim_world *w, uint32_t role)
 
     if (!sim_start_fails(w, role, node)) {
         place(w, role, node);
+        if (w->scenario->roles[role].promotable) {
+            sim_promotion_started(w, role);
+        }
         return;
     }
     if (recovery != RECOVERY_RESTART) {

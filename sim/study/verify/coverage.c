@@ -55,6 +55,7 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
         {promotable, "failed_demotion"},
         {replicated, "replication_lag"},
         {true, "cluster_software_failure"},
+        {scenario->role_count > 1, "high_load"},
     };
     for (size_t i = 0; i < ARRAY_SIZE(gaps); i++) {
         if (gaps[i].applies) {

@@ -63,15 +63,21 @@ static bool deserves_score(const struct sim_world *w, uint32_t role)
            !(s->elects_late && services(w)[s->service].now.promoted > 0);
 }
 
+/* Whether a replica has anything to catch up with. */
+static bool has_source(const struct sim_world *w, uint32_t service)
+{
+    return services(w)[service].now.promoted > 0 || service_at(w, service)->promoted_count == 0;
+}
+
 static void renew_replica(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
     bool running = r->state == SIM_ROLE_RUNNING;
     bool has_primary = services(w)[s->service].now.promoted > 0;
-    bool has_source = has_primary || service_at(w, s->service)->promoted_count == 0;
+    bool can_sync = has_source(w, s->service);
 
-    if (has_source && !running) {
+    if (can_sync && !running) {
         r->in_sync = false;
         r->replaced |= r->was_primary;
     }
@@ -80,10 +86,22 @@ static void renew_replica(struct sim_world *w, uint32_t role)
         r->scored = false;
         sim_touch(w, r->node != NONE ? r->node : s->node);
     }
-    keep_timer(w, &r->timer_sync, running && has_source && !r->in_sync, s->catch_up, TIMER_SYNC,
+    keep_timer(w, &r->timer_sync, running && can_sync && !r->in_sync, s->catch_up, TIMER_SYNC,
                role);
     keep_timer(w, &r->timer_score, deserves_score(w, role) != r->scored, s->monitor, TIMER_SCORE,
                role);
+}
+
+/* The first monitor follows a start at once, so the score is there for the next transition. */
+void sim_promotion_started(struct sim_world *w, uint32_t role)
+{
+    struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
+
+    r->in_sync |= s->catch_up == 0 && has_source(w, s->service);
+    r->scored = deserves_score(w, role);
+    services(w)[s->service].replicas_current = false;
+    sim_service_recount(w, role);
 }
 
 void sim_promotion_timer(struct sim_world *w, uint32_t role, enum timer_kind kind)
