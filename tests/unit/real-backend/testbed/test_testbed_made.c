@@ -59,6 +59,8 @@ static const struct {
     {"add_resource", NULL, NULL},
     {"delete_resource", NULL, NULL},
     {"failed_migration", "migration w broken", "migration w ok"},
+    {"failed_stop", "fail w stop web never", NULL},
+    {"failed_start", "fail w start web never", NULL},
 };
 
 static void same_text(const char *is, const char *expected)
@@ -79,9 +81,9 @@ static void faults_are_orders(void)
         const struct tb_fault *fault = &tb_faults[kind];
         bool sites = fault->whom == TB_WHOM_SIDE || fault->whom == TB_WHOM_PAIR;
         const char *whom = sites ? "a,b" : fault->whom == TB_WHOM_NODE ? "w" : "";
-        char *begin =
-            tb_fault_order((enum scenario_fault_kind)kind, true, whom, INT64_C(1500000000));
-        char *end = tb_fault_order((enum scenario_fault_kind)kind, false, whom, 0);
+        char *begin = tb_fault_order((enum scenario_fault_kind)kind, true, whom,
+                                     INT64_C(1500000000), "web never");
+        char *end = tb_fault_order((enum scenario_fault_kind)kind, false, whom, 0, NULL);
         same_text(begin, orders[i].begin);
         same_text(end, orders[i].end);
         CU_ASSERT_EQUAL(fault->end != NULL, fault->begin != NULL && fault->until != TB_UNTIL_USED);
