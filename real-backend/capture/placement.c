@@ -50,6 +50,23 @@ static void locate(const struct snapshot *home, const struct snapshot *then, uin
     }
 }
 
+/* A group that loses a member, as for lack of capacity, counts as running nowhere. */
+static void drop_partial_groups(const struct snapshot *home, const struct services *then,
+                                uint32_t *at)
+{
+    for (uint32_t i = 0; i < home->services.count; i++) {
+        const struct service *member = &home->services.list[i];
+        if (*member->group == '\0' || !member->guarded || member->instance_count == 0) {
+            continue;
+        }
+        const struct service *later = services_find(then, member->name);
+        for (uint32_t k = 0; later != NULL && later->instance_count == 0 && k < home->role_count;
+             k++) {
+            at[k] = capture_is_part_of(member, home->roles[k].id) ? NOWHERE : at[k];
+        }
+    }
+}
+
 /* Takes `at`, a new one or like that of a place that is there. */
 static uint32_t add_place(struct table *table, uint32_t *at)
 {
@@ -78,6 +95,7 @@ static uint32_t *where(struct table *table, const struct node_settle *one)
     capture_fold_bundles(&folded, &then, &services);
     uint32_t *at = xcalloc(table->snapshot->role_count, sizeof *at);
     locate(table->snapshot, &folded, at);
+    drop_partial_groups(table->snapshot, &then.services, at);
     free(folded.roles);
     return at;
 }

@@ -3,7 +3,7 @@
  * everything is and who is out says where everything shall be. Where there is none, roles stay if
  * they can, each of the others goes where the nearest answer sends it that fits, and that is told.
  */
-#include "sim/world/truth.h"
+#include "sim/world/placement.h"
 
 /* Is the node of no use to roles, though it was at the beginning? */
 static bool is_out(const struct sim_world *w, uint32_t node)
@@ -51,6 +51,43 @@ bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place, uint
         }
     }
     return true;
+}
+
+/* Does the place have the role beside a primary of the service, or neither of them anywhere? */
+static bool is_with_primary(const struct scenario *s, const struct scenario_place *place,
+                            uint32_t role, uint32_t service)
+{
+    bool has_primary = false;
+
+    for (uint32_t i = 0; i < place->promoted_count; i++) {
+        if (s->roles[place->promoted[i]].service != service) {
+            continue;
+        }
+        if (place->at[place->promoted[i]] == place->at[role]) {
+            return true;
+        }
+        has_primary = true;
+    }
+    return !has_primary && place->at[role] == NONE;
+}
+
+uint32_t sim_placement_leader(const struct sim_world *w, uint32_t place, uint32_t role)
+{
+    const struct scenario *s = w->scenario;
+    uint32_t first = sim_role_find_leader(s, role);
+
+    if (first == NONE || !s->roles[first].promotable || place == NONE ||
+        s->places[place].promoted == NULL) {
+        return first;
+    }
+    /* Several services may have their primaries on the node where the role begins. */
+    for (uint32_t i = first; i < s->role_count; i++) {
+        if (s->roles[i].promoted && s->roles[i].node == s->roles[role].node &&
+            is_with_primary(s, &s->places[place], role, s->roles[i].service)) {
+            return i;
+        }
+    }
+    return NONE;
 }
 
 static bool is_from_here(const struct sim_world *w, const struct scenario_move *move)
@@ -148,6 +185,9 @@ static void follow(struct sim_world *w, const struct scenario_move *move, bool e
         if (wishes(w)[i] != node) {
             wishes(w)[i] = node;
             sim_set_add(restless(w), i);
+        }
+        if (w->scenario->roles[i].with_promoted) {
+            roles(w)[i].leader = sim_placement_leader(w, w->place, i);
         }
     }
     for (uint32_t i = 0; exact && i < move->restart_count; i++) {

@@ -1,6 +1,6 @@
 /* What the scheduler would make of the services with one node more in standby, or one less. Nothing
  * is changed by asking. */
-#include "sim/world/truth.h"
+#include "sim/world/placement.h"
 
 struct question {
     const uint32_t *wishes; /* of the placement, in that case */
@@ -67,12 +67,28 @@ static bool would_have_score(const struct sim_world *w, const struct question *q
     return r->state == SIM_ROLE_RUNNING && r->scored;
 }
 
+static uint32_t place_of(const struct sim_world *w, const struct question *q)
+{
+    return q->wishes == supposed(w) ? w->supposed_place : w->place;
+}
+
+/* The promotable service whose primary the role would follow, or NONE. */
+static uint32_t followed_service(const struct sim_world *w, const struct question *q, uint32_t role)
+{
+    const struct scenario_role *all = w->scenario->roles;
+    uint32_t leader = all[role].with_promoted && place_of(w, q) != w->place
+                          ? sim_placement_leader(w, place_of(w, q), role)
+                          : roles(w)[role].leader;
+
+    return leader != NONE && all[leader].promotable ? all[leader].service : NONE;
+}
+
 /* The instance that would be the service's primary, or NONE. */
 static uint32_t primary(const struct sim_world *w, const struct question *q, uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
     uint32_t best = NONE, present = NONE;
-    uint32_t place = q->wishes == supposed(w) ? w->supposed_place : w->place;
+    uint32_t place = place_of(w, q);
 
     if (sim_placement_promotes_none(w, place, service)) {
         return NONE;
@@ -90,7 +106,8 @@ static uint32_t primary(const struct sim_world *w, const struct question *q, uin
                 return present;
             }
         }
-        if ((node == r->node || q->patient) && would_have_score(w, q, s->roles[i]) &&
+        if ((node == r->node || q->patient || sim_placement_promotes(w, place, s->roles[i])) &&
+            would_have_score(w, q, s->roles[i]) &&
             sim_promotion_prefers(w, place, s->roles[i], best)) {
             best = s->roles[i];
         }
@@ -101,7 +118,7 @@ static uint32_t primary(const struct sim_world *w, const struct question *q, uin
 
 static uint32_t future_node(const struct sim_world *w, const struct question *q, uint32_t role)
 {
-    uint32_t leader = sim_role_followed(w, role);
+    uint32_t leader = followed_service(w, q, role);
 
     if (leader == NONE || !w->scenario->roles[role].managed) {
         return own_node(w, q, role);

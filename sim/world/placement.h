@@ -1,0 +1,12 @@
+/* Which primary a role follows, according to the scheduler's answers. */
+#ifndef SIM_WORLD_PLACEMENT_H
+#define SIM_WORLD_PLACEMENT_H
+
+#include "sim/world/truth.h"
+
+/* Returns the promoted role that `role` follows in that place, which may be NONE. Returns NONE if
+ * the scheduler separates the two there: another constraint may keep the role down, or it may run
+ * without any primary. The role then goes where the place has it. */
+uint32_t sim_placement_leader(const struct sim_world *w, uint32_t place, uint32_t role);
+
+#endif
