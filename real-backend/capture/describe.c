@@ -103,7 +103,7 @@ static void note_ignored_options(struct strv *ret, const struct cib *cib, struct
     capture_list_ignored_recovery(ret, cib);
     if (ret->count > 0) {
         CAU_OWNED char *list = strv_join(ret, ", ");
-        cau_text_printf(notes, "cluster options: the simulation ignores %s\n", list);
+        cau_text_printf(notes, "settings: the simulation ignores %s\n", list);
     }
 }
 

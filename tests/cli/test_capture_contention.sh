@@ -3,7 +3,7 @@
 . tests/golden/rig.sh
 . tests/cli/capture/cib.sh
 cd "$tmp"
-fence=$(device fence fence_ipmilan)
+fence=$(device fence fence_apc)
 
 # asked EXPECTED [FLAG]...: the limits, and how many different pairs and triples have an answer
 asked() {

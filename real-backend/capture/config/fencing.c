@@ -2,6 +2,7 @@
 #include "real-backend/capture/config/fencing.h"
 
 #include "real-backend/capture/scenario.h"
+#include "real-backend/cib/version.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -26,12 +27,17 @@ static const char *parameter(const struct cib_resource *device, const char *name
     return cib_get(device->parameters, name);
 }
 
+static bool is_disabled(const struct cib_resource *device)
+{
+    return streq(cib_get(device->meta, "target-role"), "Stopped");
+}
+
 static void find_devices(struct capture_fencing *fencing)
 {
     CIB_EACH(at, fencing->cib->resources)
     {
         if (streq(at->standard, "stonith") && !streq(at->type, "fence_watchdog") &&
-            !streq(cib_get(at->meta, "target-role"), "Stopped")) {
+            !is_disabled(at)) {
             *ARRAY_APPEND(fencing->devices, fencing->device_count) = at;
         }
     }
@@ -59,6 +65,48 @@ static bool can_fence(const struct cib_resource *device, const char *node)
     bool is_static = check != NULL ? equals(check, "static-list")
                                    : *wire_text(list) != '\0' || *wire_text(map) != '\0';
     return !is_static || find_host(list, node) != NULL || find_host(map, node) != NULL;
+}
+
+/* A resource of the agent fence_watchdog can limit the nodes that the watchdog fences. */
+static bool watchdog_can_fence(const struct capture_fencing *fencing, const char *node)
+{
+    CIB_EACH(at, fencing->cib->resources)
+    {
+        if (streq(at->type, "fence_watchdog") && (is_disabled(at) || !can_fence(at, node))) {
+            return false;
+        }
+    }
+    return fencing->by_watchdog;
+}
+
+/* A node uses a device only if it could run it. Rules are assumed to permit that. */
+static bool may_use_device(const struct cib *cib, const struct cib_resource *device,
+                           const char *node)
+{
+    bool allowed = cib_is_true(cib_option(cib, "symmetric-cluster"));
+    CIB_EACH(at, cib->constraints)
+    {
+        if (at->relation != CIB_LOCATION || !cib_is_within(device, at->resource)) {
+            continue;
+        }
+        if (cib_is_ban(at) && streq(at->node, node)) {
+            return false;
+        }
+        allowed |= at->score >= 0 && (at->node == NULL || streq(at->node, node));
+    }
+    return allowed;
+}
+
+static bool is_usable_by_peer(const struct cib *cib, const struct cib_resource *device,
+                              const char *target)
+{
+    CIB_EACH(peer, cib->nodes)
+    {
+        if (peer->member && !streq(peer->name, target) && may_use_device(cib, device, peer->name)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static cau_msec base_delay(const struct cib_resource *device, const char *node)
@@ -94,12 +142,15 @@ static bool has_sbd_disk(const struct capture_fencing *fencing)
     return false;
 }
 
+/* "action" is the old name of pcmk_reboot_action. fence_kdump needs "off", but switches nothing. */
 static bool leaves_node_off(const struct capture_fencing *fencing)
 {
-    const char *action = cib_option(fencing->cib, "stonith-action");
+    bool always = streq(cib_option(fencing->cib, "stonith-action"), "off");
     for (uint32_t i = 0; i < fencing->device_count; i++) {
-        if (streq(action, "off") ||
-            equals(parameter(fencing->devices[i], "pcmk_reboot_action"), "off")) {
+        const struct cib_resource *device = fencing->devices[i];
+        const char *action = parameter(device, "pcmk_reboot_action");
+        action = action != NULL ? action : parameter(device, "action");
+        if (always || (equals(action, "off") && !streq(device->type, "fence_kdump"))) {
             return true;
         }
     }
@@ -144,7 +195,8 @@ static void assume_device_time(struct capture_fencing *fencing, struct cau_text 
                     fencing->delay / 1000);
 }
 
-/* The watchdog also stands in for a device that has lost power with its node. */
+/* The watchdog also stands in for a device that has lost power with its node. The wait for it then
+ * begins when the device has failed. */
 static void read_watchdog(struct capture_fencing *fencing, cau_msec measured,
                           struct cau_text *notes)
 {
@@ -158,6 +210,7 @@ static void read_watchdog(struct capture_fencing *fencing, cau_msec measured,
     }
     fencing->by_watchdog = true;
     fencing->delay = cau_msec_max(fencing->delay, timeout);
+    fencing->unknown += fencing->unknown > 0 ? timeout : 0;
     fencing->watchdog = has_sbd_disk(fencing) ? 0 : timeout / 2;
     if (automatic && measured == 0) {
         fencing->unknown = UNBOUNDED_MS;
@@ -188,7 +241,7 @@ void capture_fencing_clear(struct capture_fencing *fencing)
 
 bool capture_fencing_covers(const struct capture_fencing *fencing, const char *node)
 {
-    bool covered = fencing->by_watchdog;
+    bool covered = watchdog_can_fence(fencing, node);
     for (uint32_t i = 0; i < fencing->device_count; i++) {
         covered |= can_fence(fencing->devices[i], node);
     }
@@ -214,10 +267,11 @@ static enum scenario_fence_needs agent_needs(const char *agent)
     return FENCE_NEEDS_UNSTATED;
 }
 
-static enum scenario_fence_needs device_needs(const struct cib_resource *device, const char *node)
+static enum scenario_fence_needs device_needs(const struct cib *cib,
+                                              const struct cib_resource *device, const char *node)
 {
     enum scenario_fence_needs needs = agent_needs(device->type);
-    if (!can_fence(device, node)) {
+    if (!can_fence(device, node) || !is_usable_by_peer(cib, device, node)) {
         return FENCE_NEEDS_REPAIR;
     }
     return needs != FENCE_NEEDS_UNSTATED ? needs : FENCE_NEEDS_SITE_POWER;
@@ -229,10 +283,11 @@ static enum scenario_fence_needs listed_device_needs(const struct capture_fencin
 {
     for (uint32_t i = 0; i < fencing->device_count; i++) {
         if (streq(fencing->devices[i]->id, id)) {
-            return device_needs(fencing->devices[i], node);
+            return device_needs(fencing->cib, fencing->devices[i], node);
         }
     }
-    return fencing->by_watchdog && streq(id, "watchdog") ? FENCE_NEEDS_NOTHING : FENCE_NEEDS_REPAIR;
+    return streq(id, "watchdog") && watchdog_can_fence(fencing, node) ? FENCE_NEEDS_NOTHING
+                                                                      : FENCE_NEEDS_REPAIR;
 }
 
 static enum scenario_fence_needs level_needs(const struct capture_fencing *fencing,
@@ -259,9 +314,9 @@ enum scenario_fence_needs capture_fencing_needs(const struct capture_fencing *fe
     if (best != FENCE_NEEDS_UNSTATED) {
         return best;
     }
-    best = fencing->by_watchdog ? FENCE_NEEDS_NOTHING : FENCE_NEEDS_REPAIR;
+    best = watchdog_can_fence(fencing, node) ? FENCE_NEEDS_NOTHING : FENCE_NEEDS_REPAIR;
     for (uint32_t i = 0; i < fencing->device_count; i++) {
-        best = MAX(best, device_needs(fencing->devices[i], node));
+        best = MAX(best, device_needs(fencing->cib, fencing->devices[i], node));
     }
     return best;
 }
@@ -301,24 +356,54 @@ static cau_msec node_delay(const struct capture_fencing *fencing, const char *no
     return total;
 }
 
+/* priority-fencing-delay has no effect unless some resource has a priority. */
+static bool has_priority_delay(const struct cib *cib)
+{
+    bool has_priority = false;
+    CIB_EACH(resource, cib->resources)
+    {
+        has_priority |= cib_score(cib_get(resource->meta, "priority"), 0) != 0;
+    }
+    return has_priority && cib_duration(cib_option(cib, "priority-fencing-delay")) > 0;
+}
+
+/* A random delay or a heuristic picks a winner, and so does the storage between reservations. */
+static bool decides_race(const struct cib_resource *device)
+{
+    return cib_duration(parameter(device, "pcmk_delay_max")) > 0 ||
+           streq(device->type, "fence_scsi") || streq(device->type, "fence_mpath") ||
+           starts_with(wire_text(device->type), "fence_heuristics");
+}
+
 bool capture_fencing_is_even_race(const struct capture_fencing *fencing, const char *a,
                                   const char *b)
 {
-    bool even = fencing->device_count > 0 && node_delay(fencing, a) == node_delay(fencing, b) &&
-                cib_duration(cib_option(fencing->cib, "priority-fencing-delay")) == 0;
     for (uint32_t i = 0; i < fencing->device_count; i++) {
-        const struct cib_resource *device = fencing->devices[i];
-        /* The storage decides a race between reservations. */
-        even &= cib_duration(parameter(device, "pcmk_delay_max")) == 0 &&
-                !streq(device->type, "fence_scsi") && !streq(device->type, "fence_mpath");
+        if (decides_race(fencing->devices[i])) {
+            return false;
+        }
     }
-    return even;
+    return fencing->device_count > 0 && capture_fencing_needs(fencing, a) != FENCE_NEEDS_REPAIR &&
+           capture_fencing_needs(fencing, b) != FENCE_NEEDS_REPAIR &&
+           node_delay(fencing, a) == node_delay(fencing, b) && !has_priority_delay(fencing->cib);
+}
+
+/* Before Pacemaker 3.0, concurrent-fencing is off by default, except in builds for RHEL. Their
+ * version has a part such as ".el9". */
+static bool is_concurrent(const struct cib *cib)
+{
+    const char *value = cib_get(cib->options, "concurrent-fencing");
+    const char *version = wire_text(cib_get(cib->options, "dc-version"));
+    if (value != NULL) {
+        return cib_is_true(value);
+    }
+    return cib_parse_version(version) >= CIB_VERSION(3, 0, 0) || strstr(version, ".el") != NULL;
 }
 
 /* By default, a device carries out one action at a time. */
 static bool is_serial(const struct capture_fencing *fencing)
 {
-    bool serial = !cib_is_true(cib_option(fencing->cib, "concurrent-fencing"));
+    bool serial = !is_concurrent(fencing->cib);
     for (uint32_t i = 0; i < fencing->device_count; i++) {
         int32_t limit = cib_score(parameter(fencing->devices[i], "pcmk_action_limit"), 1);
         uint32_t targets = 0;

@@ -9,8 +9,8 @@
 /* Raises each member of `on_fail` to the resource's own setting, if that is more severe. */
 void capture_merge_on_fail(struct scenario_on_fail *on_fail, const struct cib_resource *resource);
 
-/* Adds the settings of resources that change their recovery and are not simulated, such as
- * "web start on-fail=standby". */
+/* Adds the settings of resources, fence devices and constraints that change recovery and are not
+ * simulated, such as "start on-fail=standby of web and 2 more". */
 void capture_list_ignored_recovery(struct strv *ret, const struct cib *cib);
 
 #endif
