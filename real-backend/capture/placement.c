@@ -535,6 +535,26 @@ static bool needs_all_pairs(const struct table *table)
            (table->limits == LIMITS_CONTENTION && singles + all * (all - 1) <= budget);
 }
 
+/* Where roles contend, table_apart() asks about the pairs from the places of the default order. The
+ * answers from home can differ, and a run that begins with another node meets those. */
+static void ask_pairs_from_home(struct table *table, uint64_t tries_max)
+{
+    uint32_t all = table->up_count, count = 0;
+    CAU_OWNED struct question *questions = xcalloc((size_t)all * all, sizeof *questions);
+    for (uint32_t a = 0; a < all; a++) {
+        const struct question first = table_leaves(table, 0, a);
+        const struct move *move = table->left_from[a] != 0 ? table_find(table, &first) : NULL;
+        for (uint32_t b = 0; move != NULL && b < all; b++) {
+            if (b != a) {
+                questions[count++] = (struct question){move->rest, move->to, {a, b}, 2};
+            }
+        }
+    }
+    if (table->tries + count <= tries_max) {
+        table_ask(table, questions, count);
+    }
+}
+
 /* Further questions come in three steps, each of which is asked as a whole or not at all: each
  * member leaves first and returns; each two are out together; on from the places that come up. */
 static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
@@ -561,6 +581,7 @@ static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
         allow_returns(table);
         ask_on(table,
                table->scheduler->has_budget || tries_max < TRIES_MAX ? tries_max : TRIES_MAX);
+        ask_pairs_from_home(table, tries_max);
     } else if (asked == PAIRS_SHARING) {
         cau_text_printf(notes,
                         "placement: Pacemaker's answers for the default order, estimates for "
