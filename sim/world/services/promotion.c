@@ -241,26 +241,6 @@ bool sim_promotion_prefers(const struct sim_world *w, uint32_t place, uint32_t a
     return w->scenario->roles[a].score > w->scenario->roles[b].score;
 }
 
-/* Has the scheduler chosen a replica that must first start on a spare node, and get its score? */
-static bool awaits_moving_replica(const struct sim_world *w, const struct scenario_service *service)
-{
-    for (uint32_t i = 0; w->place != NONE && i < service->role_count; i++) {
-        uint32_t role = service->roles[i], target = wishes(w)[role];
-        const struct role *r = &roles(w)[role];
-
-        if (target >= w->scenario->node_count || target == w->scenario->roles[role].node ||
-            !sim_placement_promotes(w, w->place, role) || !sim_role_fits(w, role, target) ||
-            r->state == SIM_ROLE_FAILED) {
-            continue;
-        }
-        if (r->state != SIM_ROLE_RUNNING || r->node != target ||
-            (!r->scored && deserves_score(w, role))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static uint32_t best_candidate(struct sim_world *w, const struct scenario_service *service)
 {
     uint32_t best = NONE;
@@ -271,9 +251,7 @@ static uint32_t best_candidate(struct sim_world *w, const struct scenario_servic
             best = service->roles[i];
         }
     }
-    bool is_substitute = best != NONE && !sim_placement_promotes(w, w->place, best);
-
-    return is_substitute && awaits_moving_replica(w, service) ? NONE : best;
+    return best;
 }
 
 static bool stays_promoted(struct sim_world *w, uint32_t role)
@@ -309,7 +287,7 @@ bool sim_promotion_is_due(struct sim_world *w, uint32_t service)
         promoting |= roles(w)[s->roles[i]].phase == REPLICA_PROMOTING;
     }
     return sim_primary_node(w, service, NONE) == NONE &&
-           (promoting || best_candidate(w, s) != NONE || awaits_moving_replica(w, s));
+           (promoting || best_candidate(w, s) != NONE);
 }
 
 /* Have all roles stopped that go with the primary there, or are ordered after the promotion? */
