@@ -11,6 +11,13 @@ check() {
     exits "$check_code"
 }
 
+# delayed_pair RESOURCES [CONSTRAINTS]: a new cluster of two nodes, with the fencing delay that the rule fence-race asks for.
+delayed_pair() {
+    cluster 2 "$@"
+    crm_resource --resource power --set-parameter pcmk_delay_max --parameter-value 5 >/dev/null
+    converge
+}
+
 has_not_logged() {
     want "'$1' must not be printed: $(cat "$tmp/log")" [ "$(grep -c -e "$1" "$tmp/log")" = 0 ]
 }

@@ -16,7 +16,7 @@ drain_is_refused() {
 }
 
 echo "a healthy pair"
-cluster 2 "$(primitive web)" "$(location web n1 10)"
+delayed_pair "$(primitive web)" "$(location web n1 10)"
 check 0
 has_not_logged .
 start --what-if

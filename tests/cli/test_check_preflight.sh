@@ -11,7 +11,7 @@ expect_log_wording '^warning: n1: /etc/caucus/replica-probes/bd '
 has_logged 'n1, n2: systemctl disable nginx$'
 
 echo "an agent that cannot be probed"
-cluster 2 "$(primitive web Missing)" "$(location web n1 10)"
+delayed_pair "$(primitive web Missing)" "$(location web n1 10)"
 check 0
 expect_log_wording '^note: n2: .*web'
 start --nodes n2

@@ -1,7 +1,7 @@
 #!/bin/sh
 # `caucus check`, and so `caucus plan`, judges a window with a date by today, not by the start of a simulation.
 . tests/cli/paper_check.sh
-cluster 2 "$(primitive web)"
+delayed_pair "$(primitive web)"
 
 check 0 --window "$(date -u -d tomorrow +%F) UTC"
 check 1 --window "$(date -u -d '2 days ago' +%F) UTC"
