@@ -307,7 +307,9 @@ void judge_event(struct sim_checker *c, const struct sim_event *event)
 /* Whatever began before this time has reached the coordinator, if it sees the cluster. */
 static sim_nsec horizon(const struct sim_checker *c)
 {
-    return c->now - checker_slack(c);
+    /* The loss of the last node in reach shows only when the next view gets no answer. */
+    bool has_observer = checker_reaches_a_node(c, c->judge.world, false);
+    return c->now - checker_slack(c) - (has_observer ? 0 : NEXT_VIEW);
 }
 
 static bool holds_since(const struct judged_node *judged, enum judged_fact fact, sim_nsec at)
