@@ -37,7 +37,6 @@ fails_to_fence() {
     printf '<fence_event action="reboot" target="%s" status="failed" completed="%s"/>\n' "$1" "$(date -ud "$2" '+%F %TZ')" |
         cat - "$paper/fencings" >"$paper/fencings.new"
     mv "$paper/fencings.new" "$paper/fencings"
-    crm_attribute --name attempts --update "$2" # without a change of the CIB, a run reads the history only once a minute
 }
 
 # loses_power NODE: it is gone, and not yet fenced.

@@ -34,6 +34,8 @@
 #define SCHEMA  "/usr/share/pacemaker/pacemaker-%lu.0.rng"
 #define KEEP_MS 60000 /* what Pacemaker made of a CIB is kept so long at most */
 
+#define UNCLEAN_KEEP_MS 5000 /* a failed attempt to fence a node does not change the CIB */
+
 #define FIRST_READ_MS 40000
 
 /* What a tool that was begun prints, or NULL. `*hung`: it did not end within its time, and then no
@@ -363,6 +365,11 @@ static bool any_pending(const char *cib)
     return false;
 }
 
+static cau_msec keep_limit(const char *mon)
+{
+    return strstr(mon, " unclean=\"true\"") != NULL ? UNCLEAN_KEEP_MS : KEEP_MS;
+}
+
 /* Reading a large CIB keeps its daemon busy for seconds, so its version is checked first. */
 static char *current_cib(struct look_cluster *cluster, bool *hung)
 {
@@ -387,7 +394,7 @@ bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
     }
     char *cib = current_cib(cluster, &hung);
     bool keep = cluster->mon != NULL && cluster->simulate != NULL && cluster->fencing != NULL &&
-                clock_monotonic_ms() - cluster->read_at < KEEP_MS &&
+                clock_monotonic_ms() - cluster->read_at < keep_limit(cluster->mon) &&
                 look_same_but_ours(cib, cluster->cib);
     if ((waited < OURS_MS && keep) || (waited < BUSY_MS && any_pending(cib))) {
         free(cib);
