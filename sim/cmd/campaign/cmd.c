@@ -190,6 +190,37 @@ static int set_earlier_runs_aside(const struct request *request, const struct ca
     return 0;
 }
 
+/* So does a whole campaign whose runs this version does not reproduce. One part cannot start over
+ * alone, and results that were set aside before are never replaced. */
+static int set_other_runs_aside(const struct request *request)
+{
+    CAU_AT_END(campaign_close) struct open_campaign c = {0};
+    CAU_OWNED char *taken = xasprintf("%s/" FOLDER_EARLIER "/" FOLDER_DB, request->out);
+    if (request->parts.shards != 1 || access(taken, F_OK) == 0) {
+        return 0;
+    }
+    CAU_OWNED char *difference = NULL;
+    int code = campaign_open(&c, request->out);
+    CAU_OWNED char *stored = code == 0 ? store_word(c.store, "shard") : NULL;
+    if (stored == NULL || (*stored != '\0' && !streq(stored, "1/1"))) {
+        return code; /* open_out() refuses a damaged store, and a part */
+    }
+    code = campaign_compare_sample(&c, &difference);
+    if (code != 0 || difference == NULL) {
+        return code;
+    }
+    store_close(c.store);
+    c.store = NULL;
+    char *why = NULL;
+    if (folder_set_aside(request->out, c.campaign, &why) != 0) {
+        return campaign_fail(why);
+    }
+    cau_say("campaign",
+            "note: %s; the stored runs are kept in %s/" FOLDER_EARLIER ", and are simulated again",
+            difference, request->out);
+    return 0;
+}
+
 /* Opens the directory of --out, to add runs to it. It holds one part, or all of them. */
 static int open_out(struct open_campaign *c, const struct request *request, bool adds_aftermath)
 {
@@ -292,6 +323,7 @@ static int run(const struct request *request)
         code = campaign_fail(why);
     }
     code = code == 0 ? set_earlier_runs_aside(request, plan.campaign) : code;
+    code = code == 0 ? set_other_runs_aside(request) : code;
     STRV notes = {0};
     if (code == 0 && !request->parts.sharded) {
         note_platform(&notes, plan.campaign);

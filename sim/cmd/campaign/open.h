@@ -24,6 +24,8 @@ int campaign_fail(char *why);
 /* Are the rows of `path` this version's? Some are made again, before others are added to them. 0,
  * or an exit code after a sentence. */
 int campaign_check_sample(struct open_campaign *c, const char *path);
+/* The same comparison. A difference is no error, but is returned as a malloc'd message. */
+int campaign_compare_sample(struct open_campaign *c, char **ret_difference);
 
 /* Subcommands of `caucus campaign`. `words` are their arguments. */
 int campaign_cmd_cell(char **words);

@@ -231,7 +231,7 @@ static int verify(const char *dir, const uint64_t *place, bool as_json)
 
 /* ---- before others are added ---- */
 
-int campaign_check_sample(struct open_campaign *c, const char *path)
+int campaign_compare_sample(struct open_campaign *c, char **ret_difference)
 {
     struct check check = {.c = c,
                           .store = c->store,
@@ -240,13 +240,19 @@ int campaign_check_sample(struct open_campaign *c, const char *path)
                           .quiet = true};
     char *why = NULL;
     int code = make_again(&check, &why) < 0 ? campaign_fail(why) : 0;
-    if (code == 0 && check.differing > 0) {
-        cau_say("campaign", "%s: %s; continue with that version, or use a new directory", path,
-                check.first);
-        code = CAU_EXIT_INPUT;
-    }
-    free(check.first);
+    *ret_difference = check.first;
     return code;
+}
+
+int campaign_check_sample(struct open_campaign *c, const char *path)
+{
+    CAU_OWNED char *difference = NULL;
+    int code = campaign_compare_sample(c, &difference);
+    if (code != 0 || difference == NULL) {
+        return code;
+    }
+    return cau_fail("campaign", CAU_EXIT_INPUT,
+                    "%s: %s; continue with that version, or use a new directory", path, difference);
 }
 
 int campaign_cmd_verify(char **words, bool json)
