@@ -92,14 +92,15 @@ static void renew_replica(struct sim_world *w, uint32_t role)
                role);
 }
 
-/* The first monitor follows a start at once, so the score is there for the next transition. */
+/* The first monitor follows a start at once, so a new score is there for the next transition. An
+ * outdated one stays for a monitor interval, as it does with the least careful agents. */
 void sim_promotion_started(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
     r->in_sync |= s->catch_up == 0 && has_source(w, s->service);
-    r->scored = deserves_score(w, role);
+    r->scored |= deserves_score(w, role);
     services(w)[s->service].replicas_current = false;
     sim_service_recount(w, role);
 }
