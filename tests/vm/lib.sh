@@ -98,6 +98,7 @@ machine_on() { # NUMBER
     ip netns exec vms qemu-system-x86_64 -name "$name" -machine q35 -accel tcg,tb-size=256 -cpu Nehalem -smp 1 -m 768 \
         -nodefaults -display none -daemonize -pidfile "$work/$name.pid" \
         -monitor "unix:$work/$name.monitor,server=on,wait=off" -serial "file:$work/$name.console" -device virtio-rng-pci \
+        -qmp "unix:$work/$name.qmp,server=on,wait=off" \
         -drive "file=$disk,format=raw,if=virtio,cache=unsafe" \
         -drive "file=$work/$name.data,format=raw,if=virtio,cache=unsafe" \
         -netdev "tap,id=net,ifname=tap$1,script=no,downscript=no" \
@@ -115,6 +116,11 @@ monitor() { # MACHINE ORDER: of its emulator
     perl -MIO::Socket::UNIX -e 'my $m = IO::Socket::UNIX->new(Peer => $ARGV[0]) or exit 1;
         print $m "$ARGV[1]\n"; $m->flush; select undef, undef, undef, 0.3' "$work/$1.monitor" "$2"
 }
+record_events() { # MACHINE: appends its emulator's events to $work/MACHINE.events, as JSON lines, until the test ends
+    perl -MIO::Socket::UNIX -e 'my $m = IO::Socket::UNIX->new(Peer => $ARGV[0]) or die "$ARGV[0]: $!\n"; $| = 1;
+        print $m qq({"execute": "qmp_capabilities"}\n); print while <$m>' "$work/$1.qmp" >>"$work/$1.events" &
+    started+=($!)
+}
 answers() { on "$1" true 2>/dev/null; }
 counts() { # NUMBER PATTERN: so many lines of the cluster's state fit
     [ "$(on n1 crm_mon -1 --output-as=xml 2>/dev/null | grep -c "$2")" = "$1" ]
@@ -122,6 +128,11 @@ counts() { # NUMBER PATTERN: so many lines of the cluster's state fit
 all_members() { counts ${#machines[@]} '<node .* online="true".* pending="false" unclean="false"'; }
 knows() { ip netns exec vms "$CAUCUS" status "$work/cluster.json" >"$work/status" 2>&1; }
 boots() { for m in "${machines[@]}"; do echo "$m $(on "$m" cat /proc/sys/kernel/random/boot_id)"; done; }
+
+configure_sbd() { # MACHINE COMMAND: installs sbd_node.sh as vm-sbd, and runs one of its commands
+    on "$1" "echo $(base64 -w 0 "$vm/sbd_node.sh") | base64 -d >/usr/sbin/vm-sbd && chmod +x /usr/sbin/vm-sbd &&
+        vm-sbd $2"
+}
 
 up() { # COMMAND: runs for each new machine, with its name, before they must be a cluster
     if [ -e "$work/network" ]; then # they are there already; one that stood still has an old clock

@@ -20,10 +20,7 @@ hardware=(-device i6300esb -global ICH9-LPC.enable_tco=off -action watchdog=rese
     -drive "file=$work/shared,format=raw,if=none,id=shared,cache=unsafe"
     -device virtio-blk-pci,drive=shared,serial=sbd,share-rw=on,addr=0x10)
 
-configure() { # MACHINE
-    on "$1" "echo $(base64 -w 0 "$vm/sbd_node.sh") | base64 -d >/usr/sbin/vm-sbd && chmod +x /usr/sbin/vm-sbd &&
-        vm-sbd configure"
-}
+configure() { configure_sbd "$1" configure; }
 caucus() { # COMMAND [ARGUMENT]...: its output goes to $work/out and $work/log
     ip netns exec vms env XDG_STATE_HOME="$work/home" "$CAUCUS" "$1" "$work/cluster.json" "${@:2}" \
         >"$work/out" 2>"$work/log" </dev/null

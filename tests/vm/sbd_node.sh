@@ -1,5 +1,5 @@
 #!/bin/sh
-# sbd_node.sh COMMAND - the part of sbd.sh that runs on its virtual machines.
+# sbd_node.sh COMMAND - the part of sbd.sh and watchdog.sh that runs on their virtual machines.
 set -eu
 disk=/dev/disk/by-id/virtio-sbd
 [ -d /srv/originals ] || { echo "sbd_node.sh: only for the machines of sbd.sh; sbd could reset this one" >&2; exit 1; }
@@ -9,23 +9,27 @@ add_unit() { # NAME DEPENDENCY UNIT
         >"/etc/systemd/system/$1.service"
 }
 
-# The timeouts allow for emulation on a busy host.
-configure() {
+write_corosync_conf() { # TOKEN-TIMEOUT QUORUM-OPTIONS
     cat >/etc/corosync/corosync.conf <<END
 totem {
     version: 2
     cluster_name: vms
     transport: udpu
-    token: 30000
+    token: $1
 }
 quorum {
     provider: corosync_votequorum
-    two_node: 1
+    $2
 }
 nodelist {
 $(for i in 1 2; do printf 'node {\nname: n%d\nnodeid: %d\nring0_addr: 10.77.0.1%d\n}\n' $i $i $i; done)
 }
 END
+}
+
+# The timeouts allow for emulation on a busy host.
+configure() {
+    write_corosync_conf 30000 'two_node: 1'
     printf 'SBD_DEVICE="%s"\nSBD_WATCHDOG_TIMEOUT=90\n' $disk >>/etc/default/sbd
     [ "$(uname -n)" != n1 ] || sbd -d $disk -1 90 -4 180 create >/dev/null
     add_unit site-required Requires pacemaker.service
@@ -35,6 +39,40 @@ END
     add_unit managed Requires corosync.service
     systemctl --quiet enable sbd corosync pacemaker
     systemctl start --no-block pacemaker 'site\x2dbound' site-part
+}
+
+# Only n2 ever fails, so the QDevice's server can run on n1, which saves a third machine. The stack does not start
+# at boot, so a node that was reset stays away until it counts as fenced, however fast it boots.
+configure_diskless() {
+    write_corosync_conf 20000 'device {
+        model: net
+        votes: 1
+        timeout: 20000
+        net {
+            host: 10.77.0.11
+            algorithm: ffsplit
+            tls: off
+        }
+    }'
+    echo SBD_WATCHDOG_TIMEOUT=45 >>/etc/default/sbd
+    printf '[Service]\nExecStart=/bin/sh -c "echo web has started >/dev/ttyS0; exec sleep infinity"\n' \
+        >/etc/systemd/system/web.service
+    systemctl --quiet enable sbd
+    if [ "$(uname -n)" = n1 ]; then
+        echo 'COROSYNC_QNETD_OPTIONS="-s off"' >>/etc/default/corosync-qnetd
+        systemctl start corosync-qnetd
+    fi
+    start_diskless
+}
+
+start_diskless() { systemctl start --no-block corosync-qdevice pacemaker; }
+
+add_diskless_resources() {
+    crm_attribute --name stonith-timeout --update 300s
+    crm_attribute --name stonith-watchdog-timeout --update 90s
+    cibadmin --modify --allow-create --scope configuration --xml-text "<configuration>
+        <resources><primitive id='web' class='systemd' type='web'/></resources>
+        <constraints><rsc_location id='web-on-n2' rsc='web' node='n2' score='100'/></constraints></configuration>"
 }
 
 add_resources() {
