@@ -16,7 +16,11 @@ machines=(n1 n2)
 variant=sbd
 hardware=(-device i6300esb -global ICH9-LPC.enable_tco=off -action watchdog=reset)
 
-configure() { configure_sbd "$1" configure_diskless; }
+# Both stacks start together, because the first would otherwise fence a node that it has not seen.
+configure() { # MACHINE
+    configure_sbd "$1" configure_diskless
+    [ "$1" != n2 ] || for m in "${machines[@]}"; do on "$m" vm-sbd start_diskless; done
+}
 caucus() { ip netns exec vms env XDG_STATE_HOME="$work/home" "$CAUCUS" "$@" </dev/null; }
 
 is_ready() {
@@ -29,6 +33,8 @@ capture() {
     caucus capture "$work/cluster.json" --out "$work/captured.json"
     jq -e '[.nodes[].fence_needs] == ["nothing", "nothing"]' "$work/captured.json" >/dev/null ||
         fail "the capture should have fence_needs \"nothing\" for both nodes"
+    jq -e 'all(.check.Findings[]; .Severity != "Error")' "$work/captured.json" >/dev/null ||
+        fail "the cluster is not healthy before the fault: $(jq -c .check.Findings "$work/captured.json")"
 }
 
 # Prints the seconds of the first outage. The run is only a dry run, long after the fault.
