@@ -48,9 +48,11 @@ predict_outage() { # FAULT
         (.[2] | seconds) - (.[1] | seconds)' "$work/simulated/services.ndjson"
 }
 
+# The verdict is inconclusive, because no update is pending. A run that updates would only raise the worst case.
 find_worst_outage() { # FAULT
-    "$CAUCUS" verify "$work/captured.json" --faults 1 --fault-kinds "$1" --require 'down:web<=1d' --jobs 1 --format json |
-        jq -e '.Requirements[0].WorstSeconds'
+    "$CAUCUS" verify "$work/captured.json" --faults 1 --fault-kinds "$1" --require 'down:web<=1d' --jobs 1 \
+        --format json >"$work/verify.json" || [ $? = 1 ] || return
+    jq -e '.Requirements[0].WorstSeconds' "$work/verify.json"
 }
 
 inject_hang() { monitor n2 nmi; }
