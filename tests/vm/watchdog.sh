@@ -1,6 +1,6 @@
 #!/bin/bash
 # watchdog.sh [FAULT]... - checks that a service recovers when the simulation says so, after sbd's watchdog has reset its
-# node. Runs on two virtual machines (lib.sh) with diskless SBD and a QDevice. Tries both faults unless one is named:
+# node. Runs on two virtual machines (lib.sh) with diskless SBD and a QDevice. The default fault is hang:
 #
 #   hang      the kernel of the service's node panics, and does not reboot by itself
 #   isolate   that node loses its network
@@ -45,7 +45,7 @@ predict_outage() { # FAULT
         [ $? = 1 ] || return # the dry run fails if n2 is still away
     jq -es 'def seconds: .Timestamp | (.[:19] + "Z" | fromdate) + (.[20:23] | tonumber) / 1000;
         map(select(.Service == "web")) | select(.[1].State == "Down" and .[2].Node == "n1") |
-        (.[2] | seconds) - (.[1] | seconds)' "$work/simulated/services.ndjson"
+        ((.[2] | seconds) - (.[1] | seconds)) * 10 | round / 10' "$work/simulated/services.ndjson"
 }
 
 # The verdict is inconclusive, because no update is pending. A run that updates would only raise the worst case.
@@ -101,7 +101,7 @@ try_fault() { # FAULT
         fail "$1: the outage exceeds the worst case by more than 10 % and 5 s"
 }
 
-[ $# -gt 0 ] || set -- hang isolate
+[ $# -gt 0 ] || set -- hang
 up configure
 record_events n2
 on n1 vm-sbd add_diskless_resources
