@@ -478,6 +478,9 @@ void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *ou
             bool found = harm->node != 0 && harm->failed_start && harm->freed &&
                          cau_guid_equal(harm->run, update->run) &&
                          update->why == CAU_WHY_SERVICE_FAILED;
+            /* With an on_fail of `fence` the broken node is down, which makes none due [SPEC 10.7].
+             */
+            found = found && c->nodes[harm->node - 1].lost_at == 0;
             if (violates(c, RULE_S76, found && !outcome->coordinators[i].started)) {
                 checker_violation(c, outcome->end, "S76: no rollback follows the bad update %s",
                                   c->scenario->updates[u].id);
