@@ -97,7 +97,7 @@ void follow_up_record(struct follow_up *f, const struct cau_record *record)
         f->report.conditions[record->node] = record->conditions;
     } else if (record->type == CAU_REC_NODE_STATUS && record->state == CAU_NODE_SUSPENDING) {
         for (uint32_t n = 0; n < f->scenario.node_count; n++) {
-            f->report.drain_followed[n] |= f->report.status[n] == CAU_STATUS_SUCCEEDED;
+            f->report.drained_later[n][record->node] |= f->report.status[n] == CAU_STATUS_SUCCEEDED;
         }
     }
 }
@@ -237,6 +237,20 @@ static bool needs_upgrade_by_hand(const struct follow_up *f, const struct sim_wo
     return false;
 }
 
+/* Was a host of a service in the node's mark drained after the node had succeeded? */
+static bool was_service_drained_later(const struct follow_up *f, const struct sim_world *w,
+                                      uint32_t node)
+{
+    for (uint32_t i = 0; i < f->scenario.role_count; i++) {
+        uint32_t host = roles(w)[i].node;
+        if (host != NONE && f->report.drained_later[node][host] &&
+            sim_mark_has_service(w, node, f->scenario.roles[i].service)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A mark stays until a drain brings its service to the node. No drain is directed there after mere
  * failed monitors, under a forced pause, or by a run that is told to do without evidence
  * [SPEC 10.4, 10.8]. */
@@ -254,7 +268,7 @@ static bool has_mark_without_service(const struct follow_up *f, const struct sim
             runs &= !sim_mark_has_service(w, n, i) ||
                     (sim_baseline_instance(w, i, n) & CAU_INSTANCE_RUNNING);
         }
-        bool no_drain_left = evidence_skipped && !f->report.drain_followed[n];
+        bool no_drain_left = evidence_skipped && !was_service_drained_later(f, w, n);
         if ((f->report.conditions[n] & CAU_CONDITION_MARKED) &&
             (nodes(w)[n].mark.by_monitor || !drains || no_drain_left) && !runs) {
             return true;

@@ -19,7 +19,7 @@ struct follow_up {
     struct scenario_fault faults[SWARM_FAULTS_MAX + 1];
     struct follow_up_report {
         uint32_t conditions[SWARM_NODES_MAX];
-        bool drain_followed[SWARM_NODES_MAX]; /* after its success */
+        bool drained_later[SWARM_NODES_MAX][SWARM_NODES_MAX]; /* [n][m]: m, after n succeeded */
         uint8_t status[SWARM_NODES_MAX], why[SWARM_NODES_MAX];
         bool met_feature_set_door, withheld;
     } report;              /* of the latest later run */

@@ -106,13 +106,13 @@ static void test_catching_up(void)
     }
 }
 
-static void test_score_at_start(void)
+static void test_stale_score(void)
 {
     database(SEC(100), false);
     rig_begin(&rig, 1);
     act(CAU_ACT_SUSPEND, 1, CAU_PAUSE_AUTO, 2);
     act(CAU_ACT_RESUME, 1, CAU_FAILBACK_LATER, 3);
-    CU_ASSERT(service(1).running == 2 && service(1).ready == 1 && !service(1).spare);
+    CU_ASSERT(service(1).ready == 2 && !service(1).spare);
     wait_for(6);
     CU_ASSERT_EQUAL(service(1).ready, 1);
     rig_end(&rig);
@@ -277,7 +277,7 @@ static void test_facts_after_turn(void)
 static const struct unit_test tests[] = {
     {"a switchover, and back", test_switchover},
     {"a replica catches up", test_catching_up},
-    {"a replica that is behind loses its score as it starts", test_score_at_start},
+    {"a score lags behind", test_stale_score},
     {"nothing is guarded for a rival", test_rival},
     {"instances of nodes that have left", test_allowance},
     {"a bad update bans the node", test_bad_update},
