@@ -32,6 +32,9 @@ search 1 '.roles[0].stop_timeout = "10m"' --fault-kinds failed_stop --require 'd
 worst 610
 expect_json out '.Requirements[0].Case.Faults[0] | .Kind == "failed_stop" and .Service == "web"'
 search 1 '.roles[0].stop_timeout = "10m"' --require 'down:web<=5m'
+script -qec "$CAUCUS simulate s.json --fault failed_stop:service=web" /dev/null >out
+expect_match out 'node1: .*DrainFenced'
+expect_no_match out 'DrainUnclean' # the other nodes were only canceled
 search 1 '.roles[0].on_fail.stop = "block"' --fault-kinds failed_stop --require 'down:web<=1h'
 expect_json out '.Requirements[0].WorstSeconds == null'
 search 1 '.roles[0].start_timeout = "10m"' --fault-kinds failed_start --require 'down:web<=5m'

@@ -223,8 +223,12 @@ static void collect_node(struct builder *b, struct cau_groups *failures,
                          const struct cau_report *report, const struct cau_node_result *node)
 {
     int why = reason_of(node->error.id);
+    /* The reason for a stop changes when the unclean node is fenced. */
+    bool is_stop_reason =
+        streq(node->error.id, report->error.id) ||
+        (why == CAU_WHY_DRAIN_UNCLEAN && reason_of(report->error.id) == CAU_WHY_DRAIN_FENCED);
     bool has_own_error = ends_with(node->status, "Failed") ||
-                         (!streq(node->error.id, report->error.id) && why != CAU_WHY_EXCLUDED &&
+                         (!is_stop_reason && why != CAU_WHY_EXCLUDED &&
                           cau_sentence_canceled(node->status, node->error.id) == NULL);
     bool is_stated =
         why == CAU_WHY_RESTART_PENDING && (node->conditions & CAU_CONDITION_RESTART_NEEDED);
