@@ -220,8 +220,7 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
                             xstrdup(asking[i].why != NULL ? asking[i].why : "it did not answer"));
             }
             cau_text_printf(
-                notes,
-                "assumed: updates: none for node %s, because it could not be scanned%s%s%s\n",
+                notes, "updates: none for node %s, because it could not be scanned%s%s%s\n",
                 snapshot->nodes[asking[i].node].name, asking[i].why == NULL ? "" : " (",
                 asking[i].why == NULL ? "" : asking[i].why, asking[i].why == NULL ? "" : ")");
         }
