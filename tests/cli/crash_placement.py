@@ -6,7 +6,8 @@ The reference is `crm_simulate --node-fail` on the original CIB, repeated until 
 nothing with the questions of the capture, which put nodes into standby on a reduced copy.
 
 The test fails if the simulation ever runs a service that Pacemaker leaves down, or if fewer than 98 % of the crashes
-end with every service, clone instance and primary on the same node in both.
+end with every service, clone instance and primary on the same node in both. It also prints the agreement per service,
+for which a clone counts once, and its primary once more.
 """
 import argparse
 import itertools
@@ -287,6 +288,8 @@ def compare(seed, folder, counts):
         counts["outages"] += not all(real.values())
         counts["agree"] += not different
         counts["kinder"] += kinder
+        counts["services"] += len(real)
+        counts["services_agree"] += len(real) - len(different)
         if different:
             details = "; ".join(f"{name} on {simulated[name]} instead of {real[name]}" for name in different)
             print(f"{label}: {'KINDER: ' if kinder else ''}{details}", flush=True)
@@ -306,12 +309,14 @@ def main():
     if shutil.which("crm_simulate") is None:
         print("crm_simulate is missing")
         return 77
-    counts = dict.fromkeys(["compared", "outages", "agree", "kinder", "restless"], 0)
+    counts = dict.fromkeys(["compared", "outages", "agree", "kinder", "restless", "services", "services_agree"], 0)
     with tempfile.TemporaryDirectory() as temporary:
         for seed in itertools.chain(*arguments.seeds):
             compare(seed, (arguments.keep or Path(temporary)).resolve() / str(seed), counts)
     print("{compared} crashes, of which {outages} leave a service down: {agree} agree, {kinder} are kinder; "
           "{restless} more could not be compared".format(**counts))
+    for unit, agree, total in ("crash", "agree", "compared"), ("service", "services_agree", "services"):
+        print(f"agreement per {unit}: {counts[agree]} of {counts[total]} ({100 * counts[agree] / max(counts[total], 1):.2f} %)")
     is_meaningful = counts["outages"] > 0 and counts["restless"] * 10 <= counts["compared"]
     return 0 if is_meaningful and counts["kinder"] == 0 and counts["agree"] >= AGREEMENT * counts["compared"] else 1
 
