@@ -11,6 +11,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define WITHHELD                                                                                   \
+    OURS "-withheld-" /* begins the name of an attribute that keeps a score for later */
+
 /* Lists the attributes that rules compare and that no node has, such as the result of a ping. */
 static void list_missing_attributes(struct strv *ret, const struct cib *cib,
                                     const struct strv *scores)
@@ -224,6 +227,50 @@ char *capture_cib_elected(const char *text, const char *resource)
         }
     }
     return xml_print(doc);
+}
+
+/* Did the capture invent this score, or did an instance that has stopped since leave it behind? */
+static bool is_assumed(const xmlNode *score, const struct service *service, const char *node)
+{
+    bool assumed = starts_with(xml_text(score, "id"), "caucus-");
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        assumed |= streq(service->instances[i].node, node);
+    }
+    return assumed;
+}
+
+char *capture_cib_scores_withheld(const char *text, const struct service *service)
+{
+    XML_OWNED *doc = xml_parse(text);
+    CAU_OWNED char *name = xasprintf(WITHHELD "%s", service->primitive);
+    EACH(state, xml_child(xml_root(doc), "status"), "node_state")
+    {
+        xmlNode *score = score_in(xml_child(state, "transient_attributes"), service->primitive);
+        if (score != NULL && !xml_attribute_is(score, "value", "0") &&
+            *xml_text(score, "value") != '-' && !runs(state, service->primitive) &&
+            is_assumed(score, service, xml_text(state, "uname"))) {
+            xml_add_pair(score->parent, name, xml_text(score, "value"));
+            xml_set(score, "value", "0");
+        }
+    }
+    return xml_print(doc);
+}
+
+static void restore_score(xmlNode *withheld)
+{
+    const char *resource = skip_prefix(xml_text(withheld, "name"), WITHHELD);
+    xml_set(score_in(withheld->parent->parent, resource), "value", xml_text(withheld, "value"));
+    xml_drop(withheld);
+}
+
+void capture_cib_restore_scores(char **text)
+{
+    if (*text == NULL || strstr(*text, WITHHELD) == NULL) {
+        return;
+    }
+    XML_OWNED *doc = xml_parse(*text);
+    xml_edit_matches(doc, "/cib/status//nvpair[starts-with(@name,'" WITHHELD "')]", restore_score);
+    cau_replace(text, xml_print(doc));
 }
 
 /* The lowest score that anybody has. */

@@ -40,4 +40,12 @@ char *capture_cib_promoted(const char *text, const char *resource, const char *f
 /* Gives each running instance of the resource a usable promotion score; malloc'd, or NULL. */
 char *capture_cib_elected(const char *text, const char *resource);
 
+/* An agent sets its score only once its instance runs. So this lowers the assumed scores of nodes
+ * without an instance to 0: the scheduler then prefers a running replica, but can still promote a
+ * new one. `service` is as it was captured. malloc'd, or NULL. */
+char *capture_cib_scores_withheld(const char *text, const struct service *service);
+
+/* Undoes that in the malloc'd CIB of an answer, which may be NULL. */
+void capture_cib_restore_scores(char **text);
+
 #endif

@@ -173,6 +173,7 @@ static void take_answer(struct table *table, const struct question *question,
         return;
     }
     memcpy(move.out, question->out, sizeof move.out);
+    capture_cib_restore_scores(&one->rest);
     if (question->from < table->place_count) { /* else it is home itself */
         hand_on_scores(table, table->places[question->from].at, at, &one->rest);
         move.restarts = table_learn_order(table, one->graph, table->places[question->from].at, at);
@@ -210,8 +211,8 @@ static void settle(struct table *table, struct node_settle *tries, uint32_t coun
     }
 }
 
-/* Returns the malloc'd CIB with the question's nodes in standby. An agent that elects late scores
- * its replicas once the primary has left. */
+/* Returns the malloc'd CIB with the question's nodes in standby. Where a primary leaves, the scores
+ * are those that its successor is chosen by: an agent that elects late sets them only then. */
 static char *cib_for_question(const struct table *table, const struct question *question)
 {
     const struct snapshot *snapshot = table->snapshot;
@@ -225,7 +226,11 @@ static char *cib_for_question(const struct table *table, const struct question *
             snapshot->roles[i].promoted ? capture_service_of(snapshot, i) : NULL;
         uint32_t at = table->places[question->from].at[i];
         const char *node = at != NOWHERE ? snapshot->nodes[at].name : "";
-        if (service != NULL && service->elects_late && strv_contains(&names, node)) {
+        if (service == NULL || !strv_contains(&names, node)) {
+            continue;
+        }
+        cau_replace(&cib, capture_cib_scores_withheld(cib, service));
+        if (service->elects_late) {
             cau_replace(&cib, capture_cib_elected(cib, service->primitive));
         }
     }

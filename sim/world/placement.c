@@ -53,6 +53,33 @@ bool sim_placement_promotes_none(const struct sim_world *w, uint32_t place, uint
     return true;
 }
 
+static bool has_instance(const struct scenario *s, uint32_t place, uint32_t service, uint32_t node)
+{
+    for (uint32_t i = 0; i < s->services[service].role_count; i++) {
+        if (s->places[place].at[s->services[service].roles[i]] == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool sim_placement_promotes_on_spare(const struct sim_world *w, uint32_t place, uint32_t role)
+{
+    const struct scenario *s = w->scenario;
+    uint32_t node = sim_placement_promotes(w, place, role) ? s->places[place].at[role] : NONE;
+
+    if (node == NONE || node == s->roles[role].node || sim_role_has_sibling(w, role, node)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->move_count; i++) {
+        if (s->moves[i].to == place &&
+            !has_instance(s, s->moves[i].from, s->roles[role].service, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Does the place have the role beside a primary of the service, or neither of them anywhere? */
 static bool is_with_primary(const struct scenario *s, const struct scenario_place *place,
                             uint32_t role, uint32_t service)

@@ -6,7 +6,7 @@
  * the followers stop, the primary is demoted and stops, a replica is promoted, the followers start.
  * The members of a plain clone that keeps data only catch up.
  */
-#include "sim/world/truth.h"
+#include "sim/world/placement.h"
 
 static const struct scenario_service *service_at(const struct sim_world *w, uint32_t service)
 {
@@ -242,6 +242,26 @@ bool sim_promotion_prefers(const struct sim_world *w, uint32_t place, uint32_t a
     return w->scenario->roles[a].score > w->scenario->roles[b].score;
 }
 
+/* Has the scheduler chosen a replica that must first start on a spare node, and get its score? */
+static bool awaits_moving_replica(const struct sim_world *w, const struct scenario_service *service)
+{
+    for (uint32_t i = 0; w->place != NONE && i < service->role_count; i++) {
+        uint32_t role = service->roles[i], target = wishes(w)[role];
+        const struct role *r = &roles(w)[role];
+
+        if (target >= w->scenario->node_count ||
+            !sim_placement_promotes_on_spare(w, w->place, role) ||
+            !sim_role_fits(w, role, target) || r->state == SIM_ROLE_FAILED) {
+            continue;
+        }
+        if (r->state != SIM_ROLE_RUNNING || r->node != target ||
+            (!r->scored && deserves_score(w, role))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static uint32_t best_candidate(struct sim_world *w, const struct scenario_service *service)
 {
     uint32_t best = NONE;
@@ -252,7 +272,9 @@ static uint32_t best_candidate(struct sim_world *w, const struct scenario_servic
             best = service->roles[i];
         }
     }
-    return best;
+    bool is_substitute = best != NONE && !sim_placement_promotes(w, w->place, best);
+
+    return is_substitute && awaits_moving_replica(w, service) ? NONE : best;
 }
 
 static bool stays_promoted(struct sim_world *w, uint32_t role)
@@ -288,7 +310,7 @@ bool sim_promotion_is_due(struct sim_world *w, uint32_t service)
         promoting |= roles(w)[s->roles[i]].phase == REPLICA_PROMOTING;
     }
     return sim_primary_node(w, service, NONE) == NONE &&
-           (promoting || best_candidate(w, s) != NONE);
+           (promoting || best_candidate(w, s) != NONE || awaits_moving_replica(w, s));
 }
 
 /* Have all roles stopped that go with the primary there, or are ordered after the promotion? */

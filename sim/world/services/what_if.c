@@ -106,7 +106,9 @@ static uint32_t primary(const struct sim_world *w, const struct question *q, uin
                 return present;
             }
         }
-        if ((node == r->node || q->patient) && would_have_score(w, q, s->roles[i]) &&
+        if ((node == r->node || q->patient ||
+             sim_placement_promotes_on_spare(w, place, s->roles[i])) &&
+            would_have_score(w, q, s->roles[i]) &&
             sim_promotion_prefers(w, place, s->roles[i], best)) {
             best = s->roles[i];
         }
