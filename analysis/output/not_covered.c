@@ -14,6 +14,7 @@ static const struct {
 } groups[] = {
     {"faults that were not selected", NULL},
     {"failed fencing", " failed_fencing "},
+    {"longer timeouts", " longer_timeouts "},
     {"fence races gone wrong", " mutual_fencing isolated_node_fences "},
     {"failed promotions", " failed_promotion failed_demotion "},
     {"replication lag", " replication_lag "},

@@ -193,9 +193,11 @@ void sim_roles_init(struct sim_world *w)
 bool sim_role_may_act(const struct sim_world *w, uint32_t node)
 {
     uint32_t acting = nodes(w)[node].acting;
+    bool has_room = acting < SCENARIO_ROLE_ACTIONS ||
+                    (acting < w->scenario->migration_limit &&
+                     acting < nodes(w)[node].migrating + SCENARIO_ROLE_ACTIONS);
 
-    return (acting < SCENARIO_ROLE_ACTIONS || acting < w->scenario->migration_limit) &&
-           w->maintenance == 0 && !w->aborted;
+    return has_room && w->maintenance == 0 && !w->aborted;
 }
 
 static bool is_migration(const struct sim_world *w, uint32_t role, uint32_t target)
@@ -238,6 +240,9 @@ static void begin_operation(struct sim_world *w, uint32_t role, sim_nsec takes)
         sim_nsec timeout = stops ? scenario_operation_timeout(s->stop_timeout, s->stop)
                                  : scenario_operation_timeout(s->start_timeout, s->start);
 
+        if (s->member_count > 1) { /* the other members of the group may act first */
+            timeout = sim_later(timeout, takes);
+        }
         takes = fault->fails_after < timeout ? fault->fails_after : timeout;
         roles(w)[role].will_fail = true;
     }
@@ -568,7 +573,6 @@ void sim_roles_unblock(struct sim_world *w, uint32_t node)
 static void start_ended(struct sim_world *w, uint32_t role)
 {
     uint32_t node = roles(w)[role].node;
-    enum scenario_recovery recovery = w->scenario->roles[role].on_fail.start;
 
     if (!sim_start_fails(w, role, node)) {
         place(w, role, node);
@@ -577,14 +581,7 @@ static void start_ended(struct sim_world *w, uint32_t role)
         }
         return;
     }
-    if (recovery != RECOVERY_RESTART) {
-        sim_role_fail(w, role, recovery);
-    } else {
-        count(w, role, node, false);
-        turn(w, role, SIM_ROLE_OFF);
-        put_on(w, role, NONE);
-        sim_transition_abort(w);
-    }
+    sim_role_fail(w, role, w->scenario->roles[role].on_fail.start); /* it may be half started */
     give_up(w, role, node);
 }
 

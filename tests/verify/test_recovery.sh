@@ -1,6 +1,6 @@
 #!/bin/sh
 # What the fault search makes of slow transitions, failed fencing, failed operations and outdated replicas.
-# The figures are worked out by hand.
+# The figures follow from the durations in the scenarios.
 . tests/golden/rig.sh
 without_pictures
 CAUCUS=$plain
@@ -27,9 +27,10 @@ slow='.updates[0].nodes = ["node3"] | .roles += [
 search 1 "$slow" --fault-kinds crash --require 'down:web<=5m'
 worst 608
 
-# A hung stop costs its timeout, the fencing, the detection and a start. It blocks for good with on-fail=block.
+# A hung stop in the failback adds its timeout, the fencing, the detection and a start to the drain's 5 s.
+# It blocks for good with on-fail=block.
 search 1 '.roles[0].stop_timeout = "10m"' --fault-kinds failed_stop --require 'down:web<=5m'
-worst 610
+worst 615
 expect_json out '.Requirements[0].Case.Faults[0] | .Kind == "failed_stop" and .Service == "web"'
 search 1 '.roles[0].stop_timeout = "10m"' --require 'down:web<=5m'
 script -qec "$CAUCUS simulate s.json --fault failed_stop:service=web" /dev/null >out
@@ -40,9 +41,22 @@ expect_json out '.Requirements[0].WorstSeconds == null'
 search 1 '.roles[0].start_timeout = "10m"' --fault-kinds failed_start --require 'down:web<=5m'
 expect_json out '.Requirements[0].WorstSeconds | . > 600 and . < 615'
 
+# A stop can also hang on a node that gets the service only during the run.
+search 1 '.nodes = [{name: "node1"}, {name: "node2", fencing_delay: "5m"}, {name: "node3", fencing_delay: "5m"}]' \
+    --fault-kinds failed_stop --require 'down:web<=5m'
+# A failed start is stopped before the service starts elsewhere.
+search 1 '.roles[0] += {stop: "100s", start_timeout: "200s"}' --fault-kinds failed_start --require 'down:web<=450s'
+# The last member of a group hangs after the others have stopped.
+search 1 '.roles[0] += {members: ["disk", "server"], stop: "100s", stop_timeout: "200s"}' --fault-kinds failed_stop \
+    --require 'down:web<=5m'
+worst 315
+# migration_limit does not let more services start at once.
+search 1 '.cluster.migration_limit = 8 | .roles = [range(8) | {name: "r\(.)", node: "node2", nodes: ["node2", "node4"], start: "1m"}]' \
+    --fault-kinds crash --require 'down<=2m'
+
 # A failed monitor is searched without being named only where it does more than restart its service.
 search 0 . --require 'down:web<=5m'
-expect_json out '.Requirements[0].NotCovered | index("failed_monitor") and index("cluster_software_failure") and
+expect_json out '.Requirements[0].NotCovered | index("failed_monitor") and index("longer_timeouts") and
     (index("failed_stop") or index("failed_fencing") or index("failed_promotion") | not)'
 search 1 '.roles[0].on_fail.monitor = "block"' --require 'down:web<=5m'
 expect_json out '.Requirements[0].Case.Faults[0].Kind == "failed_monitor"'

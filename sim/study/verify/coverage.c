@@ -5,7 +5,8 @@
 static uint32_t possible_kinds(const struct scenario *scenario)
 {
     struct verify_catalog catalog;
-    verify_catalog_init(&catalog, scenario, VERIFY_ALL_KINDS | VERIFY_KINDS_NAMED, true, true);
+    verify_catalog_init(&catalog, scenario, &(struct verify_hosts){0},
+                        VERIFY_ALL_KINDS | VERIFY_KINDS_NAMED, true, true);
     uint32_t kinds = catalog.kinds;
     verify_catalog_done(&catalog);
     return kinds;
@@ -35,8 +36,9 @@ static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind 
 /* Adds the failures that a real cluster of this kind can have, and a simulated one cannot. */
 static void list_model_gaps(const struct scenario *scenario, struct strv *names)
 {
-    bool promotable = false, replicated = false;
+    bool promotable = false, replicated = false, has_timeouts = true;
     for (uint32_t i = 0; i < scenario->role_count; i++) {
+        has_timeouts &= scenario->roles[i].stop_timeout > 0 && scenario->roles[i].start_timeout > 0;
         promotable |= scenario->roles[i].promotable;
         replicated |= scenario_role_replicates(&scenario->roles[i]);
     }
@@ -45,6 +47,7 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
         const char *name;
     } gaps[] = {
         {scenario_has_fence_needs(scenario, FENCE_NEEDS_UNSTATED), "failed_fencing"},
+        {!has_timeouts, "longer_timeouts"},
         {scenario->fencing, "broken_fence_device"},
         {scenario->fencing && scenario->quorum.two_node &&
              scenario->nodes[0].fencing_delay ==

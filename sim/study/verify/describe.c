@@ -73,7 +73,7 @@ static void append_operation_fault(struct cau_text *text, const struct scenario 
                     : fault->kind == VERIFY_FAILED_STOP ? "stop"
                                                         : "start",
                     service->name);
-    if (service->role_count > 1) {
+    if (service->role_count > 1 || !is_monitor) {
         cau_text_printf(text, " on %s", scenario->nodes[fault->target].name);
     }
     cau_text_say(text, is_monitor ? " fails" : " hangs until its timeout");

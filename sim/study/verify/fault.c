@@ -3,6 +3,7 @@
 
 #include "core/cli/hooks.h"
 #include "core/util/alloc.h"
+#include "core/util/owned.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -163,19 +164,38 @@ static void add_update(const struct builder *builder, uint32_t update)
     }
 }
 
-static void add_timeless(const struct builder *builder)
+static void add_operations(const struct builder *builder, struct verify_host host, bool *added)
+{
+    const struct scenario_role *role = &builder->scenario->roles[host.role];
+    added += (size_t)role->service * builder->scenario->node_count + host.node;
+    if (role->managed && !*added) {
+        add(builder, VERIFY_FAILED_STOP, host.node, role->service, SIM_NEVER);
+        add(builder, VERIFY_FAILED_START, host.node, role->service, SIM_NEVER);
+        *added = true;
+    }
+}
+
+/* Each service on each node that has it at some time of the run. */
+static void add_failed_operations(const struct builder *builder, const struct verify_hosts *started)
+{
+    const struct scenario *scenario = builder->scenario;
+    CAU_OWNED bool *added =
+        xcalloc((size_t)scenario->service_count * scenario->node_count, sizeof *added);
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        add_operations(builder, (struct verify_host){i, scenario->roles[i].node}, added);
+    }
+    for (uint32_t i = 0; i < started->count; i++) {
+        add_operations(builder, started->list[i], added);
+    }
+}
+
+static void add_timeless(const struct builder *builder, const struct verify_hosts *started)
 {
     const struct scenario *scenario = builder->scenario;
     for (uint32_t node = 0; node < scenario->node_count; node++) {
         add(builder, VERIFY_NO_RETURN, node, 0, SIM_NEVER);
     }
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        const struct scenario_role *role = &scenario->roles[i];
-        if (role->managed) {
-            add(builder, VERIFY_FAILED_STOP, role->node, role->service, SIM_NEVER);
-            add(builder, VERIFY_FAILED_START, role->node, role->service, SIM_NEVER);
-        }
-    }
+    add_failed_operations(builder, started);
     for (uint32_t u = 0; u < scenario->update_count; u++) {
         uint32_t first = 0;
         while (!is_alike(&scenario->updates[first], &scenario->updates[u])) {
@@ -266,7 +286,8 @@ static void add_degraded_storage(const struct builder *builder, bool permanent)
 }
 
 void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scenario,
-                         uint32_t kinds, bool permanent, bool has_storage)
+                         const struct verify_hosts *started, uint32_t kinds, bool permanent,
+                         bool has_storage)
 {
     const struct builder builder = {ret, scenario, kinds};
     *ret = (struct verify_catalog){.has_all_monitors = (kinds & VERIFY_KINDS_NAMED) != 0};
@@ -275,7 +296,7 @@ void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scen
     }
     ret->durations[ret->duration_count++] = SIM_NEVER;
 
-    add_timeless(&builder);
+    add_timeless(&builder, started);
     ret->timeless = ret->count;
     add_timed(&builder);
     if (has_storage || kinds != VERIFY_ALL_KINDS) {

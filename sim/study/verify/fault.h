@@ -14,8 +14,8 @@
  *     ISOLATE, SITE_LINK   1 for verify_rejoining_cut
  *     UPDATE_FAILS         how often it fails on each node, 0 for always
  *     UPDATE_BREAKS        a service
- *     FAILED_STOP, _START, _MONITOR
- *                          a service; if it has only one role, on whichever node that is
+ *     FAILED_STOP, _START  a service
+ *     FAILED_MONITOR       a service; if it has only one role, on whichever node that is
  *     COORDINATOR_DEATH    enum verify_successor; the fault lasts until that one starts */
 enum verify_kind {
 #define SEARCH(kind, number, ...) VERIFY_##kind = number,
@@ -138,10 +138,22 @@ struct verify_catalog {
     bool has_all_monitors; /* VERIFY_FAILED_MONITOR is tried on every role */
 };
 
+/* A role on a node. */
+struct verify_host {
+    uint32_t role, node;
+};
+
+/* Where the run without faults starts roles. */
+struct verify_hosts {
+    struct verify_host *list;
+    uint32_t count;
+};
+
 /* `kinds` has a bit for each enum verify_kind. `permanent`: only faults that last for ever.
  * `has_storage`: verify_has_replicated_storage, of the scenario with its own faults. */
 void verify_catalog_init(struct verify_catalog *ret, const struct scenario *scenario,
-                         uint32_t kinds, bool permanent, bool has_storage);
+                         const struct verify_hosts *started, uint32_t kinds, bool permanent,
+                         bool has_storage);
 void verify_catalog_done(struct verify_catalog *catalog);
 
 #endif

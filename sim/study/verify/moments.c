@@ -25,6 +25,7 @@ void verify_moments_done(struct verify_moments *moments)
     free(moments->list);
     free(moments->steps);
     free(moments->writes);
+    free(moments->started.list);
     free(moments->last_chances);
 }
 
@@ -92,6 +93,10 @@ void verify_moments_event(struct verify_moments *moments, const struct sim_event
     moments->repeats = is_write ? moments->repeats + 1 : 0;
     enum verify_rank rank =
         moments->repeats > REPEATS_MAX ? VERIFY_IDLE_MOMENT : VERIFY_FINE_MOMENT;
+    if (event->kind == SIM_ROLE_STARTED && moments->nodes != NULL) {
+        *ARRAY_APPEND(moments->started.list, moments->started.count) =
+            (struct verify_host){event->value, event->node};
+    }
     switch (event->kind) {
     case SIM_SERVICE_CHANGED:
     case SIM_PLACEMENT_GUESSED:

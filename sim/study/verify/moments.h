@@ -58,6 +58,7 @@ struct verify_moments {
     struct verify_step *steps;
     struct verify_write *writes;
     uint32_t step_count, write_count;
+    struct verify_hosts started;
     /* The latest times at which a repair of storage would have let a node go on: for each node one
      * of its drain, and then for each one of its gates. 0: it was not held up, or went on later. */
     sim_nsec *last_chances;

@@ -166,7 +166,7 @@ static const char *advise(const struct scenario *scenario, const struct verify_r
         return abandoned ? "continue the run with `caucus run --take-over`" : NULL;
     }
     if (result->harm == VERIFY_STALE) {
-        return "an additional replica that stays in sync while the others are updated";
+        return "an agent that gives a replica its promotion score only when it is in sync";
     }
     if (result->with_run.unfenced && result->with_run.no_quorum == 0) {
         return "a second fence level that works when the first does not, such as SBD";

@@ -146,10 +146,12 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
         return false;
     }
     verify_trial_drop(&trial);
-    verify_catalog_init(&ret->catalog, &ret->base.scenario, options->kinds, options->permanent,
-                        verify_has_replicated_storage(scenario));
-    ret->idle = xcalloc(ret->catalog.count, sizeof *ret->idle);
     course_init(ret, &none, &ret->plain, &planned);
+    verify_catalog_init(&ret->catalog, &ret->base.scenario, &ret->plain.moments.started,
+                        options->kinds, options->permanent,
+                        verify_has_replicated_storage(scenario));
+    ret->plain.size = size_of(ret, &none, ret->plain.moments.count);
+    ret->idle = xcalloc(ret->catalog.count, sizeof *ret->idle);
     ret->full_disk = xcalloc(ret->plain.moments.write_count, sizeof *ret->full_disk);
     verify_judge_init(&ret->judge, &ret->base, options->seed, &planned);
     if (sim_timing_is_about_restarts(options->timing)) {

@@ -150,7 +150,8 @@ static void add_failed_operation(struct verify_variant *variant, const struct ve
     struct scenario_fault *entry = add_entry(variant, fault, verify_kinds[fault->kind].entry);
     entry->services = &base->indexes[fault->detail];
     entry->service_count = 1;
-    if (base->scenario.services[fault->detail].role_count == 1) {
+    if (fault->kind == VERIFY_FAILED_MONITOR &&
+        base->scenario.services[fault->detail].role_count == 1) {
         entry->nodes = base->indexes;
         entry->node_count = base->scenario.node_count;
     }
