@@ -54,6 +54,9 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
                  scenario->nodes[scenario->node_count - 1].fencing_delay,
          "mutual_fencing"},
         {scenario->fencing && scenario->quorum.two_node, "isolated_node_fences"},
+        {scenario_has_fence_needs(scenario, FENCE_NEEDS_NODE_POWER) ||
+             scenario_has_fence_needs(scenario, FENCE_NEEDS_SITE_POWER),
+         "late_fencing"},
         {promotable, "failed_promotion"},
         {promotable, "failed_demotion"},
         {replicated, "replication_lag"},
