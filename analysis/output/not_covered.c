@@ -64,14 +64,10 @@ void output_not_covered(struct output *out, const struct strv *kinds)
     }
     CAU_OWNED char *summary = summarize(kinds);
     CAU_OWNED char *list = strv_join(kinds, ", ");
-    enum output_target target = output_select(out, OUTPUT_TEXT);
-    if (target & OUTPUT_TEXT) {
-        output_paragraph(out, "Not covered: %s. The JSON lists all.", summary);
-    }
-    output_select(out, OUTPUT_PAGE);
+    output_paragraph(out, "Not covered: %s. The JSON lists all.", summary);
+    enum output_target target = output_select(out, OUTPUT_PAGE);
     if (target & OUTPUT_PAGE) {
-        output_paragraph(out, "Not covered by the fault search: %s. The full list: %s", summary,
-                         list);
+        output_paragraph(out, "Not covered by the fault search: %s", list);
     }
     output_select(out, target);
 }

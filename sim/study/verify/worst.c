@@ -126,21 +126,21 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
     if ((quantity == SIM_DOWNTIME || quantity == SIM_DURATION) && value > 0) {
         cau_text_printf(text, " (at most %s)", forecast_span(value, span));
     }
+    const struct scenario *scenario = &search->space->base.scenario;
+    if (scenario_has_fence_needs(scenario, FENCE_NEEDS_UNSTATED)) {
+        cau_text_say(text, ", if fencing works");
+    }
     if (search->space->judge.planned.status != CAU_STATUS_SUCCEEDED) {
         cau_text_say(text, ", but the run does not succeed even without a fault");
     } else if (quantity == SIM_DOWNTIME && overlap_costs_quorum(&worst->timings)) {
         cau_text_say(text, ", but a fault can cost quorum for as long as a restart takes");
     }
-    const struct scenario *scenario = &search->space->base.scenario;
     for (uint32_t i = 0; quantity == SIM_DOWNTIME && i < scenario->service_count; i++) {
         const struct scenario_service *service = &scenario->services[i];
         if (service->promotable && service->promoted_count == 0) {
             cau_text_printf(text, "; %s has no primary, so any replica counts as up",
                             service->name);
         }
-    }
-    if (scenario_has_fence_needs(scenario, FENCE_NEEDS_UNSTATED)) {
-        cau_text_say(text, "; assuming that fencing always works");
     }
     sim_append_given_durations(text, "; with the given durations", worst->timings.scenario);
     sim_append_ignored_options(text, "; ignoring ", scenario);
