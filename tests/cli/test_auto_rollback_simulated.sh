@@ -64,7 +64,7 @@ is '."c1-rollback"' '["Canceled","NoWindow","node1"]'
 
 echo "the next run rolls back if the coordinator has died"
 simulate 1 '.coordinators = [{name: "c1"}, {name: "r", undoes: "c1"}, {name: "c2", start: "7d"}] |
-    .faults = [{kind: "coordinator_death", coordinator: "r", at: "617s"}]'
+    .faults = [{kind: "coordinator_death", coordinator: "r", at: "619s"}]'
 is '[.r[0] == "Succeeded", ."c2-rollback"]' '[false,["Succeeded",null,"node1"]]'
 simulate 1 '.coordinators = [{name: "c1", policy: {auto_rollback: false}}, {name: "c2", start: "7d"}]'
 is '[.c2, ."c2-rollback"]' '[["Failed","StillBroken"],["Succeeded",null,"node1"]]'

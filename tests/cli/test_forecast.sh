@@ -12,10 +12,10 @@ mask_wording '/`caucus verify`/s/[0-9]+ /N /' # the number of faults changes wit
 ends 0 capture --cib "$cluster" --corosync-conf "$corosync" --out shop.json
 ends 0 forecast shop.json
 record_wording "the forecast of a captured cluster" <out
-for fact in '^Forecast .* 200 .* shop' '^Order  *anna, bert$' '^Duration .* 6m35s' '^ .* 4m21s' \
-    '^Downtime .*shop .* 2m40s.* pg .* 1m40s' '^Quorum [^0-9]* anna' '^Waits .* 5s .* anna, bert.* pg' \
+for fact in '^Forecast .* 200 .* shop' '^Order  *anna, bert$' '^Duration .* 6m36s' '^ .* 4m40s' \
+    '^Downtime .*shop .* 3m;.* pg .* 1m40s' '^Quorum [^0-9]* anna' '^Waits .* 6s .* anna, bert.* pg' \
     '^Fails  *cora: .*`caucus check`' '^Risk .*`--assume typical`' '^Worst case .* pg .* east' \
-    '^ .* 1m34s .* shop .* 2m10s .* anna .* bert' '^ .* anna, bert, cora, .*east, .*west' '^ .*`caucus verify`' \
+    '^ .* 1m34s .* shop .* 2m12s .* anna .* bert' '^ .* anna, bert, cora, .*east, .*west' '^ .*`caucus verify`' \
     '^Based on .* 2m\b.* 1m\b' '^Note  *pg: .*--recover-limit'; do
     expect_match out "$fact"
 done
@@ -88,7 +88,7 @@ cat >want <<'END'
 ["anna","bert"]
 [{"Node":"cora","Error":"QuorumWouldBeLost"}]
 true
-{"Role":"shop","DownSeconds":10}
+{"Role":"shop","DownSeconds":11}
 {"While":"anna","Out":["anna"],"Held":true,"Votes":3,"Needed":3}
 [true,true,true]
 0

@@ -254,7 +254,7 @@ static void test_failed_stop_is_blocked(void)
 static void test_failed_start(void)
 {
     begin((struct setup){.roles = WEB(",'start_timeout':'30s'"), FAILED_START});
-    CU_ASSERT(returns_at(41 + 1));
+    CU_ASSERT(returns_at(41 + 1 + 1)); /* it is stopped first */
     CU_ASSERT(role_at(50, 0).node != 0 && node_at(50, 0).has_failures);
     begin((struct setup){.roles = WEB(",'start_timeout':'30s','on_fail':{'start':'fence'}"),
                          FAILED_START});
