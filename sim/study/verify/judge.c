@@ -46,9 +46,9 @@ static bool measure_failover(struct verify_judge *judge, uint32_t node, enum ver
     struct verify_measures idle;
     run_idle(judge, &loss, &idle);
     for (uint32_t i = 0; i < judge->base->scenario.service_count; i++) {
-        if (idle.down[i] == SIM_NEVER) {
-            judge->needs_person |= idle.unfenced;
-        } else if (idle.down[i] > judge->failover[i]) {
+        if (idle.unfenced) { /* the wait for a person is no ordinary failover, even if it ends */
+            judge->needs_person |= idle.down[i] == SIM_NEVER;
+        } else if (idle.down[i] != SIM_NEVER && idle.down[i] > judge->failover[i]) {
             judge->failover[i] = idle.down[i];
         }
     }
