@@ -133,6 +133,15 @@ uint32_t scenario_service_names(const struct scenario *scenario, const char **re
     return count;
 }
 
+static void check_timeout(struct scn_reader *reader, const struct scn_at *at, const char *key,
+                          sim_nsec timeout, sim_nsec duration)
+{
+    if (timeout > 0 && timeout < duration) {
+        scn_fail_key(reader, at, key,
+                     "must be at least the operation's duration, or it would fail every time");
+    }
+}
+
 void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     static const char *const replica_keys[] = {
@@ -164,6 +173,11 @@ void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *el
     }
     if (role->probed && role->unmeasured) {
         scn_fail_key(reader, at, "unmeasured", "cannot be combined with probed");
+    }
+    /* A group's durations are sums, and a captured one can include waits for other resources. */
+    if (!scn_given(at, "agent") && !scn_given(at, "members")) {
+        check_timeout(reader, at, "stop_timeout", role->stop_timeout, role->stop);
+        check_timeout(reader, at, "start_timeout", role->start_timeout, role->start);
     }
     role->clone |= role->promotable;
     role->elects_late |= role->known_to_elect_late;

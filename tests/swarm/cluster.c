@@ -214,8 +214,8 @@ static const struct row recovery_fencing_rows[] = {
 };
 
 static const struct row recovery_role_rows[] = {
-    {25, "stop_timeout", "'<20-120>s'|'<2-20>m'"},
-    {25, "start_timeout", "'<20-120>s'|'<2-20>m'"},
+    {25, "stop_timeout", "'<60-120>s'|'<2-20>m'"},
+    {25, "start_timeout", "'<60-120>s'|'<2-20>m'"},
     {35, "on_fail",
      "{'stop':'block'}|{'stop':'block'}|{'start':'block'}|{'start':'fence'}|{'monitor':'block'}|"
      "{'monitor':'fence'}|{'stop':'block','start':'block','monitor':'block'}"},
