@@ -17,6 +17,7 @@ static const struct {
     {"longer timeouts", " longer_timeouts "},
     {"fence races gone wrong", " mutual_fencing isolated_node_fences late_fencing "},
     {"failed promotions", " failed_promotion failed_demotion "},
+    {"degraded storage", " storage_degraded "},
     {"replication lag", " replication_lag "},
     {"broken fence devices", " broken_fence_device "},
     {"failed monitors or migrations", " failed_monitor failed_migration "},
@@ -25,7 +26,7 @@ static const struct {
     {"boot problems", " slow_boot startup_fail old_kernel update_falls_back "},
     {"administrators' changes",
      " power_off standby maintenance ineligible ban add_resource delete_resource "},
-    {"slow nodes, links or storage", " high_load slow_link storage_degraded repository_broken "},
+    {"slow nodes or links", " high_load slow_link repository_broken "},
 };
 
 static size_t find_group(const char *kind)

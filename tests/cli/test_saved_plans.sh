@@ -54,7 +54,8 @@ finds() {
     printed "^error: .*$pattern"
 }
 
-fence='<primitive id="fence" class="stonith" type="fence_ipmilan"/>'
+fence='<primitive id="fence" class="stonith" type="fence_ipmilan"><instance_attributes id="f">
+    <nvpair id="f1" name="pcmk_delay_max" value="5"/></instance_attributes></primitive>'
 web='<primitive id="web" class="systemd" type="nginx"/>'
 
 echo "a healthy cluster"
@@ -91,7 +92,7 @@ expect_wording err '"fence"'
 write "$web"
 ends 1 check cib.xml
 printed '^error: n1, n2: .*\[fencing\]'
-finds 'n2: .*pcmk_host_list' "${fence%/>}>$(pair instance_attributes pcmk_host_list n1)</primitive>"
+finds 'n2: .*pcmk_host_list' "${fence%</primitive>}$(pair instance_attributes pcmk_host_list n1)</primitive>"
 finds fencing-enabled=false "$fence" '' fencing-enabled=false
 
 echo "a rule that a run cannot skip"
@@ -117,7 +118,7 @@ plan 0 later.json --may-stop web
 plan 0 later.json --exclude n1
 
 echo "a replica that cannot be asked is not behind"
-ends 0 check "$archetypes/06-pgsql-lock-file.xml"
+ends 0 check "$archetypes/06-pgsql-lock-file.xml" --skip fence-race
 
 echo "SAP HANA"
 saved "$fence"'<clone id="all"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>

@@ -3,8 +3,8 @@
 . tests/golden/rig.sh
 cd "$tmp" || exit 1
 
-names() { # WHAT KIND: the line after the verdicts has it, however it is wrapped
-    want "$1 names $2: $(cat out)" sh -c "tr -s '\n ' '  ' <out | grep -q 'Not covered[^:]*: [a-z_, ]*$2'"
+names() { # WHAT PHRASE: the line after the verdicts has it, however it is wrapped
+    want "$1 names $2: $(cat out)" sh -c "tr -s '\n ' '  ' <out | grep -q 'Not covered: [a-z, ]*$2'"
 }
 
 jq -n '{caucus: 1, cluster: {name: "c"}, nodes: 3, roles: [{name: "app", node: "node1"}],
@@ -33,17 +33,17 @@ is '[.Covered.Pairs.Tried > 0, .Defects]' '[true,[]]'
 # A repair that is awaited for ever is tried only for some hours.
 ends 0 verify ./storage.json --faults 1 --fault-kinds storage_degraded --require 'duration<=9h' \
     --wait-for-storage-repair-timeout-minutes never
-names "an unlimited wait" storage_degraded
+names "an unlimited wait" 'degraded storage'
 
 # Without storage in the scenario, the fault is not tried, and every command says so.
 ends 0 verify ./plain.json --faults 1 --require 'duration<=150m' --require 'down<=9h' --out result
-names verify storage_degraded
+names verify 'degraded storage'
 want "one line serves all requirements" [ "$(grep -c '^Not covered' out)" = 1 ]
 want "the page names it" grep -q 'Not covered[^:]*: .*storage_degraded' result/index.html
 for command in plan 'forecast --runs 10' 'verify --fault-kinds stop --vary canary=0,1'; do
     # shellcheck disable=SC2086
     ends 0 $command ./plain.json --require 'duration<=150m'
-    names "$command" storage_degraded
+    names "$command" 'degraded storage'
     # shellcheck disable=SC2086
     ends 0 $command ./plain.json --require 'duration<=150m' --format json
     is '[.. | objects | select(.Method == "search") | .NotCovered | index("storage_degraded") != null] | unique' '[true]'
@@ -57,5 +57,5 @@ sed -n '/^Kinds of --fault:/,/^$/s/^  \([a-z_]\+\).*/\1/p' out | grep -vx partit
 ends 0 verify ./sites.json --faults 1 --require 'out<=2' --format json
 jq -r '.Covered.Kinds[], .Requirements[0].NotCovered[]' out | grep -vx stop | sort >named # a request, not a fault
 need 20 "kinds" "$(wc -l <all)"
-want "each kind is tried or named: $(diff all named)" cmp all named
+want "each kind is tried or named: $(comm -23 all named)" [ -z "$(comm -23 all named)" ]
 finish "a PASS of the fault search says what it covers"

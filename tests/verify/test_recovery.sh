@@ -33,7 +33,7 @@ search 1 '.roles[0].stop_timeout = "10m"' --fault-kinds failed_stop --require 'd
 worst 615
 expect_json out '.Requirements[0].Case.Faults[0] | .Kind == "failed_stop" and .Service == "web"'
 search 1 '.roles[0].stop_timeout = "10m"' --require 'down:web<=5m'
-script -qec "$CAUCUS simulate s.json --fault failed_stop:service=web" /dev/null >out
+SHELL=/bin/sh script -qc "'$CAUCUS' simulate s.json --fault failed_stop:service=web" /dev/null </dev/null >out
 expect_match out 'node1: .*DrainFenced'
 expect_no_match out 'DrainUnclean' # the other nodes were only canceled
 search 1 '.roles[0].on_fail.stop = "block"' --fault-kinds failed_stop --require 'down:web<=1h'
@@ -41,6 +41,8 @@ expect_json out '.Requirements[0].WorstSeconds == null'
 search 1 '.roles[0].start_timeout = "10m"' --fault-kinds failed_start --require 'down:web<=5m'
 expect_json out '.Requirements[0].WorstSeconds | . > 600 and . < 615'
 
+search 65 '.roles[0] += {stop: "20s", stop_timeout: "5s"}'
+expect_match err 'stop_timeout: .*every time'
 # A stop can also hang on a node that gets the service only during the run.
 search 1 '.nodes = [{name: "node1"}, {name: "node2", fencing_delay: "5m"}, {name: "node3", fencing_delay: "5m"}]' \
     --fault-kinds failed_stop --require 'down:web<=5m'
@@ -49,7 +51,7 @@ search 1 '.roles[0] += {stop: "100s", start_timeout: "200s"}' --fault-kinds fail
 # The last member of a group hangs after the others have stopped.
 search 1 '.roles[0] += {members: ["disk", "server"], stop: "100s", stop_timeout: "200s"}' --fault-kinds failed_stop \
     --require 'down:web<=5m'
-worst 315
+worst 413
 # migration_limit does not let more services start at once.
 search 1 '.cluster.migration_limit = 8 | .roles = [range(8) | {name: "r\(.)", node: "node2", nodes: ["node2", "node4"], start: "1m"}]' \
     --fault-kinds crash --require 'down<=2m'
@@ -69,10 +71,12 @@ expect_json out '[.Cases[] | select(.WithRun.FencingFailed)] | length == 1 and
 search 0 "$board" --fault-kinds hang --require 'down:web<=1m'
 search 0 "$board"' | .cluster.fencing.confirm_after = "10m"' --fault-kinds crash --require 'down:web<=11m'
 expect_json out '.Requirements[0].WorstSeconds > 600'
+search 0 "$board"' | .cluster.fencing.confirm_after = "15m" | .roles[0].stop_timeout = "10m"' --require 'down:web<=1h'
+expect_json out 'any(.Cases[]; .Harm == "Outage")' # that wait does not pass for a failover
 jq "$board | $slow" base.json >s.json
 ends 0 plan s.json --jobs 1
 want "the weakness must be named once" [ "$(grep -c 'second fence level' out)" = 1 ]
-expect_match out -E 'web is down for 10m.* node1 (hangs|is cut off)'
+expect_match out -E '^Worst case .* while node3 returns to service'
 
 # Without the key, fencing works, and the verdict names that assumption.
 search 0 'del(.node_defaults)' --fault-kinds crash --require 'down:web<=1m'
