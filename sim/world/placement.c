@@ -217,7 +217,7 @@ static void follow(struct sim_world *w, const struct scenario_move *move, bool e
             roles(w)[i].leader = sim_placement_leader(w, w->place, i);
         }
     }
-    for (uint32_t i = 0; exact && i < move->restart_count; i++) {
+    for (uint32_t i = 0; move != NULL && exact && i < move->restart_count; i++) {
         struct role *r = &roles(w)[move->restarts[i]];
 
         r->restart |= r->state == SIM_ROLE_RUNNING;
