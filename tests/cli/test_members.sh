@@ -29,7 +29,7 @@ until_logged() {
 any_check() { "$CAUCUS" check root@n1 --skip packages,sources,proxy,room,restart,versions >"$tmp/log" 2>&1 || :; }
 
 echo "an unknown clone is at risk, unless it is known or declared to keep no data"
-cluster 2 "$(clone store unknown)$(clone sql mysql)$(clone proxy haproxy)$(clone locks controld)$(clone gateway ping)
+delayed_pair "$(clone store unknown)$(clone sql mysql)$(clone proxy haproxy)$(clone locks controld)$(clone gateway ping)
     $(clone declared unknown caucus-stateless=true)$(clone lone unknown clone-max=1)"
 check 0
 want "exactly store and sql are at risk: $(cat "$tmp/log")" \
