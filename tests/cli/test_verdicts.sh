@@ -88,7 +88,7 @@ jq '.nodes = 5 | del(.roles) | .policy.max_parallel_nodes = 2' three.json >five.
 tune 0 tune five.json --require quorum --hold min_spare_votes
 line 1 '^Use --max-parallel-nodes 1: '
 line 2 '^quorum: PASS'
-line_wording 3 storage_degraded
+line_wording 3 'degraded storage'
 line_wording 4
 line 5 '^quorum: FAIL'
 

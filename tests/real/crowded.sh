@@ -40,7 +40,7 @@ compare() { # NAME NODES SPARE
     echo "$name: Pacemaker can leave $(wc -l <stopped) services stopped; $failures differences so far"
 }
 
-fence=$(device fence fence_ipmilan)
+fence=$(device fence fence_apc) # unlike a management board, it can fence a node without power
 for size; do
     for spare in 1 2; do
         cluster "$size" "$fence$(machines $((2 * (size - spare))))" "" placement-strategy=balanced
