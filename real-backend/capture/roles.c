@@ -181,19 +181,25 @@ static void append_failure_handling(struct writer *writer, const struct role *ro
 {
     static const char *const words[] = {[RECOVERY_FENCE] = "fence", [RECOVERY_BLOCK] = "block"};
     struct scenario_on_fail on_fail = {0};
-    cau_msec stop = 0, start = 0;
+    cau_msec stop = 0, start = 0, promote = 0, demote = 0;
     for (uint32_t i = 0; i < role->part_count; i++) {
         const struct service *part = role->parts[i];
         const struct cib_resource *resource = cib_find_resource(
             &writer->snapshot->cib, *part->primitive != '\0' ? part->primitive : part->name);
         stop = cau_msec_max(stop, part->timeout_ms[CIB_STOP]);
         start = cau_msec_max(start, part->timeout_ms[CIB_START]);
+        if (part->promotable) {
+            promote = cau_msec_max(promote, part->timeout_ms[CIB_PROMOTE]);
+            demote = cau_msec_max(demote, part->timeout_ms[CIB_DEMOTE]);
+        }
         if (resource != NULL) {
             capture_merge_on_fail(&on_fail, resource);
         }
     }
     append_duration(&writer->json, "stop_timeout", stop);
     append_duration(&writer->json, "start_timeout", start);
+    append_duration(&writer->json, "promote_timeout", promote);
+    append_duration(&writer->json, "demote_timeout", demote);
     const char *const keys[] = {"stop", "start", "monitor"};
     const uint8_t values[] = {on_fail.stop == RECOVERY_BLOCK ? RECOVERY_BLOCK : 0, on_fail.start,
                               on_fail.monitor};

@@ -222,6 +222,8 @@ static const struct scn_row role_rows[] = {
     KEY(scenario_role, promotable, BOOL, NO),
     SPAN(scenario_role, promote, SECONDS(2)),
     SPAN(scenario_role, demote, SECONDS(2)),
+    SPAN(scenario_role, promote_timeout, OR_NONE(0), .min = 1),
+    SPAN(scenario_role, demote_timeout, OR_NONE(0), .min = 1),
     KEY(scenario_role, score, INT, UNLESS("100", 100), .min = -1000000, .max = 1000000),
     KEY(scenario_role, in_sync, BOOL, YES),
     KEY(scenario_role, catch_up, SPAN, SECONDS(0), .max = SIM_NEVER),

@@ -173,8 +173,9 @@ struct scenario_role {
     int32_t score;          /* for promotion, when in sync; negative: never promoted */
     struct scenario_unknown unknown;
     struct scenario_on_fail on_fail;
-    sim_nsec stop_timeout, start_timeout; /* 0: not given; see scenario_operation_timeout */
-    uint32_t *nodes;                      /* where it may run; anywhere when node_count is 0 */
+    /* 0: not given; see scenario_operation_timeout */
+    sim_nsec stop_timeout, start_timeout, promote_timeout, demote_timeout;
+    uint32_t *nodes; /* where it may run; anywhere when node_count is 0 */
     uint32_t node_count, member_count;
     char **members;     /* the primitives of a group or bundle that is one role */
     char *parent;       /* its group, clone or bundle; "": none */
@@ -210,7 +211,7 @@ struct scenario_service {
 bool scenario_role_may_run(const struct scenario_role *role, uint32_t node);
 /* The longest that its move may take. */
 sim_nsec scenario_role_timeout(const struct scenario_role *role);
-/* When a stop or start that usually takes `usual` is given up. `given` may be 0. */
+/* When an operation that usually takes `usual` is given up. `given` may be 0. */
 sim_nsec scenario_operation_timeout(sim_nsec given, sim_nsec usual);
 
 /* Where all roles are, as Pacemaker's scheduler has them. */
@@ -349,7 +350,7 @@ enum scenario_fault_trait {
     WITH_SERVICES = 1024,
     WITH_ANY_SERVICES = 2048, /* they need not be named */
     WITH_TIMEOUT = 4096,
-    WITH_OPERATION = WITH_ANY_SERVICES | WITH_TIMEOUT, /* it fails the next stop or start */
+    WITH_OPERATION = WITH_ANY_SERVICES | WITH_TIMEOUT, /* it fails the next action of a role */
     WITH_SITE = 8192,
 };
 extern const uint32_t scenario_fault_traits[SCENARIO_FAULT_KINDS];

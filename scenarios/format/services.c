@@ -178,6 +178,8 @@ void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *el
     if (!scn_given(at, "agent") && !scn_given(at, "members")) {
         check_timeout(reader, at, "stop_timeout", role->stop_timeout, role->stop);
         check_timeout(reader, at, "start_timeout", role->start_timeout, role->start);
+        check_timeout(reader, at, "promote_timeout", role->promote_timeout, role->promote);
+        check_timeout(reader, at, "demote_timeout", role->demote_timeout, role->demote);
     }
     role->clone |= role->promotable;
     role->elects_late |= role->known_to_elect_late;

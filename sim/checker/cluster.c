@@ -188,7 +188,7 @@ static void on_incident(struct sim_checker *c, const struct sim_world *world,
     }
     c->nodes[event->node].incident_at = event->at;
     c->any_failed_migration |= event->kind == SIM_MIGRATION_FAILED;
-    c->any_failed_monitor |= event->kind == SIM_MONITOR_FAILED;
+    c->any_failed_monitor |= sim_event_is_counted_failure(event->kind);
 }
 
 static void on_standby_ended(struct sim_checker *c, const struct sim_world *world,
@@ -300,6 +300,8 @@ static void (*const checks[SIM_EVENTS])(struct sim_checker *, const struct sim_w
     [SIM_STOP_FAILED] = on_operation_failed,
     [SIM_START_FAILED] = on_operation_failed,
     [SIM_MONITOR_FAILED] = on_incident,
+    [SIM_PROMOTION_FAILED] = on_incident,
+    [SIM_DEMOTION_FAILED] = on_incident,
     [SIM_MIGRATION_FAILED] = on_incident,
     [SIM_BANNED] = on_incident,
     [SIM_UNBANNED] = on_incident,

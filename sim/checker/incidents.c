@@ -329,7 +329,7 @@ static void migration_check_result(struct sim_checker *c, const struct cau_recor
 void incidents_event(struct sim_checker *c, const struct sim_event *event)
 {
     migration_event(c, event);
-    if (event->kind == SIM_MONITOR_FAILED) {
+    if (sim_event_is_counted_failure(event->kind)) {
         on_monitor_failed(c, event);
     } else if (event->kind == SIM_SUSPENDED || event->kind == SIM_CLEANED_UP ||
                event->kind == SIM_FAILURES_EXPIRED) {

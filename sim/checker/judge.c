@@ -489,7 +489,7 @@ static bool is_true(const struct sim_checker *c, uint8_t why, uint32_t node)
         return c->quorum_was_lost || c->last_cut_change != LONG_AGO ||
                !checker_members_agree(c, c->judge.world) || c->last_fault != LONG_AGO;
     case CAU_WHY_SERVICE_FAILED:
-        return has_happened(c, SIM_START_FAILED) || has_happened(c, SIM_MONITOR_FAILED);
+        return has_happened(c, SIM_START_FAILED) || c->any_failed_monitor;
     case CAU_WHY_STOP_REQUESTED:
         return has_request(c, CAU_REQUEST_STOP);
     default:

@@ -168,8 +168,8 @@ int sim_event_log_votes(const struct sim_event_log *event_log, struct cau_sink *
 static bool has_role(uint8_t kind)
 {
     return kind == SIM_ROLE_STARTED || kind == SIM_ROLE_STOPPED || kind == SIM_START_FAILED ||
-           kind == SIM_MONITOR_FAILED || kind == SIM_MIGRATION_FAILED || kind == SIM_STOP_FAILED ||
-           kind == SIM_START_FAULT || kind == SIM_ROLE_BLOCKED;
+           sim_event_is_counted_failure(kind) || kind == SIM_MIGRATION_FAILED ||
+           kind == SIM_STOP_FAILED || kind == SIM_START_FAULT || kind == SIM_ROLE_BLOCKED;
 }
 
 static void put_services(struct json_writer *json, const struct scenario *s,

@@ -357,6 +357,7 @@ static void rewrite_node(const struct reader *reader, uint32_t index)
     }
     shift_unless_past(&node->crashes_at, w->now);
     shift_unless_past(&node->missed_at, w->now);
+    shift_unless_past(&node->retried_until, w->now);
     for (uint32_t i = 0; i < SCENARIO_IMPAIRMENTS; i++) {
         shift_unless_past(&node->impaired_until[i], w->now);
     }

@@ -8,6 +8,9 @@
  *                 └─ FAILED ◄─┘        until the node rejoins, or a person confirms the fencing */
 #include "sim/world/truth.h"
 
+#define FENCE_ATTEMPTS 10       /* stonith-max-attempts */
+#define RETRY_PAUSE    MS(1000) /* before the fencer repeats an agent's action */
+
 static bool has_device(const struct scenario_node *node)
 {
     return scenario_fence_needs(node) != FENCE_NEEDS_REPAIR;
@@ -242,6 +245,23 @@ void sim_fencing_begin(struct sim_world *w)
     }
 }
 
+/* Pacemaker repeats failed fencing at once, and in each attempt every member tries the device. */
+static sim_nsec retry_time(const struct sim_world *w, uint32_t node)
+{
+    sim_nsec each = sim_later(fencing_time(w, node), RETRY_PAUSE);
+    sim_nsec tries = (sim_nsec)parts(w)[w->strongest].size * FENCE_ATTEMPTS;
+
+    return each < SIM_NEVER / tries ? each * tries : SIM_NEVER;
+}
+
+void sim_fencing_power_restored(struct sim_world *w, uint32_t node)
+{
+    if (nodes(w)[node].fence_state == FENCE_FAILED && w->now < nodes(w)[node].retried_until &&
+        w->strongest != NONE) {
+        request(w, node);
+    }
+}
+
 void sim_fencing_timer(struct sim_world *w, uint32_t node)
 {
     struct node *n = &nodes(w)[node];
@@ -250,6 +270,7 @@ void sim_fencing_timer(struct sim_world *w, uint32_t node)
     n->timer_fence = NONE;
     if (n->fence_state == FENCE_RUNNING && !device_works(w, node)) {
         set_state(w, node, FENCE_FAILED, confirm_after > 0 ? confirm_after : SIM_NEVER);
+        n->retried_until = sim_later(w->now, retry_time(w, node));
         w->fencing_has_failed = true;
         sim_happen_node(w, SIM_FENCING_FAILED, node, 0);
         if (is_in_good_standing(w, node)) { /* it has rejoined meanwhile */

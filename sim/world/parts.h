@@ -103,6 +103,8 @@ void sim_fencing_decide(struct sim_world *w);
 void sim_fencing_demand(struct sim_world *w, uint32_t node);
 /* A new transition begins the fencing of the nodes that wait for it. */
 void sim_fencing_begin(struct sim_world *w);
+/* Failed fencing works after all if the device's power returns while Pacemaker still tries. */
+void sim_fencing_power_restored(struct sim_world *w, uint32_t node);
 void sim_fencing_timer(struct sim_world *w, uint32_t node);
 
 /* transition.c */
@@ -194,8 +196,10 @@ void sim_roles_run(struct sim_world *w); /* start what can be started now */
 void sim_roles_disturb(struct sim_world *w,
                        uint32_t node); /* those on it may want something else */
 bool sim_role_may_act(const struct sim_world *w, uint32_t node); /* one more action at once */
-/* An action of the role on its node begins; sim_role_note ends it. */
-void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes);
+/* Begins an operation of the role on its node; sim_role_note ends it. A fault of the kind `failure`
+ * makes it fail. */
+void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes,
+                    enum scenario_fault_kind failure);
 void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from); /* NONE: no longer */
 void sim_role_note(struct sim_world *w, uint32_t role);
 /* An operation has failed, and the role stays on its node until its recovery. */
@@ -230,7 +234,8 @@ void sim_failures_init(struct sim_world *w);
 void sim_failures_expire(struct sim_world *w, uint32_t service, uint32_t node);
 /* Does the role run, and would Pacemaker notice and repair its failure now? */
 bool sim_role_is_monitored(const struct sim_world *w, uint32_t role);
-void sim_monitor_fails(struct sim_world *w, uint32_t role); /* of a role that is monitored */
+void sim_monitor_fails(struct sim_world *w, uint32_t role);     /* of a role that is monitored */
+void sim_role_change_fails(struct sim_world *w, uint32_t role); /* a promotion or demotion */
 /* If an update destabilizes the role on its node, sets the time of its next failure. */
 void sim_instability_schedule(struct sim_world *w, uint32_t role);
 void sim_instability_strikes(struct sim_world *w, uint32_t role);
@@ -444,8 +449,8 @@ uint32_t sim_coord_site(const struct sim_world *w, uint32_t coordinator);
 void sim_faults_init(struct sim_world *w);
 /* Draws for the faults that have a probability for this operation, which begins on the node. */
 void sim_faults_operation(struct sim_world *w, enum scenario_per operation, uint32_t node);
-/* Returns the FAULT_FAILED_STOP or _START that waits for this operation of the role, or NULL. The
- * fault is then used up. */
+/* Returns the fault of this kind that waits for an operation of the role, or NULL. The fault is
+ * then used up. */
 const struct scenario_fault *sim_faults_claim(struct sim_world *w, enum scenario_fault_kind kind,
                                               uint32_t role);
 void sim_fault_strikes(struct sim_world *w, uint32_t fault, uint32_t node);

@@ -130,6 +130,7 @@ void sim_power_boot(struct sim_world *w, uint32_t node)
     struct node *n = &nodes(w)[node];
 
     n->power_loss = POWER_PRESENT;
+    sim_fencing_power_restored(w, node);
     n->booted_pinned =
         n->kernel_pins > 0 && n->next_boot != CAU_BOOT_SOFT && has_new_kernel(w, node);
     n->killed |=

@@ -220,7 +220,7 @@ static bool may_move(const struct sim_world *w, uint32_t role, uint32_t target)
                             nodes(w)[target].migrating < limit)));
 }
 
-void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes)
+static void begin_action(struct sim_world *w, uint32_t role, sim_nsec takes)
 {
     struct role *r = &roles(w)[role];
 
@@ -228,17 +228,26 @@ void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes)
     r->note = sim_timer_put(w, sim_later(w->now, takes), TIMER_ROLE, role, r->node, 0);
 }
 
-/* Begins the stop or start of a role in that state, which a fault may make fail. */
-static void begin_operation(struct sim_world *w, uint32_t role, sim_nsec takes)
+static sim_nsec timeout_of(const struct scenario_role *s, enum scenario_fault_kind failure)
+{
+    if (failure == FAULT_FAILED_PROMOTION) {
+        return scenario_operation_timeout(s->promote_timeout, s->promote);
+    }
+    if (failure == FAULT_FAILED_DEMOTION) {
+        return scenario_operation_timeout(s->demote_timeout, s->demote);
+    }
+    return failure == FAULT_FAILED_STOP ? scenario_operation_timeout(s->stop_timeout, s->stop)
+                                        : scenario_operation_timeout(s->start_timeout, s->start);
+}
+
+void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes,
+                    enum scenario_fault_kind failure)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
-    bool stops = roles(w)[role].state == SIM_ROLE_STOPPING;
-    const struct scenario_fault *fault =
-        sim_faults_claim(w, stops ? FAULT_FAILED_STOP : FAULT_FAILED_START, role);
+    const struct scenario_fault *fault = sim_faults_claim(w, failure, role);
 
     if (fault != NULL) {
-        sim_nsec timeout = stops ? scenario_operation_timeout(s->stop_timeout, s->stop)
-                                 : scenario_operation_timeout(s->start_timeout, s->start);
+        sim_nsec timeout = timeout_of(s, failure);
 
         if (s->member_count > 1) { /* the other members of the group may act first */
             timeout = sim_later(timeout, takes);
@@ -246,7 +255,7 @@ static void begin_operation(struct sim_world *w, uint32_t role, sim_nsec takes)
         takes = fault->fails_after < timeout ? fault->fails_after : timeout;
         roles(w)[role].will_fail = true;
     }
-    sim_role_begin(w, role, takes);
+    begin_action(w, role, takes);
 }
 
 static void start_on(struct sim_world *w, uint32_t role, uint32_t node)
@@ -255,7 +264,7 @@ static void start_on(struct sim_world *w, uint32_t role, uint32_t node)
     put_on(w, role, node);
     turn(w, role, SIM_ROLE_STARTING);
     count(w, role, node, true);
-    begin_operation(w, role, w->scenario->roles[role].start);
+    sim_role_begin(w, role, w->scenario->roles[role].start, FAULT_FAILED_START);
 }
 
 /* A migration over a way that is cut stalls; the transport gives up after its timeout. */
@@ -283,7 +292,7 @@ static void stop_for(struct sim_world *w, uint32_t role, uint32_t target, sim_ns
     if (target != NONE) {
         sim_plan_role(w, target, 1);
     }
-    begin_operation(w, role, takes);
+    sim_role_begin(w, role, takes, FAULT_FAILED_STOP);
 }
 
 static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
@@ -302,7 +311,7 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
     nodes(w)[target].migrating++;
     sim_plan_role(w, target, 1);
     if (size == 0) {
-        sim_role_begin(w, role, migrate);
+        begin_action(w, role, migrate);
         return;
     }
     r->work = sim_work_id(w, role, true);
@@ -409,8 +418,7 @@ static void run_failed(struct sim_world *w, uint32_t role)
     }
     bool stays = sim_role_fits(w, role, r->node) && sim_role_followed(w, role) == NONE;
 
-    stop_for(w, role, stays ? r->node : NONE,
-             sim_later(s->stop, r->failed_promoted ? s->demote : 0));
+    stop_for(w, role, stays ? r->node : NONE, sim_later(s->stop, r->must_demote ? s->demote : 0));
 }
 
 /* If a node is fenced while it is a member, the news stalls until its loss has been noticed. */
@@ -540,14 +548,14 @@ void sim_role_fail(struct sim_world *w, uint32_t role, enum scenario_recovery re
 
     r->failed = true;
     r->stop_failed = r->state == SIM_ROLE_STOPPING;
-    r->failed_promoted = r->phase != REPLICA_UNPROMOTED;
+    r->must_demote = r->phase == REPLICA_PROMOTED || r->phase == REPLICA_PROMOTING;
     r->recovery =
         (uint8_t)(recovery == RECOVERY_FENCE && !w->scenario->fencing ? RECOVERY_BLOCK : recovery);
     if (nodes(w)[r->node].standby == CAU_STANDBY_OURS && r->away_from == NONE &&
-        (r->failed_promoted || is_brought_back(w, role))) {
+        (r->phase != REPLICA_UNPROMOTED || is_brought_back(w, role))) {
         sim_role_set_away(w, role, r->node);
     }
-    if (r->failed_promoted) {
+    if (r->phase != REPLICA_UNPROMOTED) {
         sim_promotion_set(w, role, REPLICA_UNPROMOTED);
     }
     turn(w, role, SIM_ROLE_FAILED);
@@ -638,7 +646,9 @@ void sim_role_note(struct sim_world *w, uint32_t role)
     if (w->scenario->roles[role].promotable) {
         sim_transition_abort(w); /* its agent has changed its promotion score */
     }
-    if (r->state == SIM_ROLE_RUNNING) {
+    if (r->state == SIM_ROLE_RUNNING && r->will_fail) {
+        sim_role_change_fails(w, role);
+    } else if (r->state == SIM_ROLE_RUNNING) {
         sim_promotion_action_ended(w, role);
     } else if (r->state == SIM_ROLE_STARTING) {
         start_ended(w, role);

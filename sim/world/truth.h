@@ -152,10 +152,11 @@ struct node {
     uint32_t last_role; /* if it has a first one */
     uint64_t boot_id;
     uint64_t known_epoch;
-    sim_nsec crashes_at; /* by its update; an earlier TIMER_CRASH is outdated */
-    sim_nsec slow;       /* the next boot takes so much longer */
-    sim_nsec missed_at;  /* the end of the detection time after its last loss */
-    cau_msec fenced_at;  /* last, by the cluster's clock; 0: never */
+    sim_nsec crashes_at;    /* by its update; an earlier TIMER_CRASH is outdated */
+    sim_nsec slow;          /* the next boot takes so much longer */
+    sim_nsec missed_at;     /* the end of the detection time after its last loss */
+    sim_nsec retried_until; /* in FENCE_FAILED: when Pacemaker gives up */
+    cau_msec fenced_at;     /* last, by the cluster's clock; 0: never */
     uint64_t noted_at;   /* the world's `sequence` when its baseline was written; 0: it has none */
     uint32_t drained_by; /* the coordinator whose may_stop counts here, or NONE */
     uint32_t copy;       /* of the store, while it is in no partition */
@@ -236,10 +237,10 @@ struct role {
     bool was_primary, replaced; /* since its last start; and another one has been promoted since */
     bool broken_off; /* its node went down during its start or stop, and is not missed yet */
     bool failed;     /* an operation has failed, and it is not stopped yet */
-    bool will_fail;  /* the stop or start in progress */
-    bool stop_failed, failed_promoted; /* in SIM_ROLE_FAILED: why, and whether it was a primary */
-    uint8_t recovery;                  /* in SIM_ROLE_FAILED: enum scenario_recovery */
-    bool yields;                       /* a primary, to the failback of another one */
+    bool will_fail;  /* the operation in progress */
+    bool stop_failed, must_demote; /* in SIM_ROLE_FAILED: why, and whether it may be a primary */
+    uint8_t recovery;              /* in SIM_ROLE_FAILED: enum scenario_recovery */
+    bool yields;                   /* a primary, to the failback of another one */
     uint8_t state;
     uint8_t counted;        /* COUNTS_*: as its service has it */
     uint8_t instance;       /* enum cau_instance, */
@@ -368,7 +369,7 @@ struct fault_truth {
     uint32_t count;    /* times it happened */
     uint32_t active;   /* on how many nodes, or 0 and 1 */
     uint32_t cause;    /* with a probability: the node whose operation made it strike last */
-    uint32_t waits_on; /* an active FAULT_FAILED_STOP or _START: the node that it struck last */
+    uint32_t waits_on; /* an active fault of an operation: the node that it struck last */
     bool armed;        /* waits for a state */
 };
 

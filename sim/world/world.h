@@ -24,7 +24,7 @@ struct sim_setup {
 
 /* What has just changed. `value` and the rest mean what the comment says. Digests of runs hold the
  * numbers: they stay. The value of a fault's event is that fault, if it lasts or names services;
- * but that of SIM_MONITOR_FAILED is the role. */
+ * but that of a failed operation is the role. */
 enum sim_event_kind {
 #define BEGINS(kind, event, number, ...) SIM_##event = number,
 #include "scenarios/format/faults.def"
@@ -68,6 +68,13 @@ enum sim_event_kind {
     SIM_TRANSITION,        /* an idle cluster has begun to act; only for watchers, and in no log */
     SIM_EVENTS = 80        /* no number reaches it */
 };
+
+/* Has a role that was running failed, so that its fail count rises by one? */
+static inline bool sim_event_is_counted_failure(enum sim_event_kind kind)
+{
+    return kind == SIM_MONITOR_FAILED || kind == SIM_PROMOTION_FAILED ||
+           kind == SIM_DEMOTION_FAILED;
+}
 
 struct sim_event {
     sim_nsec at;

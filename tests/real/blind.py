@@ -26,8 +26,8 @@ CAUCUS = os.environ.get("CAUCUS", "caucus")
 LAYOUTS = ["two_node", "qdevice", "three", "sites"]
 FAULT_LENGTH = 50  # seconds; longer than fencing takes to give up
 POLICY = {"recover_limit": "90s", "reboot_timeout_minutes": 2, "quorum_wait_minutes": 1, "max_retries_per_node": 0}
-# The names under which a verdict may list a fault as not covered.
-NAMES = {"failed_promote": "failed_promotion", "failed_demote": "failed_demotion"}
+JOIN = "5s"  # from the end of a testbed node's boot until Pacemaker has probed its services
+OPERATIONS = {"failed_stop": "stop", "failed_start": "start", "failed_promotion": "promote", "failed_demotion": "demote"}
 
 
 def draw_cluster(rng, layout):
@@ -76,11 +76,11 @@ def draw_fault(rng, scenario, is_race):
     """Returns the node to update, and the fault in the words of a scenario, even if it has none for its kind."""
     web, primary = scenario["roles"][0]["node"], scenario["roles"][1]["node"]
     kinds = ["crash"] * 3 + ["hang", "hang", "isolate", "failed_stop", "failed_stop", "failed_start", "failed_monitor",
-                             rng.choice(["failed_promote", "failed_demote"])]
+                             rng.choice(["failed_promotion", "failed_demotion"])]
     kinds += ["site_power", "partition"] * 2 if "sites" in scenario else []
     kind = "partition" if is_race else rng.choice(kinds)
-    if kind in ("failed_stop", "failed_start", *NAMES):
-        service = "db" if kind in NAMES else rng.choice(["web", "web", "db"])
+    if kind in OPERATIONS:
+        service = rng.choice(["web", "web", "db"]) if kind in ("failed_stop", "failed_start") else "db"
         updated = web if service == "web" else primary
         fault = {"kind": kind, "at": "0s", "services": [service], "fails_after": rng.choice(["never", "never", "2s"])}
         return updated, fault
@@ -152,6 +152,7 @@ class Trial:
             node.update({key: self.scenario["node_defaults"][key] for key in ("shutdown", "boot", "startup")})
             node["site"] = next(one for one in self.scenario["nodes"] if one["name"] == node["name"]).get("site", "east")
         captured["sites"] = self.scenario.get("sites", [{"name": "east"}])
+        captured["cluster"]["join"] = JOIN
         for key in ("coordinators", "links", "measured"):
             captured.pop(key, None)
         captured.update({key: self.scenario[key] for key in ("plugins", "updates", "network")})
@@ -169,7 +170,7 @@ class Trial:
         web, db, passed = json.loads(done.stdout)["Requirements"]
         worst = {service: math.inf if one["WorstSeconds"] is None else one["WorstSeconds"]
                  for service, one in (("web", web), ("db", db))}
-        cause = "isolated_node_fences" if kind == "isolate" else NAMES.get(kind, kind)
+        cause = "isolated_node_fences" if kind == "isolate" else kind
         is_named = kind != "partition" and cause in passed.get("NotCovered", [])
 
         # The second coordinator changes nothing, but keeps the simulation going after the run.
@@ -183,11 +184,22 @@ class Trial:
 
     # ---- the run ----
 
+    def await_standby(self, node, state):
+        """A fault's delay counts from the moment at which the cluster learns of the drain or the return.
+
+        A simulated run gets there at once. A real one first asks the scheduler, which takes seconds on a busy machine.
+        """
+        loop = {"Suspending": "until", "Resuming": "while"}.get(state)
+        query = f"""cibadmin -Q --xpath '//nodes/node[@uname="{node}"]//nvpair[@name="standby"][@value="on"]'"""
+        if loop is not None:
+            self.on(node, "timeout", 30, "sh", "-c", f"{loop} {query} >/dev/null 2>&1; do sleep 0.1; done")
+
     def await_state(self, run):
         when = self.fault["when"]
         while run.poll() is None:
             for line in (self.work / "records").read_text().splitlines():
                 if f'"{when["node"]}"' in line and f'"Status":"{when["state"]}"' in line.replace('": "', '":"'):
+                    self.await_standby(when["node"], when["state"])
                     time.sleep(seconds(when["after"]))
                     return
             time.sleep(0.1)
@@ -217,7 +229,7 @@ class Trial:
         if "at" in self.fault:
             after = self.fault["fails_after"]
             for node in self.nodes:
-                self.order("fail", node, self.fault["kind"].removeprefix("failed_"), self.fault["services"][0],
+                self.order("fail", node, OPERATIONS[self.fault["kind"]], self.fault["services"][0],
                            after if after == "never" else 1000 * seconds(after))
         with open(self.work / "records", "w") as records, open(self.work / "log", "w") as log:
             run = subprocess.Popen([CAUCUS, "run", "testbed", "--profile", "bed/profile.json", "--nodes", self.updated,
@@ -251,6 +263,8 @@ class Trial:
             result["exit"] = self.update()
             shutil.copy(self.work / "bed/facts.ndjson", self.work)
             result["measured"] = measure(self.work / "facts.ndjson", self.scenario, began)
+            if self.fault["kind"] == "isolate" and self.fault["nodes"][0] in read_fenced(self.work / "facts.ndjson"):
+                result["own"]["not_covered"] = False  # the isolated node has lost the race, as the model assumes
             for node in self.nodes:
                 (self.work / f"{node}.log").write_text(self.on(node, "cat", "/var/log/pacemaker/pacemaker.log", check=False))
             print(f"seed {self.seed}: measured {json.dumps(result['measured'])}, exit code {result['exit']}", flush=True)
@@ -275,6 +289,10 @@ def read_prediction(path):
     return {service: sum_outages((datetime.fromisoformat(row["Timestamp"].replace("Z", "+00:00")).timestamp(),
                                   row["State"] != "Down") for row in rows if row.get("Service") == service)
             for service in ("web", "db")}
+
+
+def read_fenced(path):
+    return {fact["node"] for fact in map(json.loads, path.read_text().splitlines()) if fact["fact"] == "fenced"}
 
 
 def measure(path, scenario, began):

@@ -194,7 +194,17 @@ static void draw_migration_fault(struct placed *p, const struct scenario *cluste
     }
 }
 
-/* Turns some faults into a failing stop or start, and lets some crashes take the power of the
+static bool has_replicas(const struct scenario *cluster)
+{
+    for (uint32_t i = 0; i < cluster->service_count; i++) {
+        if (cluster->services[i].promotable) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Turns some faults into a failing operation, and lets some crashes take the power of the
  * site's fence devices. The dice are a copy. */
 static void draw_recovery_fault(struct placed *p, const struct scenario *cluster, struct dice dice)
 {
@@ -202,6 +212,9 @@ static void draw_recovery_fault(struct placed *p, const struct scenario *cluster
     if (cluster->role_count > 0 && chance(&dice, 8)) {
         p->kind = chance(&dice, 65) ? FAULT_FAILED_STOP : FAULT_FAILED_START;
         p->any_service = chance(&dice, 40);
+    } else if (has_replicas(cluster) && chance(&dice, 6)) {
+        p->kind = chance(&dice, 50) ? FAULT_FAILED_PROMOTION : FAULT_FAILED_DEMOTION;
+        p->any_service = true;
     }
     p->with_site = p->kind == FAULT_CRASH && chance(&dice, p->node_count > 1 ? 70 : 15);
 }

@@ -225,8 +225,8 @@ static void append_operations(struct cau_text *text, const struct scenario *s, u
     } operations[] = {
         {"start", NULL, 0, role->start_timeout, role->on_fail.start, true},
         {"stop", NULL, 0, role->stop_timeout, role->on_fail.stop, true},
-        {.name = "promote", .wanted = role->promotable},
-        {.name = "demote", .wanted = role->promotable},
+        {.name = "promote", .timeout = role->promote_timeout, .wanted = role->promotable},
+        {.name = "demote", .timeout = role->demote_timeout, .wanted = role->promotable},
         {.name = "migrate_to", .wanted = migrates},
         {.name = "migrate_from", .wanted = migrates},
         {"monitor", NULL, role->monitor / MILLISECOND, 0, role->on_fail.monitor, true},

@@ -198,6 +198,8 @@ static void (*const handlers[SIM_EVENTS])(struct service_checker *, const struct
     [SIM_CLEANED_UP] = on_stack_gone,
     [SIM_START_FAILED] = on_start_failed,
     [SIM_MONITOR_FAILED] = on_role_failed,
+    [SIM_PROMOTION_FAILED] = on_role_failed,
+    [SIM_DEMOTION_FAILED] = on_role_failed,
     [SIM_STOP_FAILED] = on_role_failed,
     [SIM_FENCING_FAILED] = on_fencing_failed,
     [SIM_FAILURES_EXPIRED] = on_expired,

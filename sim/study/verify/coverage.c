@@ -22,11 +22,24 @@ static bool is_searchable(enum scenario_fault_kind kind)
     return false;
 }
 
+static bool has_promotable_role(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->role_count; i++) {
+        if (scenario->roles[i].promotable) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A kind counts as possible unless it is known not to be, so a new one is listed by itself. */
 static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind kind)
 {
     if (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) {
         return scenario->site_count > 1;
+    }
+    if (kind == FAULT_FAILED_PROMOTION || kind == FAULT_FAILED_DEMOTION) {
+        return has_promotable_role(scenario);
     }
     bool needs_roles = kind == FAULT_INELIGIBLE ||
                        scenario_fault_traits[kind] & (WITH_SERVICES | WITH_ANY_SERVICES);
@@ -36,10 +49,9 @@ static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind 
 /* Adds the failures that a real cluster of this kind can have, and a simulated one cannot. */
 static void list_model_gaps(const struct scenario *scenario, struct strv *names)
 {
-    bool promotable = false, replicated = false, has_timeouts = true;
+    bool replicated = false, has_timeouts = true;
     for (uint32_t i = 0; i < scenario->role_count; i++) {
         has_timeouts &= scenario->roles[i].stop_timeout > 0 && scenario->roles[i].start_timeout > 0;
-        promotable |= scenario->roles[i].promotable;
         replicated |= scenario_role_replicates(&scenario->roles[i]);
     }
     const struct {
@@ -57,8 +69,6 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
         {scenario_has_fence_needs(scenario, FENCE_NEEDS_NODE_POWER) ||
              scenario_has_fence_needs(scenario, FENCE_NEEDS_SITE_POWER),
          "late_fencing"},
-        {promotable, "failed_promotion"},
-        {promotable, "failed_demotion"},
         {replicated, "replication_lag"},
         {true, "cluster_software_failure"},
         {scenario->role_count > 1, "high_load"},

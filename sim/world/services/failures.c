@@ -1,9 +1,9 @@
 /* Pacemaker's record of failures, and what an administrator does to resources.
  *
- * Each service has a fail count on each node. A failed monitor adds one, and a failed start makes
- * it INFINITY. At the service's migration threshold, the service must leave the node. A count ends
- * with a cleanup, with the node's cluster stack, or when the failure timeout has passed since the
- * latest failure. */
+ * Each service has a fail count on each node. A failed monitor, promotion or demotion adds one, and
+ * a failed start makes it INFINITY. At the service's migration threshold, the service must leave
+ * the node. A count ends with a cleanup, with the node's cluster stack, or when the failure timeout
+ * has passed since the latest failure. */
 #include "sim/world/truth.h"
 
 /* All instances of a service have the same threshold and timeout. */
@@ -224,6 +224,18 @@ bool sim_node_is_unclean(const struct sim_world *w, uint32_t node)
         }
     }
     return false;
+}
+
+/* ---- failed promotions and demotions ---- */
+
+void sim_role_change_fails(struct sim_world *w, uint32_t role)
+{
+    uint32_t service = w->scenario->roles[role].service, node = roles(w)[role].node;
+    bool promotes = roles(w)[role].phase == REPLICA_PROMOTING;
+
+    set_count(w, service, node, sim_fail_count(w, service, node) + 1, 0);
+    sim_happen_node(w, promotes ? SIM_PROMOTION_FAILED : SIM_DEMOTION_FAILED, node, role);
+    sim_role_fail(w, role, RECOVERY_RESTART);
 }
 
 /* ---- failed migrations ---- */

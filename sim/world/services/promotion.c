@@ -338,7 +338,11 @@ static void begin(struct sim_world *w, uint32_t role, enum replica_phase phase)
 
     sim_promotion_set(w, role, phase);
     sim_service_recount(w, role);
-    sim_role_begin(w, role, phase == REPLICA_PROMOTING ? s->promote : s->demote);
+    if (phase == REPLICA_PROMOTING) {
+        sim_role_begin(w, role, s->promote, FAULT_FAILED_PROMOTION);
+    } else {
+        sim_role_begin(w, role, s->demote, FAULT_FAILED_DEMOTION);
+    }
 }
 
 static void demote(struct sim_world *w, uint32_t role)
@@ -357,15 +361,28 @@ static void demote(struct sim_world *w, uint32_t role)
     begin(w, role, REPLICA_DEMOTING);
 }
 
+/* Pacemaker orders a promotion after every stop and start of the clone's instances
+ * (pcmk__promotable_restart_ordering). */
+static bool awaits_instance(const struct sim_world *w, const struct scenario_service *service)
+{
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        uint8_t state = roles(w)[service->roles[i]].state;
+
+        if (state == SIM_ROLE_STARTING || state == SIM_ROLE_STOPPING) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void elect(struct sim_world *w, const struct scenario_service *service)
 {
-    for (;;) {
+    while (!awaits_instance(w, service)) {
         uint32_t taken = 0, best = best_candidate(w, service);
 
         for (uint32_t i = 0; i < service->role_count; i++) {
             const struct role *r = &roles(w)[service->roles[i]];
-            bool going = r->state == SIM_ROLE_STOPPING || r->state == SIM_ROLE_LOST ||
-                         r->state == SIM_ROLE_FAILED ||
+            bool going = r->state == SIM_ROLE_LOST || r->state == SIM_ROLE_FAILED ||
                          (r->state == SIM_ROLE_RUNNING && is_leaving(w, service->roles[i]));
 
             taken += r->phase != REPLICA_UNPROMOTED || (going && r->was_primary && !r->replaced);

@@ -61,6 +61,8 @@ static const struct {
     {"failed_migration", "migration w broken", "migration w ok"},
     {"failed_stop", "fail w stop web never", NULL},
     {"failed_start", "fail w start web never", NULL},
+    {"failed_promotion", "fail w promote web never", NULL},
+    {"failed_demotion", "fail w demote web never", NULL},
 };
 
 static void same_text(const char *is, const char *expected)

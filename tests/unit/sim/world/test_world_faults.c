@@ -16,6 +16,7 @@ static struct rig rig; /* large; each test makes it anew */
 
 #define SOON "\"at\":\"10s\""
 #define WEB  ",\"services\":[\"web\"]"
+#define DB   ",\"services\":[\"db\"]"
 #define ON2  SOON ",\"nodes\":[\"node2\"]"
 
 /* The least that makes each kind happen in a plain run, and the word by which the event_log tells
@@ -49,6 +50,8 @@ static const struct {
     [FAULT_FAILED_MIGRATION] = {ON2, "migration_broken"},
     [FAULT_FAILED_STOP] = {SOON WEB, "stop_failed"},
     [FAULT_FAILED_START] = {SOON WEB, "start_fault"},
+    [FAULT_FAILED_PROMOTION] = {SOON DB, "promotion_failed"},
+    [FAULT_FAILED_DEMOTION] = {SOON DB, "demotion_failed"},
 };
 
 static struct scenario *with_fault(const char *kind, const char *members)
@@ -61,7 +64,10 @@ static struct scenario *with_fault(const char *kind, const char *members)
              "\"ffsplit\",\"votes\":1}}},\"sites\":[{\"name\":\"a\"},{\"name\":\"b\"}],"
              "\"nodes\":[{\"name\":\"node1\"},{\"name\":\"node2\"},{\"name\":\"node3\","
              "\"site\":\"b\"}],\"updates\":[{\"id\":\"k\",\"restart\":true}],"
-             "\"roles\":[{\"name\":\"web\",\"node\":\"node2\"}],"
+             "\"roles\":[{\"name\":\"web\",\"node\":\"node2\"},"
+             "{\"name\":\"db1\",\"service\":\"db\",\"node\":\"node2\",\"promotable\":true,"
+             "\"promoted\":true},"
+             "{\"name\":\"db2\",\"service\":\"db\",\"node\":\"node3\",\"promotable\":true}],"
              "\"policy\":{\"force\":true},\"faults\":[{\"kind\":\"%s\",%s}]}",
              kind, members);
     s = scenario_read(text, strlen(text), NULL, &why);

@@ -198,6 +198,17 @@ static void test_how_failed_fencing_ends(void)
     CU_ASSERT(is_available_at(1200) && !node_at(1200, 0).unfenced);
 }
 
+/* Four members make ten attempts of 11 s each, from 22 s on. */
+static void test_fencing_is_retried(void)
+{
+    begin((struct setup){
+        .roles = WEB(""), FAULT_AT("crash", "node1", "10s", ",'repair':'451s'"), "node_power"});
+    CU_ASSERT(returns_at(461 + 10 + 1));
+    begin((struct setup){
+        .roles = WEB(""), FAULT_AT("crash", "node1", "10s", ",'repair':'453s'"), "node_power"});
+    CU_ASSERT(!is_available_at(463 + 90) && is_available_at(463 + 100)); /* after its boot */
+}
+
 static void test_serial_fencing(void)
 {
     static const char both[] = "{'kind':'crash','nodes':['node1','node2'],'at':'10s'}";
@@ -279,6 +290,42 @@ static void test_failed_monitor(void)
     expect_blocked_until_cleanup(true);
 }
 
+/* node2, which has the primary, goes into standby at 10 s. */
+static void begin_switchover(const char *fault)
+{
+    CAU_OWNED char *faults = xasprintf("%s," FAULT_AT("standby", "node2", "10s", ""), fault);
+
+    begin((struct setup){.roles = REPLICA(2, ",'promoted':true,'demote_timeout':'1m'") "," REPLICA(
+                             3, ",'promote_timeout':'30s'"),
+                         faults});
+}
+
+static void test_failed_promotion(void)
+{
+    begin_switchover(FAULT_AT("failed_promotion", "node3", "0s", ""));
+    CU_ASSERT(returns_at(12 + 30 + 1 + 1 + 1 + 1)); /* demotion, stop, start and promotion */
+    CU_ASSERT_EQUAL(sim_fail_count(world_at(60), 0, 2), 1);
+    begin_switchover(FAULT_AT("failed_promotion", "node3", "0s", ",'fails_after':'5s'"));
+    CU_ASSERT(returns_at(12 + 5 + 1 + 1 + 1 + 1));
+}
+
+static void test_failed_demotion(void)
+{
+    begin_switchover(FAULT_AT("failed_demotion", "node2", "0s", ""));
+    CU_ASSERT(returns_at(10 + 60 + 1 + 1)); /* it is stopped without a second demotion */
+    CU_ASSERT(node_at(80, 1).clean && role_at(80, 1).promoted);
+}
+
+static void test_promotion_waits_for_starts(void)
+{
+    begin((struct setup){.roles = ROLE("db2", "node2",
+                                       "'service':'db','promotable':true,'promoted':true,'demote':'"
+                                       "1s','stop':'1s','start':'1m'") "," REPLICA(3, ""),
+                         FAULT_AT("failed_monitor", "node2", "10s", "")});
+    CU_ASSERT(!is_available_at(12 + 60));
+    CU_ASSERT(is_available_at(12 + 60 + 2.1));
+}
+
 /* Returns when four guests, which take 20 s each, have left node1 after its standby at 10 s. */
 static unsigned drained_at(const char *cluster)
 {
@@ -306,11 +353,15 @@ static const struct unit_test tests[] = {
     {"only stops go on while a node awaits fencing", test_only_stops_go_on_before_fencing},
     {"what fencing needs", test_what_fencing_needs},
     {"how failed fencing ends", test_how_failed_fencing_ends},
+    {"fencing is retried when the power returns", test_fencing_is_retried},
     {"serial fencing", test_serial_fencing},
     {"a failed stop is fenced", test_failed_stop_is_fenced},
     {"a failed stop is blocked", test_failed_stop_is_blocked},
     {"on_fail of a start", test_failed_start},
     {"on_fail of a monitor", test_failed_monitor},
+    {"a failed promotion", test_failed_promotion},
+    {"a failed demotion", test_failed_demotion},
+    {"a promotion waits for the starts of other replicas", test_promotion_waits_for_starts},
     {"migration_limit", test_migration_limit},
 };
 
