@@ -25,8 +25,8 @@
 #define DURATION(ms) cau_format_duration(ms, (char[32]){0})
 #define CLOCK(ms)    run_word_clock(ms, (char[32]){0})
 
-/* The arguments of "%.*s" for a message whose remedy may have been given already. */
-#define ONCE(advised, message) cau_advise_once(advised, message), (message)
+/* The arguments of "%.*s" for a message without its hint. All advice stands at the top. */
+#define EVENT(reason, message) cau_event_length(reason, message), (message)
 
 static void add_duration(struct output *out, int64_t ms)
 {
@@ -74,32 +74,35 @@ static char *read_report(const char *dir)
     return records == NULL || cau_report_fold(records, size, &report, &why) == 0 ? report : NULL;
 }
 
-static void add_lines(struct output *out, const char *label, const struct strv *lines)
+static void add_lines(struct output *out, const struct cau_items *items, const char *label)
 {
-    for (uint32_t i = 0; i < lines->count; i++) {
-        CAU_OWNED char *line = cau_redact(lines->list[i]);
+    STRV lines = cau_account_lines(items, label);
+    for (uint32_t i = 0; i < lines.count; i++) {
+        CAU_OWNED char *line = cau_redact(lines.list[i]);
         output_field(out, label, "%s", line);
     }
 }
 
-static void add_account(struct output *out, const struct cau_report *report,
-                        struct cau_text *advised)
+/* The steps follow from the automatic rollback too, if there was one. */
+static void add_account(struct output *out, const struct cau_report *report, const char *dir)
 {
-    CAU_ACCOUNT account;
-    cau_account_of_report(&account, report);
-    add_lines(out, "Cause", &account.cause);
-    add_lines(out, "Now", &account.now);
-    add_lines(out, "Next", &account.next);
-    cau_account_collect_advice(&account, advised);
+    JSON_OWNED *context = run_read_json(dir, CAU_CONTEXT_FILE);
+    CAU_REPORT rollback;
+    CAU_ITEMS own, all;
+    cau_items_of_run(&own, report, NULL, context);
+    cau_items_of_run(&all, report, sheet_read_rollback(&rollback, dir), context);
+    add_lines(out, &own, "Cause");
+    add_lines(out, &own, "Now");
+    add_lines(out, &all, "Next");
 }
 
-static void add_warnings(struct output *out, const struct run *run, struct cau_text *advised)
+static void add_warnings(struct output *out, const struct run *run)
 {
     output_field(out, "Warning", "%s", run->warning);
     for (size_t i = 0, count = 0; i < run->node_count && count < 4; i++) {
         if (run->nodes[i].service_failure != NULL) {
-            output_field(out, "Warning", "on %s: %.*s", run->nodes[i].name,
-                         ONCE(advised, run->nodes[i].service_failure));
+            output_field(out, "Warning", "on %s: %s", run->nodes[i].name,
+                         run->nodes[i].service_failure);
             count++;
         }
     }
@@ -107,7 +110,7 @@ static void add_warnings(struct output *out, const struct run *run, struct cau_t
         output_field(out, "At risk", "%s", run->risks[i]);
     }
     for (size_t i = 0; i < run->note_count; i++) {
-        output_field(out, "Note", "%.*s", ONCE(advised, run->notes[i]));
+        output_field(out, "Note", "%s", run->notes[i]);
     }
 }
 
@@ -178,8 +181,7 @@ static void append_attempts(struct cau_text *to, const struct run_node *node, si
 }
 
 /* Appends its errors, equal ones in a row once, and what it ended with. */
-static void append_errors(struct cau_text *to, const struct run_node *node,
-                          struct cau_text *advised)
+static void append_errors(struct cau_text *to, const struct run_node *node)
 {
     bool is_result = false;
     for (size_t i = 0, last; i < node->error_count; i = last + 1) {
@@ -190,14 +192,13 @@ static void append_errors(struct cau_text *to, const struct run_node *node,
         }
         is_result = last + 1 == node->error_count && streq(node->errors[i].reason, node->reason);
         append_attempts(to, node, i, last);
-        cau_text_printf(to, " %.*s%s", ONCE(advised, node->errors[i].why), is_result ? "" : ".");
+        cau_text_printf(to, " %s%s", node->errors[i].event, is_result ? "" : ".");
     }
     if (!is_result && *node->why == '\0') {
         return;
     }
     if (!is_result) {
-        cau_text_printf(to, "%s %.*s", node->error_count > 0 ? " In the end:" : "",
-                        ONCE(advised, node->why));
+        cau_text_printf(to, "%s %s", node->error_count > 0 ? " In the end:" : "", node->event);
     }
     if (is_result || cau_sentence_canceled(node->status, node->reason) == NULL) {
         cau_text_printf(to, " (%s)", node->reason);
@@ -231,7 +232,7 @@ static const char *describe_restart(const struct run_node *node)
 }
 
 /* Returns what happened to the node and why, malloc'd; "" if there is nothing to report. */
-static char *describe_node(const struct run_node *node, struct cau_text *advised)
+static char *describe_node(const struct run_node *node)
 {
     const char *const more[] = {
         describe_restart(node),
@@ -243,14 +244,12 @@ static char *describe_node(const struct run_node *node, struct cau_text *advised
             : "",
     };
     CAU_TEXT(story);
-    append_errors(&story, node, advised);
+    append_errors(&story, node);
     for (size_t i = 0; i < ARRAY_SIZE(more); i++) {
         cau_text_printf(&story, "%s%s", *more[i] ? " " : "", more[i]);
     }
     if (node->left_suspended) {
-        cau_text_printf(
-            &story, " %.*s.",
-            ONCE(advised, "It is still out of service; return it to service when it is repaired"));
+        cau_text_say(&story, " It is still out of service.");
     }
     if (node->trial_detail != NULL) {
         cau_text_printf(&story, " Restart: %s.", node->trial_detail);
@@ -259,8 +258,7 @@ static char *describe_node(const struct run_node *node, struct cau_text *advised
 }
 
 /* The text has one line for each node, and the descriptions follow the table. */
-static void add_nodes(struct output *out, const struct run *run, bool page,
-                      struct cau_text *advised)
+static void add_nodes(struct output *out, const struct run *run, bool page)
 {
     if (run->node_count == 0) {
         return;
@@ -277,7 +275,7 @@ static void add_nodes(struct output *out, const struct run *run, bool page,
     for (size_t i = 0; i < run->node_count; i++) {
         const struct run_node *node = &run->nodes[i];
         bool flawed = node->omission_count > 0 || node->lane.now.down;
-        CAU_OWNED char *story = describe_node(node, advised);
+        CAU_OWNED char *story = describe_node(node);
         output_cell(out, "%s", node->name);
         output_cell(out, "%s", run_node_status_text(node))->status =
             flawed && streq(node->status, "Succeeded") ? "PartiallyFailed" : run_node_verdict(node);
@@ -328,7 +326,7 @@ static int compare_waits(const void *a, const void *b)
     return (int)(x->node != y->node ? x->node - y->node : x->span - y->span);
 }
 
-static void add_waits(struct output *out, const struct run *run, struct cau_text *advised)
+static void add_waits(struct output *out, const struct run *run)
 {
     CAU_OWNED struct wait *waits = NULL;
     size_t count = 0;
@@ -353,7 +351,7 @@ static void add_waits(struct output *out, const struct run *run, struct cau_text
         output_cell(out, "%s", span->state);
         add_duration(out, span->to_ms - span->from_ms);
         if (*span->reason != '\0') {
-            output_cell(out, "%.*s (%s)", ONCE(advised, span->why), span->reason);
+            output_cell(out, "%.*s (%s)", EVENT(span->reason, span->why), span->reason);
         } else {
             output_cell(out, "it waited for storage to be repaired");
         }
@@ -366,11 +364,11 @@ static bool is_same_step(const struct cau_span *a, const struct cau_span *b)
            a->down == b->down && a->attempt == b->attempt;
 }
 
-static void add_steps(struct output *out, const struct run_node *node, struct cau_text *advised)
+static void add_steps(struct output *out, const struct run_node *node)
 {
     const struct cau_span *spans = node->lane.spans;
-    output_paragraph(out, "%s: %s%s%.*s", node->name, run_node_status_text(node),
-                     *node->why ? ": " : "", ONCE(advised, node->why));
+    output_paragraph(out, "%s: %s%s%s", node->name, run_node_status_text(node),
+                     *node->why ? ": " : "", *node->why ? node->event : "");
     output_table(out, node->name, "#At|State|#For|Remarks");
     for (size_t i = 0; i < node->lane.count; i++) {
         int64_t from_ms = spans[i].from_ms;
@@ -384,7 +382,7 @@ static void add_steps(struct output *out, const struct run_node *node, struct ca
                              : spans[i].down                       ? "it is down"
                              : spans[i].phase == RUN_PHASE_STANDBY ? "it is in standby"
                                                                    : "";
-        output_cell(out, "%.*s", ONCE(advised, remark));
+        output_cell(out, "%.*s", EVENT(spans[i].reason, remark));
     }
 }
 
@@ -545,36 +543,35 @@ static int add_report(struct output *out, enum output_target target, const struc
 {
     int error = 0;
     bool page = target == OUTPUT_PAGE;
-    CAU_TEXT(advised);
     CAU_OWNED char *text = read_report(dir);
     CAU_REPORT report;
     bool has_report = cau_report_parse(&report, text);
     output_select(out, target);
     if (page) {
-        error = sheet_output(out, run, &report, missing, dir, &advised);
+        error = sheet_output(out, run, &report, missing, dir);
         series_output(out, run, missing == NULL ? gnuplot : NULL, dir);
     } else {
         add_lead(out, run);
         if (has_report) {
-            add_account(out, &report, &advised);
+            add_account(out, &report, dir);
         }
-        add_warnings(out, run, &advised);
+        add_warnings(out, run);
     }
     add_figures(out, run);
     left_out_output(out, run);
     if (page && missing == NULL && error == 0 && run->vote_count > 0) {
         error = add_quorum(out, dir);
     }
-    add_nodes(out, run, page, &advised);
+    add_nodes(out, run, page);
     if (page) {
-        add_waits(out, run, &advised);
+        add_waits(out, run);
     }
     services_output(out, run);
     add_updates(out, run);
     add_roles(out, run);
     add_events(out, run);
     for (size_t i = 0; !page && i < run->node_count; i++) {
-        add_steps(out, &run->nodes[i], &advised);
+        add_steps(out, &run->nodes[i]);
     }
     if (page) {
         add_settings(out, run, dir);

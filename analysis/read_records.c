@@ -33,18 +33,22 @@ static int missing_node(struct reader *reader)
 }
 
 /* The error in a record's member: a word in *ret_word, a sentence in *ret_why, with what the node
- * itself said of it. */
-static void error_of(struct reader *reader, const cJSON *object, const char *name,
-                     const char **ret_word, const char **ret_why)
+ * itself said of it. Returns the same sentence without the reason's hint. */
+static const char *error_of(struct reader *reader, const cJSON *object, const char *name,
+                            const char **ret_word, const char **ret_why)
 {
     const cJSON *data = json_get(object, name);
     const char *why = json_text(reader, data, "Message");
     *ret_word = json_text(reader, data, "FullyQualifiedErrorId");
     *ret_why = *why ? why : reader_reason(*ret_word);
     const char *detail = json_redacted(reader, cJSON_GetObjectItem(data, "Detail"));
+    const char *event = run_memory_textf(reader->run->memory, "%.*s",
+                                         cau_event_length(*ret_word, *ret_why), *ret_why);
     if (*detail && !reader->watching) {
         *ret_why = run_memory_textf(reader->run->memory, "%s: %s", *ret_why, detail);
+        event = run_memory_textf(reader->run->memory, "%s: %s", event, detail);
     }
+    return event;
 }
 
 /* Marks something that the run did, in the lane of a node. */
@@ -93,12 +97,12 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
                              .why = json_text(reader, object, "Message")};
     texts.why = *texts.why ? texts.why : reader_reason(texts.reason);
     struct run_error error = {.at_ms = at, .attempt = record.attempt, .state = texts.state};
-    error_of(reader, object, "Error", &error.reason, &error.why);
+    error.event = error_of(reader, object, "Error", &error.reason, &error.why);
     if (*error.reason) {
         *RUN_APPEND(reader->run->memory, node->errors, node->error_count) = error;
     }
     if (is_reason(error.reason, CAU_WHY_SERVICE_FAILED)) {
-        node->service_failure = error.why;
+        node->service_failure = error.event;
     }
     if (*error.reason && strcmp(error.reason, texts.reason) == 0) {
         texts.why = error.why; /* it has this node's own words */
@@ -116,9 +120,10 @@ static int take_status(struct reader *reader, const cJSON *object, int64_t at)
 static void take_result_fields(struct reader *reader, const cJSON *object, struct run_node *node)
 {
     node->status = json_text(reader, object, "Status");
-    error_of(reader, object, "ErrorRecordData", &node->reason, &node->why);
+    node->event = error_of(reader, object, "ErrorRecordData", &node->reason, &node->why);
     const char *canceled = cau_sentence_canceled(node->status, node->reason);
     node->why = canceled != NULL ? canceled : node->why;
+    node->event = canceled != NULL ? canceled : node->event;
     node->attempts = (uint32_t)json_get_int(object, "Attempts", node->attempts);
     node->restarts = (uint32_t)json_get_int(object, "Restarts", node->restarts);
     node->succeeded = (uint32_t)json_get_int(object, "NumberOfSucceededUpdates", node->succeeded);
@@ -306,7 +311,7 @@ static void take_run_fields(struct reader *reader, const cJSON *object)
         return;
     }
     run->status = status;
-    error_of(reader, object, "ErrorRecordData", &run->reason, &run->why);
+    run->event = error_of(reader, object, "ErrorRecordData", &run->reason, &run->why);
     take_notes(reader, json_get(object, "Notes"));
 }
 

@@ -70,7 +70,7 @@ struct run_update {
 struct run_error {
     int64_t at_ms;
     uint32_t attempt;
-    const char *state, *reason, *why;
+    const char *state, *reason, *why, *event; /* the last two as of a node */
 };
 
 /* See core/driver/report/left_out.h. */
@@ -88,6 +88,7 @@ struct run_node {
     const char *status;          /* "" while it has no result */
     const char *reason;          /* the record's word of its terminal error, or "" */
     const char *why;             /* the same as a sentence, or "" */
+    const char *event;           /* that sentence without its hint; NULL while it has no result */
     const char *service_failure; /* a service failed on it, perhaps after its result; or NULL */
     struct cau_lane lane;
     struct run_error *errors;
@@ -162,7 +163,7 @@ struct run_facts {
 struct run {
     const char *cluster, *run_id, *scenario, *assumed; /* "" when not known */
     const char *status;                                /* of the whole run; "" while it has none */
-    const char *reason, *why;                          /* as of a node */
+    const char *reason, *why, *event;                  /* as of a node */
     bool quorum_lost; /* while the run had the lock, says its result */
     const char *zero; /* the zero point as written in UTC */
     int64_t zero_utc_ms;

@@ -361,7 +361,7 @@ void series_output(struct output *out, const struct run *run, const char *gnuplo
         output_cell(out, "%s", cau_format_duration(one->end_ms - one->start_ms, buf));
         output_cell(out, "%s", *one->status != '\0' ? one->status : "no result")->status =
             one->status;
-        output_cell(out, "%.*s", cau_message_lead(one->why), one->why);
+        output_cell(out, "%s", one->event != NULL ? one->event : "");
     }
     output_select(out, OUTPUT_PAGE); /* ends the table, which borrows from the runs */
 }

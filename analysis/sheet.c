@@ -47,6 +47,12 @@ static char *read_rollback(const char *dir)
     return run_read_file(dir, file, NULL);
 }
 
+const struct cau_report *sheet_read_rollback(struct cau_report *ret, const char *dir)
+{
+    CAU_OWNED char *text = read_rollback(dir);
+    return cau_report_parse(ret, text) && ret->node_count > 0 ? ret : NULL;
+}
+
 static void add_folded(struct output *out, const struct strv *lines)
 {
     if (lines->count == 0) {
@@ -59,7 +65,7 @@ static void add_folded(struct output *out, const struct strv *lines)
     output_fold(out, NULL);
 }
 
-static void add_cards(struct output *out, const struct cau_brief *brief, struct cau_text *advised)
+static void add_cards(struct output *out, const struct cau_brief *brief)
 {
     output_begin_box(out, "row", NULL);
     for (size_t part = 0; part < CAU_BRIEF_PARTS; part++) {
@@ -73,9 +79,6 @@ static void add_cards(struct output *out, const struct cau_brief *brief, struct 
             } else {
                 output_item(out, "%s", line);
             }
-            /* A remedy is searched for with the "; " that precedes it in its message. */
-            const char *colon = strstr(line, ": ");
-            cau_text_printf(advised, "; %s\n;%s\n", line, colon != NULL ? colon + 1 : "");
         }
         add_folded(out, &folded);
         if (lines->count == 0) {
@@ -87,15 +90,13 @@ static void add_cards(struct output *out, const struct cau_brief *brief, struct 
 }
 
 int sheet_output(struct output *out, const struct run *run, const struct cau_report *report,
-                 const char *missing, const char *dir, struct cau_text *advised)
+                 const char *missing, const char *dir)
 {
     int error = 0;
     JSON_OWNED *context = run_read_json(dir, CAU_CONTEXT_FILE);
-    CAU_OWNED char *text = read_rollback(dir);
     CAU_REPORT rollback;
-    bool rolled_back = cau_report_parse(&rollback, text) && rollback.node_count > 0;
     CAU_BRIEF brief;
-    cau_brief_of_report(&brief, report, rolled_back ? &rollback : NULL, context);
+    cau_brief_of_report(&brief, report, sheet_read_rollback(&rollback, dir), context);
     output_begin_box(out, "sheet wide", NULL);
     bool others_failed = json_get(json_get(context, "Simulation"), "HiddenFailures") != NULL;
     enum output_tone tone = sheet_tone(run);
@@ -114,7 +115,7 @@ int sheet_output(struct output *out, const struct run *run, const struct cau_rep
     if (run->incomplete != NULL) {
         output_paragraph(out, "%s.", run->incomplete);
     }
-    add_cards(out, &brief, advised);
+    add_cards(out, &brief);
     output_end_box(out);
     return error;
 }

@@ -10,9 +10,13 @@
 /* Returns the color of the run's verdict. */
 enum output_tone sheet_tone(const struct run *run);
 
-/* Adds the sheet of the run in DIR. `missing` is why there are no pictures, or NULL. The lines of
- * the cards are appended to `advised`, for cau_advise_once(). Returns as output_figure() does. */
+/* Adds the sheet of the run in DIR. `missing` is why there are no pictures, or NULL.
+ * Returns as output_figure() does. */
 int sheet_output(struct output *out, const struct run *run, const struct cau_report *report,
-                 const char *missing, const char *dir, struct cau_text *advised);
+                 const char *missing, const char *dir);
+
+/* Reads the report of the automatic rollback after the simulated run in DIR. Returns `ret`, or NULL
+ * if there was none; cau_report_clear is due in any case. */
+const struct cau_report *sheet_read_rollback(struct cau_report *ret, const char *dir);
 
 #endif

@@ -46,7 +46,7 @@ enum cau_reason_flag {
 static inline bool cau_reason_has(int64_t why, enum cau_reason_flag flag)
 {
     static const uint16_t table[CAU_WHYS] = {
-#define REASON(name, identifier, flags, message) (flags),
+#define REASON(name, identifier, flags, ...) (flags),
 #include "core/reasons.def"
     };
     return why >= 0 && why < CAU_WHYS && (table[why] & flag) != 0;

@@ -97,6 +97,7 @@ static void read_state(struct sight *sight, const char *dir)
             int why = cau_word_value(&cau_words_reason, reason);
             why = why > 0 ? why : state == CAU_RUN_PAUSED ? CAU_WHY_PAUSED : CAU_WHY_NONE;
             sight->state = cau_word(&cau_words_run_state, (uint32_t)state);
+            sight->reason = cau_word_reason((uint8_t)why);
             sight->why = cau_sentence_reason((uint8_t)why);
         }
     }
@@ -111,7 +112,7 @@ static void name_stop_service(struct sight *sight)
             const struct run_error *error = &run->nodes[i].errors[k];
             int why = cau_word_value(&cau_words_reason, error->reason);
             if (why > 0 && cau_why_names_service((uint8_t)why) &&
-                strcmp(cau_sentence_reason((uint8_t)why), sight->why) == 0) {
+                streq(error->reason, sight->reason)) {
                 sight->why = error->why;
             }
         }

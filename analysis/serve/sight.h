@@ -11,6 +11,7 @@ struct sight {
     /* of a live one */
     const char *state;  /* the run's own, such as "Paused" */
     const char *why;    /* it begins no further node, as a sentence; or "" */
+    const char *reason; /* its identifier, or NULL */
     const char *down;   /* the services that are down now, as a sentence; or "" */
     bool foreseen;      /* there is an expected end: */
     struct run_end end; /* in times of the run */

@@ -96,7 +96,7 @@ void cau_last_screen_print(const struct cau_last_screen *screen)
     fflush(cau_unwrapped(stdout));
 }
 
-void cau_print_run_summary(const char *report, const cJSON *context)
+void cau_print_run_summary(const char *report, const char *rollback, const cJSON *context)
 {
-    cau_summary_print_within(stdout, report, context, cau_wrap_width(stdout));
+    cau_summary_print_within(stdout, report, rollback, context, cau_wrap_width(stdout));
 }

@@ -24,7 +24,7 @@ bool cau_last_screen_is_available(void);
 
 void cau_last_screen_print(const struct cau_last_screen *screen);
 
-/* Prints the long summary of a report.json on stdout, with a narrower table if necessary. */
-void cau_print_run_summary(const char *report, const cJSON *context);
+/* Prints the long summary on stdout, with a narrower table if necessary. */
+void cau_print_run_summary(const char *report, const char *rollback, const cJSON *context);
 
 #endif

@@ -7,7 +7,13 @@
 #include <string.h>
 
 static const char *const list_sentence[] = {
-#define REASON(name, identifier, flags, message) message,
+#define REASON(name, identifier, flags, step, event, hint)                                         \
+    sizeof(hint) > 1 ? event "; " hint : (event),
+#include "core/reasons.def"
+};
+
+static const char *const hints[] = {
+#define REASON(name, identifier, flags, step, event, hint) hint,
 #include "core/reasons.def"
 };
 
@@ -18,7 +24,7 @@ static const char *const list_note_sentence[] = {
     "no node could store a copy of the report",
     "the run lock could not be removed; recover it before the next run, or wait until it expires",
     "this run was started by another coordinator",
-    "at least one node is still out of service; return it to service when it is repaired",
+    "at least one node is still out of service",
     "this coordinator's policy differs from the one the run started with",
     "the lock of a dead run was cleared; look for nodes that it left out of service",
     "there was no lock, so nothing had to be recovered",
@@ -28,7 +34,7 @@ static const char *const list_note_sentence[] = {
     "the cluster's feature level was not raised: some node did not succeed, or it was refused",
     "the cluster's feature level may have been raised, but there was no answer; check it",
     "the cluster lost quorum during the run",
-    "a node is marked, and its suspect updates are held back; see caucus status",
+    "a node is marked, and its suspect updates are held back",
     "a node's mark was cleared",
     "this was a rollback: it restores packages, but no data",
     "the cluster could not be seen at the end, so the state of its nodes is not known",
@@ -55,6 +61,18 @@ const char *cau_sentence_reason(uint8_t why)
     return why < ARRAY_SIZE(list_sentence) ? list_sentence[why] : "?";
 }
 
+const char *cau_reason_hint(int why)
+{
+    return why >= 0 && why < CAU_WHYS ? hints[why] : "";
+}
+
+int cau_event_length(const char *reason, const char *message)
+{
+    const char *hint = cau_reason_hint(cau_word_value(&cau_words_reason, reason));
+    size_t size = strlen(message), tail = strlen("; ") + strlen(hint);
+    return (int)(*hint != '\0' && size > tail && ends_with(message, hint) ? size - tail : size);
+}
+
 /* "its role db cannot move", or "" */
 static bool say_stuck(const struct cau_names *names, uint32_t node, char buf[CAU_SENTENCE_MAX])
 {
@@ -79,7 +97,7 @@ const char *cau_sentence_drain(const struct cau_names *names, uint32_t node,
     if (names->pause == CAU_PAUSE_AUTO) {
         snprintf(buf + size, left, ": draining %.200s will fail", name);
     } else {
-        bool many = starts_with(buf, "its roles");
+        bool many = strchr(names->stuck[node], ',') != NULL;
         snprintf(buf + size, left, ": %s while %.200s is out of service",
                  many ? "they stop" : "it stops", name);
     }
@@ -104,8 +122,8 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
     bool drain = why == CAU_WHY_SUSPEND_FAILED || why == CAU_WHY_SUSPEND_NOT_BEGUN;
     if (drain && say_stuck(names, node, buf)) {
         size_t size = strlen(buf);
-        snprintf(buf + size, CAU_SENTENCE_MAX - size,
-                 ", so the node was not drained; make sure that another node can take over");
+        snprintf(buf + size, CAU_SENTENCE_MAX - size, ", so the node was not drained; %s",
+                 hints[CAU_WHY_SUSPEND_FAILED]);
         return buf;
     }
     return cau_sentence_reason(why);

@@ -97,6 +97,11 @@ const struct cau_state_text *cau_state_text(uint8_t state);
 /* For an operator, without a full stop: "suspending this node would cost the cluster its quorum;
  * ..." Never NULL; "" for CAU_WHY_NONE. */
 const char *cau_sentence_reason(uint8_t why);
+/* The part of that sentence which follows the event; "" if there is none, or no such reason. */
+const char *cau_reason_hint(int why);
+/* Returns the length of a message without the hint of the reason that has this identifier. A
+ * message that another version has worded differently stays whole. */
+int cau_event_length(const char *reason, const char *message);
 
 #define CAU_SENTENCE_MAX 512u
 

@@ -57,15 +57,16 @@ static void print_marks(const struct run *run)
 static void print_summary(const struct run *run, const cJSON *context)
 {
     if (!run->request->json) {
-        cau_print_run_summary(run->report, context);
+        cau_print_run_summary(run->report, NULL, context);
         return;
     }
     CAU_REPORT report;
-    CAU_ACCOUNT account;
+    CAU_ITEMS items;
     cau_report_parse(&report, run->report);
-    cau_account_in_context(&account, &report, context);
-    if (account.cause.count + account.next.count > 0) {
-        cau_account_print(stderr, &account);
+    cau_items_of_run(&items, &report, NULL, context);
+    STRV causes = cau_account_lines(&items, "Cause");
+    if (causes.count > 0 || cau_items_have_steps(&items)) {
+        cau_account_print(stderr, &items, CAU_ACCOUNT_LABELS);
     }
 }
 

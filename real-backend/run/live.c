@@ -6,6 +6,7 @@
 #include "core/driver/plan_file.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/downtime.h"
+#include "core/driver/report/items.h"
 #include "core/driver/report/report.h"
 #include "core/driver/rundir.h"
 #include "core/util/file.h"
@@ -357,9 +358,11 @@ int run_live_report(struct run_live *live, const struct cau_findings *findings, 
     cau_text_add(&records, own, size);
     int rc = cau_report_fold_findings(records.data, records.size, services, forecast, findings,
                                       ret_report, reterr_why);
-    return rc == 0 && run_live_put(live, "report.json", *ret_report, reterr_why) == 0
-               ? 0
-               : CAU_EXIT_INTERNAL;
+    if (rc != 0) {
+        return CAU_EXIT_INTERNAL;
+    }
+    cau_replace(ret_report, cau_report_with_items(*ret_report, NULL, NULL));
+    return run_live_put(live, "report.json", *ret_report, reterr_why) == 0 ? 0 : CAU_EXIT_INTERNAL;
 }
 
 /* Returns the files that grow, the journal first, and then NULL. */

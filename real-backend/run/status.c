@@ -137,7 +137,7 @@ struct known {
     const struct run_holder *holder;
     const struct run_told *told;
     const struct marks *marks;
-    const struct cau_account *account;
+    const struct cau_items *items;
     const cJSON *last_result; /* see run_last_result */
     const cJSON *past;
 };
@@ -280,48 +280,13 @@ static void print_nodes(const struct known *known)
 
 /* ---- what is still owed --------------------------------------------------------------------- */
 
-static bool owes_restart(const struct cau_node_facts *facts)
+static void put_owed(struct json_writer *json, const char *key, const struct cau_item *item)
 {
-    return facts->restart_needed;
-}
-
-static bool owes_resume(const struct cau_node_facts *facts)
-{
-    return facts->standby == CAU_STANDBY_OURS;
-}
-
-static const struct {
-    const char *key, *what;
-    bool (*owes)(const struct cau_node_facts *facts);
-} debts[] = {{"RestartsOwed", "a restart", owes_restart},
-             {"ResumesOwed", "a return to service", owes_resume}};
-
-static void print_owed(const struct snapshot *snapshot)
-{
-    for (size_t k = 0; k < ARRAY_SIZE(debts); k++) {
-        CAU_TEXT(nodes);
-        for (uint32_t i = 0; i < snapshot->node_count; i++) {
-            if (debts[k].owes(&snapshot->nodes[i].facts)) {
-                cau_text_item(&nodes, ", ", "%s", snapshot->nodes[i].name);
-            }
-        }
-        if (nodes.size > 0) {
-            printf("Pending   %s: %s\n", debts[k].what, nodes.data);
-        }
+    json_begin_array(json, key);
+    for (uint32_t i = 0; item != NULL && i < item->nodes.count; i++) {
+        json_put_string(json, NULL, item->nodes.list[i]);
     }
-}
-
-static void put_owed(struct json_writer *json, const struct snapshot *snapshot)
-{
-    for (size_t k = 0; k < ARRAY_SIZE(debts); k++) {
-        json_begin_array(json, debts[k].key);
-        for (uint32_t i = 0; i < snapshot->node_count; i++) {
-            if (debts[k].owes(&snapshot->nodes[i].facts)) {
-                json_put_string(json, NULL, snapshot->nodes[i].name);
-            }
-        }
-        json_end(json);
-    }
+    json_end(json);
 }
 
 static void print_last_run(const cJSON *result)
@@ -344,7 +309,7 @@ static void print_text(const struct known *known)
            snapshot->idle ? "" : ", where Pacemaker is busy");
     print_lock(snapshot, known->holder);
     print_last_run(known->last_result);
-    cau_account_print(stdout, known->account);
+    cau_account_print(stdout, known->items, CAU_ACCOUNT_LABELS);
     if (snapshot->request.id != 0) {
         printf("Request   %s, not yet accepted\n",
                cau_word(&cau_words_request, snapshot->request.kind));
@@ -353,8 +318,7 @@ static void print_text(const struct known *known)
         puts("Leftover  location constraints of a run");
     }
     marks_show(stdout, known->marks);
-    patched_print(stdout, known->past);
-    print_owed(snapshot);
+    cau_account_print(stdout, known->items, "Updated|Pending");
     run_print_holds(stdout, snapshot);
     CAU_TEXT(left_out);
     run_left_out_status(&left_out, snapshot, known->told, false);
@@ -392,11 +356,12 @@ static void put_node(struct json_writer *json, const struct shown *shown, const 
     json_end(json);
 }
 
-static void put_lines(struct json_writer *json, const char *key, const struct strv *lines)
+static void put_lines(struct json_writer *json, const struct cau_items *items, const char *label)
 {
-    json_begin_array(json, key);
-    for (uint32_t i = 0; i < lines->count; i++) {
-        json_put_string(json, NULL, lines->list[i]);
+    STRV lines = cau_account_lines(items, label);
+    json_begin_array(json, label);
+    for (uint32_t i = 0; i < lines.count; i++) {
+        json_put_string(json, NULL, lines.list[i]);
     }
     json_end(json);
 }
@@ -433,12 +398,16 @@ static void print_json(const struct known *known)
         json_put_string(&json, "ExpectedEndAtMost", cau_word_time(end.most, when));
         json_put_bool(&json, "Late", end.late);
     }
-    put_lines(&json, "Cause", &known->account->cause);
-    put_lines(&json, "Now", &known->account->now);
-    put_lines(&json, "Next", &known->account->next);
+    put_lines(&json, known->items, "Cause");
+    put_lines(&json, known->items, "Now");
+    put_lines(&json, known->items, "Next");
+    JSON_OWNED *items = cau_items_to_json(known->items);
+    CAU_OWNED char *printed = xcheck(cJSON_PrintUnformatted(items));
+    json_put_raw(&json, "Items", "%s", printed);
     marks_put(&json, known->marks);
     copies_put(&json, known->past, known->marks);
-    put_owed(&json, snapshot);
+    put_owed(&json, "RestartsOwed", cau_items_find(known->items, CAU_ITEM_RESTART_OWED));
+    put_owed(&json, "ResumesOwed", cau_items_find(known->items, CAU_ITEM_RESUME_OWED));
     run_left_out_status(&text, snapshot, known->told, true);
     json_put_bool(&json, "Resting", run_rests(snapshot, NULL));
     json_put_bool(&json, "Quorate", snapshot->observer.quorate);
@@ -473,10 +442,10 @@ int run_cmd_status(struct run_request *request)
         marks_adopt(&marks, &answer.snapshot);
         JSON_OWNED *last = run_last_result(&answer.snapshot, told);
         JSON_OWNED *past = past_gather(request, &cluster, &answer, told);
-        CAU_ACCOUNT account;
-        run_account_of_cluster(&account, request, &answer, told, &marks, last, past);
+        CAU_ITEMS items;
+        run_items_of_cluster(&items, request, &answer, told, &marks, last, past);
         (request->json ? print_json : print_text)(
-            &(struct known){&answer, &holder, told, &marks, &account, last, past});
+            &(struct known){&answer, &holder, told, &marks, &items, last, past});
         run_nodes_done(told, &answer.snapshot);
     }
     return waited;

@@ -303,6 +303,23 @@ void sim_history_clear(struct sim_history *history)
 
 /* ---- the context ---- */
 
+/* Adds the nodes that the fault has struck, as far as they are known. */
+static void list_targets(struct strv *names, const struct scenario *scenario,
+                         const struct scenario_fault *fault,
+                         const struct sim_fault_history *history)
+{
+    /* A site also loses power if one of its nodes happens to be off. */
+    bool hits_all = fault->together || fault->node_count == 1 ||
+                    (!fault->when.repeats && !fault->recorded &&
+                     (fault->kind == FAULT_CRASH || history->count >= fault->node_count));
+    for (uint32_t i = 0; hits_all && i < fault->node_count; i++) {
+        strv_add(names, scenario->nodes[fault->nodes[i]].name);
+    }
+    if (names->count == 0) {
+        strv_add_all(names, &history->nodes);
+    }
+}
+
 static char *name_target(const struct scenario *scenario, const struct scenario_fault *fault,
                          const struct sim_fault_history *history, const cJSON *context)
 {
@@ -317,16 +334,9 @@ static char *name_target(const struct scenario *scenario, const struct scenario_
         }
         return cau_join_names(&names, UINT32_MAX);
     }
-    /* A site also loses power if one of its nodes happens to be off. */
-    bool hits_all = fault->together || fault->node_count == 1 ||
-                    (!fault->when.repeats && !fault->recorded &&
-                     (fault->kind == FAULT_CRASH || history->count >= fault->node_count));
-    for (uint32_t i = 0; hits_all && i < fault->node_count; i++) {
-        strv_add(&names, scenario->nodes[fault->nodes[i]].name);
-    }
-    const struct strv *nodes = names.count > 0 ? &names : &history->nodes;
-    if (nodes->count > 0) {
-        return cau_join_nodes(nodes, context);
+    list_targets(&names, scenario, fault, history);
+    if (names.count > 0) {
+        return cau_join_nodes(&names, context);
     }
     return xstrdup(history->count > 1 ? "some nodes" : "a node");
 }
@@ -418,7 +428,16 @@ static void put_causes(cJSON *simulation, const struct sim_history *history,
         }
     }
     bool defect = false;
+    cJSON *powerless = json_set(simulation, "LostPower", cJSON_CreateArray());
     for (uint32_t i = 0; i < history->fault_count; i++) {
+        STRV nodes = {0};
+        if (scenario->faults[i].kind == FAULT_CRASH && history->faults[i].count > 0) {
+            list_targets(&nodes, scenario, &scenario->faults[i], &history->faults[i]);
+        }
+        if (nodes.count > 0) {
+            json_append(powerless,
+                        cJSON_CreateStringArray((const char *const *)nodes.list, (int)nodes.count));
+        }
         defect |= scenario->faults[i].kind == FAULT_NO_RETURN && history->faults[i].count > 0;
     }
     json_set(simulation, "HardwareDefect", cJSON_CreateBool(defect));
@@ -432,7 +451,8 @@ char *sim_describe_ending(const struct sim_outcome_coordinator *coordinator)
                      : coordinator->died   ? "died"
                      : coordinator->ended  ? cau_word_status(coordinator->status.status)
                                            : "did not end",
-                     *because != '\0' ? ", " : "", cau_message_lead(because), because);
+                     *because != '\0' ? ", " : "",
+                     cau_event_length(cau_word_reason(coordinator->status.why), because), because);
 }
 
 static bool is_killed(const struct sim_history *history, const struct scenario *scenario,
@@ -502,6 +522,8 @@ cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcom
     }
     cJSON *simulation = json_set(context, "Simulation", cJSON_CreateObject());
     put_faults(json_set(simulation, "Faults", cJSON_CreateArray()), history, scenario, context);
+    json_set(simulation, "FailedAttempts",
+             cJSON_CreateNumber((double)history->failed_installations.count));
     put_bad_updates(json_set(simulation, "BadUpdates", cJSON_CreateArray()), history, scenario);
     put_causes(simulation, history, scenario);
     put_other_runs(json_set(simulation, "OtherRuns", cJSON_CreateArray()), history, outcome);

@@ -5,8 +5,8 @@
 unset COLUMNS
 without_pictures
 
-# The remedies in the messages of all reasons, as in "what happened; remedy".
-sed -n 's/.*"[^;"]*\(; [^"]\{16,\}\)")$/\1/p' core/reasons.def | sort -u >"$tmp/remedies"
+# The hints of all reasons.
+sed -n 's/.*"\([^"]\{16,\}\)")$/\1/p' core/reasons.def | sort -u >"$tmp/remedies"
 need 30 remedies "$(wc -l <"$tmp/remedies")"
 
 # table_fits NAME FILE NODES: of the first table, since that of an automatic rollback may follow.

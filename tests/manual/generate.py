@@ -300,8 +300,9 @@ def agents_page() -> str:
 def reasons_page() -> str:
     source = (TOP / REASONS).read_text("utf-8")
     rows = []
-    for comment, name, flags, message in re.findall(
-            r'^(?:/\* Note: ((?:(?!\*/).)*)\*/\n)?REASON\(\w+, "(\w+)",([^"]*)"(.*?)"\)$', source, re.S | re.M):
+    for comment, name, flags, event, hint in re.findall(
+            r'^(?:/\* Note: ((?:(?!\*/).)*)\*/\n)?REASON\(\w+, "(\w+)",([^"]*)"(.*?)",\s+"(.*?)"\)$', source, re.S | re.M):
+        message = f"{event}; {hint}" if hint else event
         if message:
             text = message[0].upper() + message[1:].replace('\\"', '"') + ". " + re.sub(r"\n \*", "", comment)
             rows.append([name, "yes" if re.search("STOPS_RUN|OF_RETURN", flags) else "", text.strip()])

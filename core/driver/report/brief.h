@@ -3,8 +3,7 @@
 #ifndef CAU_REPORT_BRIEF_H
 #define CAU_REPORT_BRIEF_H
 
-#include "core/driver/report/context.h"
-#include "core/driver/report/model.h"
+#include "core/driver/report/items.h"
 
 enum cau_brief_part { CAU_BRIEF_HAPPENED, CAU_BRIEF_STANDS, CAU_BRIEF_NEXT, CAU_BRIEF_PARTS };
 

@@ -35,6 +35,12 @@ const cJSON *cau_context_simulation(const cJSON *context)
     return json_get_object(context, "Simulation");
 }
 
+const char *cau_context_scope(const cJSON *context)
+{
+    return json_get(cau_context_simulation(context), "HiddenFailures") != NULL ? " in the last run"
+                                                                               : "";
+}
+
 static void add_string(struct strv *lines, const cJSON *item)
 {
     if (cJSON_IsString(item)) {

@@ -7,6 +7,8 @@
  *     "Warnings": ["..."]
  *     "Simulation": {
  *         "Faults": ["site west lost power at 40m"],
+ *         "FailedAttempts": 1,                                    so many of those, at the end
+ *         "LostPower": [["n1"]],                                  the nodes of each fault `crash`
  *         "BadUpdates": ["the update kernel does not boot"],      those that a node has tried
  *         "Symptoms": ["RebootTimeout"],                          the reasons that they can cause
  *         "HardwareDefect": true,                                 one has kept a node from booting
@@ -39,6 +41,10 @@ enum cau_mark_kind cau_context_mark(const cJSON *context, const char *node, stru
 
 /* Returns the member "Simulation", or NULL for a real run. */
 const cJSON *cau_context_simulation(const cJSON *context);
+
+/* Returns " in the last run" if good news could be read as that of a simulation's failed runs too,
+ * and otherwise "". */
+const char *cau_context_scope(const cJSON *context);
 
 /* Returns a member that is a string, or a list of them, as plain lines. */
 struct strv cau_context_lines(const cJSON *object, const char *key);

@@ -1,6 +1,7 @@
 /* See findings.h. */
 #include "core/driver/report/findings.h"
 
+#include "core/driver/report/account.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/words.h"
 
@@ -86,7 +87,11 @@ void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const
     set_strings(result, "ServicesWithoutSpare", &standing.services_without_spare);
     set_fail_counts(result, findings->failures);
     set_strings(result, "StillLockedOut", findings->locked_out);
-    set_strings(result, "MarkAdvice", findings->mark_advice);
+    if (findings->mark_steps != NULL && findings->mark_steps->count > 0) {
+        STRV advice = cau_account_lines(findings->mark_steps, "Next");
+        set_strings(result, "MarkAdvice", &advice);
+        json_set(result, "MarkSteps", cau_items_to_json(findings->mark_steps));
+    }
     set_if_given(result, "ClusterArgument", findings->cluster_argument);
     set_if_given(result, "Command", findings->command);
     set_if_given(result, "AdviceOptions", findings->options);

@@ -6,7 +6,8 @@
  *     "ServicesDown": ["db"]            when the run ended, or was last heard of
  *     "ServicesWithoutSpare": ["web"]
  *     "FailCounts": [{Service, Node}]   those that keep a mark from being cleared
- *     "MarkAdvice": ["..."]
+ *     "MarkAdvice": ["..."]             the steps that clear the marks,
+ *     "MarkSteps": [{Id, Nodes, ...}]   and the same as items (items.h)
  *     "StillLockedOut": ["n3"]          nodes that an earlier run has left locked out
  *     "ExitCode": 2
  *     "Interrupted": true               the coordinator died
@@ -21,6 +22,7 @@
 #include "core/driver/exit.h"
 #include "core/driver/report/standing.h"
 
+struct cau_items;
 struct cJSON;
 
 /* It borrows everything. Any pointer may be NULL. */
@@ -33,7 +35,8 @@ struct cau_findings {
     const char *cluster_name;               /* for a run without a result, which would have it */
     const char *cluster_argument, *command; /* quoted for the shell */
     const char *options;
-    const struct strv *mark_advice, *locked_out;
+    const struct cau_items *mark_steps;
+    const struct strv *locked_out;
     const struct strv *replicated;       /* see cau_standing_read_services */
     const struct cau_standing *failures; /* only its fail counts are used */
 };

@@ -3,18 +3,20 @@
 
 #include "core/util/strv.h"
 
-struct cau_report_message cau_report_error(const cJSON *result)
+static struct cau_failure_report read_failure(const cJSON *error, const char *node)
 {
-    const cJSON *error = json_get(result, "ErrorRecordData");
-    return (struct cau_report_message){json_get_string(error, "FullyQualifiedErrorId", ""),
-                                       json_get_string(error, "Message", ""),
-                                       json_get_string(error, "Detail", NULL)};
+    const char *id = json_get_string(error, "FullyQualifiedErrorId", "");
+    return (struct cau_failure_report){.id = id,
+                                       .text = json_get_string(error, "Message", ""),
+                                       .node = node,
+                                       .service = json_get_string(error, "Service", NULL),
+                                       .detail = json_get_string(error, "Detail", NULL),
+                                       .why = cau_word_value(&cau_words_reason, id)};
 }
 
-int cau_message_lead(const char *message)
+struct cau_failure_report cau_report_error(const cJSON *result)
 {
-    const char *remedy = strstr(message, "; ");
-    return (int)(remedy != NULL ? (size_t)(remedy - message) : strlen(message));
+    return read_failure(json_get(result, "ErrorRecordData"), json_get_string(result, "Node", ""));
 }
 
 /* Returns the bit of a note or condition, or 0 for one of a later version. */
@@ -43,7 +45,7 @@ const char *cau_report_remark(const struct cau_node_result *node, const cJSON *e
 {
     int why =
         cau_word_value(&cau_words_reason, json_get_string(error, "FullyQualifiedErrorId", ""));
-    if (why == CAU_WHY_MONITOR_FAILED && node->service_failure != NULL) {
+    if (why == CAU_WHY_MONITOR_FAILED && *node->service_failure.id != '\0') {
         return NULL; /* it was not the only failure */
     }
     /* Their messages have remedies, which would be harmful once the trouble is over. While it
@@ -61,13 +63,13 @@ const char *cau_report_remark(const struct cau_node_result *node, const cJSON *e
     return cau_reason_has(why, CAU_REASON_REMARK) ? json_get_string(error, "Message", NULL) : NULL;
 }
 
-/* Returns the message of the node's first transient error with this reason, or NULL. */
-static const char *find_transient(const cJSON *result, uint8_t why)
+/* Returns the node's first transient error with this reason, or NULL. */
+static const cJSON *find_transient(const cJSON *result, uint8_t why)
 {
     JSON_FOR_EACH (error, json_get(result, "TransientInstallErrors")) {
         if (strcmp(json_get_string(error, "FullyQualifiedErrorId", ""), cau_word_reason(why)) ==
             0) {
-            return json_get_string(error, "Message", "");
+            return error;
         }
     }
     return NULL;
@@ -82,7 +84,8 @@ static struct cau_node_result node_of(const cJSON *result)
         .status = json_get_string(result, "Status", ""),
         .suspended = json_get_string(result, "NodeSuspendedDuration", ""),
         .error = cau_report_error(result),
-        .service_failure = find_transient(result, CAU_WHY_SERVICE_FAILED),
+        .service_failure = read_failure(find_transient(result, CAU_WHY_SERVICE_FAILED),
+                                        json_get_string(result, "Node", "")),
         .transient_errors = json_get(result, "TransientInstallErrors"),
         .roles_away = find_transient(result, CAU_WHY_FAILBACK_INCOMPLETE) != NULL,
         .attempts = count_of(result, "Attempts"),
@@ -95,6 +98,8 @@ static struct cau_node_result node_of(const cJSON *result)
     JSON_FOR_EACH (condition, json_get_array(result, "Conditions")) {
         node.conditions |= bit_of(&cau_words_condition, cJSON_GetStringValue(condition));
     }
+    node.has_failed = streq(node.status, cau_word_status(CAU_STATUS_FAILED)) ||
+                      streq(node.status, cau_word_status(CAU_STATUS_PARTIALLY_FAILED));
     node.changed =
         node.succeeded + node.failed + node.restarts > 0 || json_get_bool(result, "DetailsMissing");
     JSON_FOR_EACH (step, json_get_array(result, "TimingBreakdownUTC")) {
@@ -130,19 +135,33 @@ static void read_standing(struct cau_report *report, const cJSON *result)
     }
 }
 
+/* Earlier versions recorded no first cause: the first node that failed stands in for it. */
+static struct cau_failure_report find_first_cause(const struct cau_report *report,
+                                                  const cJSON *cause)
+{
+    for (size_t i = 0; cause == NULL && i < report->node_count; i++) {
+        if (report->nodes[i].has_failed && *report->nodes[i].error.id != '\0') {
+            return report->nodes[i].error;
+        }
+    }
+    return cause == NULL && report->error.why != CAU_WHY_WHAT_IF
+               ? report->error
+               : read_failure(cause, json_get_string(cause, "Node", ""));
+}
+
 static void read_findings(struct cau_report *report, const cJSON *result)
 {
-    const cJSON *cause = json_get_object(result, "FirstCause");
-    report->first_cause = (struct cau_first_cause){
-        json_get_string(cause, "FullyQualifiedErrorId", ""), json_get_string(cause, "Message", ""),
-        json_get_string(cause, "Node", "")};
+    report->first_cause = find_first_cause(report, json_get_object(result, "FirstCause"));
     report->cluster_argument = json_get_string(result, "ClusterArgument", NULL);
     report->command = json_get_string(result, "Command", NULL);
     report->options = json_get_string(result, "AdviceOptions", NULL);
     report->plan_problem = json_get_string(result, "PlanProblem", NULL);
     report->interrupted = json_get_bool(result, "Interrupted");
     report->disk_full = json_get_bool(result, "DiskFull");
-    read_strings(&report->mark_advice, result, "MarkAdvice");
+    report->mark_steps =
+        json_get_array(result, json_get(result, "MarkSteps") != NULL ? "MarkSteps" : "MarkAdvice");
+    report->changed_nothing = (report->note_bits & CAU_NOTE_WHAT_IF) != 0 ||
+                              (*report->status != '\0' && report->node_count == 0);
     read_standing(report, result);
 }
 
@@ -160,9 +179,10 @@ bool cau_report_read(struct cau_report *ret, cJSON *tree)
                                .risks = json_get_array(result, "Risks"),
                                .error = cau_report_error(result)};
     JSON_FOR_EACH (note, json_get(result, "Notes")) {
-        *ARRAY_APPEND(ret->notes, ret->note_count) = (struct cau_report_message){
-            json_get_string(note, "Id", ""), json_get_string(note, "Message", ""), NULL};
-        ret->note_bits |= bit_of(&cau_words_note, json_get_string(note, "Id", NULL));
+        const char *id = json_get_string(note, "Id", "");
+        *ARRAY_APPEND(ret->notes, ret->note_count) = (struct cau_report_note){
+            id, json_get_string(note, "Message", ""), bit_of(&cau_words_note, id)};
+        ret->note_bits |= bit_of(&cau_words_note, id);
     }
     ret->rollback = (ret->note_bits & CAU_NOTE_ROLLBACK) != 0;
     JSON_FOR_EACH (node, nodes) {
@@ -185,7 +205,6 @@ void cau_report_clear(struct cau_report *report)
     free(report->notes);
     free(report->nodes);
     cau_standing_clear(&report->standing);
-    strv_clear(&report->mark_advice);
     cau_downtime_clear(&report->downtime);
     cau_left_out_clear(&report->left_out);
     cJSON_Delete(report->tree);
@@ -194,12 +213,48 @@ void cau_report_clear(struct cau_report *report)
 
 const struct cau_node_result *cau_report_node(const struct cau_report *report, const char *name)
 {
-    static const struct cau_node_result none = {
-        .name = "", .status = "", .suspended = "", .state = "", .error = {"", "", NULL}};
+    static const struct cau_node_result none = {.name = "",
+                                                .status = "",
+                                                .suspended = "",
+                                                .state = "",
+                                                .error = {"", "", "", .why = -1},
+                                                .service_failure = {"", "", "", .why = -1}};
     for (size_t i = 0; i < report->node_count; i++) {
         if (strcmp(report->nodes[i].name, name) == 0) {
             return &report->nodes[i];
         }
     }
     return &none;
+}
+
+/* The detail of a crash describes the node while it was starting again. */
+const char *cau_node_detail(const struct cau_report *report, const struct cau_node_result *node)
+{
+    const struct cau_standing *standing = &report->standing;
+    bool recovered = standing->observed &&
+                     (node->conditions & ~(uint32_t)CAU_CONDITION_MARKED) == 0 &&
+                     standing->services_down.count + standing->services_without_spare.count == 0;
+    bool crashed = node->error.why == CAU_WHY_NODE_CRASHED ||
+                   (node->error.why == CAU_WHY_NODE_LOST && json_get_bool(node->json, "Revised"));
+    return recovered && crashed ? NULL : node->error.detail;
+}
+
+bool cau_has_entered(const struct cau_node_result *node, enum cau_node_state state)
+{
+    JSON_FOR_EACH (step, json_get_array(node->json, "TimingBreakdownUTC")) {
+        if (streq(json_get_string(step, "State", NULL), cau_word_node_state((uint8_t)state))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cau_any_node_failed_for(const struct cau_report *report, int why)
+{
+    for (size_t i = 0; why >= 0 && i < report->node_count; i++) {
+        if (report->nodes[i].error.why == why || report->nodes[i].service_failure.why == why) {
+            return true;
+        }
+    }
+    return false;
 }

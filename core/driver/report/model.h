@@ -11,26 +11,30 @@
 #include "core/record.h"
 #include "core/util/json.h"
 
-/* An ErrorRecordData, or a note. */
-struct cau_report_message {
-    const char *id, *text;
-    const char *detail; /* what the node reported about it, or NULL */
+/* An ErrorRecordData, or a FirstCause. Its id is "" if there is none. */
+struct cau_failure_report {
+    const char *id, *text, *node;
+    const char *service; /* or NULL */
+    const char *detail;  /* what the node reported about it, or NULL */
+    int why;             /* enum cau_reason; -1 without an id, or for one of a later version */
 };
 
-struct cau_first_cause {
-    const char *id, *text, *node;
+struct cau_report_note {
+    const char *id, *text;
+    uint32_t bit; /* enum cau_note, or 0 */
 };
 
 struct cau_node_result {
     const cJSON *json;                     /* its member of NodeResults, or NULL */
     const char *name, *status, *suspended; /* the last one is a duration */
     const char *state;                     /* the last one that it entered */
-    struct cau_report_message error;
-    const char *service_failure;   /* a service failed on it, perhaps after its result; or NULL */
-    const cJSON *transient_errors; /* among them the remarks: see cau_report_remark() */
+    struct cau_failure_report error;
+    struct cau_failure_report service_failure; /* one failed on it, perhaps after its result */
+    const cJSON *transient_errors;             /* among them the remarks: see cau_report_remark() */
     uint32_t attempts, restarts, succeeded, failed; /* the last two count updates */
     uint32_t conditions;                            /* enum cau_condition */
     bool restart_pending, left_suspended;
+    bool has_failed;    /* its status is Failed or PartiallyFailed */
     bool changed;       /* the run has begun to install on it, or to restart it */
     bool roles_away;    /* a failback was incomplete */
     bool no_trial_boot; /* its new kernel was booted without a trial */
@@ -40,19 +44,21 @@ struct cau_report {
     cJSON *tree; /* holds the strings */
     const char *run_id, *cluster, *status, *start, *duration;
     const char *plan; /* its digest, date and predicted duration */
-    struct cau_report_message error, *notes;
-    struct cau_first_cause first_cause;
+    struct cau_failure_report error, first_cause;
+    struct cau_report_note *notes;
     uint32_t note_bits; /* enum cau_note */
     struct cau_standing standing;
     /* see findings.h; these strings may be NULL */
     const char *cluster_argument, *command, *options, *plan_problem;
-    struct strv mark_advice;
+    const cJSON *mark_steps; /* "MarkSteps", or the strings of "MarkAdvice"; or NULL */
     bool interrupted, disk_full;
     const cJSON *risks; /* see risks.h; or NULL */
     struct cau_node_result *nodes;
     size_t note_count, node_count;
     bool has_nodes; /* it has their list, if only an empty one */
     bool rollback;
+    bool
+        changed_nothing; /* it was refused or only previewed, so it need not describe the cluster */
     struct cau_downtime downtime;
     struct cau_left_out left_out;
 };
@@ -74,9 +80,12 @@ void cau_report_clear(struct cau_report *report);
 const struct cau_node_result *cau_report_node(const struct cau_report *report, const char *name);
 
 /* The "ErrorRecordData" of a record or a result. */
-struct cau_report_message cau_report_error(const cJSON *result);
+struct cau_failure_report cau_report_error(const cJSON *result);
 
-/* Returns the length of a reason's message without its remedy, which follows a semicolon. */
-int cau_message_lead(const char *message);
+/* Returns what the node reported about its error, or NULL if there is nothing that still holds. */
+const char *cau_node_detail(const struct cau_report *report, const struct cau_node_result *node);
+
+bool cau_has_entered(const struct cau_node_result *node, enum cau_node_state state);
+bool cau_any_node_failed_for(const struct cau_report *report, int why);
 
 #endif

@@ -17,6 +17,17 @@ void cau_standing_add_node(struct cau_standing *standing, const char *name, uint
     }
 }
 
+struct strv cau_standing_nodes_with(const struct cau_standing *standing, uint32_t conditions)
+{
+    struct strv names = {0};
+    for (size_t i = 0; i < standing->node_count; i++) {
+        if (standing->nodes[i].conditions & conditions) {
+            strv_add(&names, standing->nodes[i].name);
+        }
+    }
+    return names;
+}
+
 void cau_standing_add_fail_count(struct cau_standing *standing, const char *service,
                                  const char *node)
 {

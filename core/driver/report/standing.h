@@ -34,6 +34,9 @@ void cau_standing_add_node(struct cau_standing *standing, const char *name, uint
 void cau_standing_add_fail_count(struct cau_standing *standing, const char *service,
                                  const char *node);
 
+/* Returns the nodes that have any of these conditions. */
+struct strv cau_standing_nodes_with(const struct cau_standing *standing, uint32_t conditions);
+
 /* Adds the services that are down or have no spare copy at `until`, by the text of a
  * services.ndjson. A service should have a spare copy if it ever had one there, or if it is among
  * `replicated`, which may be NULL. */

@@ -1,6 +1,7 @@
 #include "core/driver/report/summary.h"
 
 #include "core/driver/report/account.h"
+#include "core/driver/report/groups.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/report/model.h"
 #include "core/driver/times.h"
@@ -21,13 +22,13 @@ static const char *or_dash(const char *text)
 
 static bool would_be_updated(const struct cau_node_result *node)
 {
-    return streq(node->error.id, cau_word_reason(CAU_WHY_WHAT_IF));
+    return node->error.why == CAU_WHY_WHAT_IF;
 }
 
 static bool is_bystander(const struct cau_node_result *node)
 {
     bool failed_elsewhere = streq(node->status, cau_word_status(CAU_STATUS_CANCELED)) &&
-                            streq(node->error.id, cau_word_reason(CAU_WHY_SERVICE_FAILED));
+                            node->error.why == CAU_WHY_SERVICE_FAILED;
     return failed_elsewhere || cau_sentence_canceled(node->status, node->error.id) != NULL;
 }
 
@@ -48,9 +49,7 @@ static void add_row(struct strv *cells, const struct cau_report *report,
     bool not_started = is_bystander(node) || (ended_with_run(report, node) && node->attempts == 0);
     bool down = (node->conditions & CAU_CONDITIONS_ABSENT) != 0;
     const char *error = !not_started ? node->error.id : down ? "(down)" : "(not started)";
-    if (*error == '\0' && node->service_failure != NULL) {
-        error = cau_word_reason(CAU_WHY_SERVICE_FAILED);
-    }
+    error = *error != '\0' ? error : node->service_failure.id;
     strv_add(cells, node->name);
     if (would_be_updated(node)) {
         strv_add(cells, CAU_WOULD_BE_UPDATED);
@@ -136,117 +135,59 @@ static void add_remarks(struct cau_groups *details, const struct cau_node_result
     }
 }
 
-/* What the name of its error does not tell, or NULL. */
-static const char *particulars_of(const struct cau_report *report,
-                                  const struct cau_node_result *node)
+/* Adds the message of a failure without its hint, unless the lines above the table have it. */
+static void add_event(struct cau_groups *details, const struct cau_report *report,
+                      struct cau_failure_report failure)
 {
-    const struct cau_report_message *error = &node->error;
-    const char *detail = cau_node_detail(report, node);
-    int why = cau_word_value(&cau_words_reason, error->id);
-    bool names_roles = why == CAU_WHY_SUSPEND_NOT_BEGUN || why == CAU_WHY_SUSPEND_FAILED ||
-                       (why > 0 && cau_why_names_service((uint8_t)why));
-    return detail != NULL ? detail : names_roles ? error->text : NULL;
-}
-
-static bool is_in_account(const struct cau_account *account, const char *node, const char *message)
-{
-    CAU_OWNED char *line = xasprintf("%s: %.*s", node, cau_message_lead(message), message);
-    for (uint32_t i = 0; i < account->cause.count; i++) {
-        if (starts_with(account->cause.list[i], line)) {
-            return true;
-        }
+    const struct cau_failure_report *cause = &report->first_cause;
+    if (!streq(failure.node, cause->node) || !streq(failure.id, cause->id) ||
+        !streq(failure.service, cause->service)) {
+        CAU_OWNED char *event =
+            xstrndup(failure.text, (size_t)cau_event_length(failure.id, failure.text));
+        cau_groups_add(details, failure.node, event);
     }
-    return false;
 }
 
-static void print_details(FILE *file, const struct cau_report *report,
-                          const struct cau_account *account)
+/* Prints what the names of the errors in the table do not tell. */
+static void print_details(FILE *file, const struct cau_report *report)
 {
     CAU_GROUPS details = {0};
     STRV explained = {0};
-    strv_add(&explained, report->error.id); /* in the line "Because" */
+    strv_add(&explained, report->error.id);
     strv_add(&explained, report->first_cause.id);
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
-        const char *more = particulars_of(report, node);
-        int why = cau_word_value(&cau_words_reason, node->error.id);
+        const struct cau_failure_report *error = &node->error;
+        const char *detail = cau_node_detail(report, node);
+        bool names_roles = error->why == CAU_WHY_SUSPEND_NOT_BEGUN ||
+                           error->why == CAU_WHY_SUSPEND_FAILED ||
+                           cau_reason_has(error->why, CAU_REASON_NAMES_SERVICE);
         add_remarks(&details, node);
         if (would_be_updated(node) || is_bystander(node)) {
             continue;
         }
-        if (node->service_failure != NULL && !streq(more, node->service_failure) &&
-            !is_in_account(account, node->name, node->service_failure)) {
-            cau_groups_add(&details, node->name, node->service_failure);
+        if (*node->service_failure.id != '\0') {
+            add_event(&details, report, node->service_failure);
         }
-        bool is_repeated = ended_with_run(report, node) && streq(more, report->error.text);
-        if (more != NULL && !is_repeated && !is_in_account(account, node->name, more)) {
-            cau_groups_add(&details, node->name, more);
-        } else if (more == NULL && why > 0 && !strv_contains(&explained, node->error.id)) {
-            strv_add(&explained, node->error.id);
-            cau_groups_add(&details, node->error.id, cau_sentence_reason((uint8_t)why));
+        if (detail != NULL) {
+            cau_groups_add(&details, node->name, detail);
+        } else if (names_roles && !(ended_with_run(report, node) &&
+                                    streq(error->service, report->error.service))) {
+            add_event(&details, report, *error);
+        } else if (!names_roles && error->why > 0 && !strv_contains(&explained, error->id)) {
+            const char *meaning = cau_sentence_reason((uint8_t)error->why);
+            CAU_OWNED char *event = xstrndup(meaning, (size_t)cau_event_length(error->id, meaning));
+            strv_add(&explained, error->id);
+            cau_groups_add(&details, error->id, event);
         }
     }
-    CAU_TEXT(advised);
-    cau_account_collect_advice(account, &advised);
     for (size_t i = 0; i < details.count; i++) {
-        const char *message = details.list[i].text;
         CAU_OWNED char *subjects = strv_join(&details.list[i].names, ", ");
-        fprintf(file, "%s%s: %.*s\n", i == 0 ? "\n" : "", subjects,
-                cau_advise_once(&advised, message), message);
+        fprintf(file, "%s%s: %s\n", i == 0 ? "\n" : "", subjects, details.list[i].text);
     }
 }
 
 /* ---- the lines above it ---- */
-
-static bool are_marks_only_unchecked(const cJSON *context)
-{
-    const cJSON *marks = json_get_array(context, "Marks");
-    JSON_FOR_EACH (mark, marks) {
-        if (cau_context_mark(context, json_get_string(mark, "Node", ""), NULL) !=
-            CAU_MARK_UNCHECKED) {
-            return false;
-        }
-    }
-    return json_count(marks) > 0;
-}
-
-/* The note about a loss of quorum, or all others. */
-static void print_notes(FILE *file, const struct cau_report *report, const cJSON *context,
-                        bool quorum)
-{
-    for (size_t i = 0; i < report->note_count; i++) {
-        const char *id = report->notes[i].id;
-        bool in_account =
-            streq(id, cau_word_note(CAU_NOTE_NOT_OBSERVED)) ||
-            streq(id, cau_word_note(CAU_NOTE_NO_QUORUM)) ||
-            streq(id, cau_word_note(CAU_NOTE_UNSETTLED)) ||
-            (streq(id, cau_word_note(CAU_NOTE_SUSPECT)) && are_marks_only_unchecked(context));
-        if (!in_account && streq(id, cau_word_note(CAU_NOTE_QUORUM_LOST)) == quorum) {
-            const char *text = report->notes[i].text;
-            bool advised = streq(id, cau_word_note(CAU_NOTE_LEFT_SUSPENDED)) ||
-                           streq(id, cau_word_note(CAU_NOTE_SUSPECT));
-            fprintf(file, "%-9s %.*s\n", quorum ? "Quorum" : "Note",
-                    advised ? cau_message_lead(text) : INT32_MAX, text);
-        }
-    }
-}
-
-static void print_withheld(FILE *file, const struct cau_report *report)
-{
-    CAU_GROUPS withheld = cau_withheld_updates(report);
-    for (size_t i = 0; i < withheld.count; i++) {
-        CAU_OWNED char *nodes = strv_join(&withheld.list[i].names, ", ");
-        fprintf(file, "Withheld  %s: %s\n", nodes, withheld.list[i].text);
-    }
-}
-
-static void print_simulated(FILE *file, const cJSON *context, const char *key, const char *label)
-{
-    STRV lines = cau_context_lines(cau_context_simulation(context), key);
-    for (uint32_t i = 0; i < lines.count; i++) {
-        fprintf(file, "%-9s %s\n", label, lines.list[i]);
-    }
-}
 
 /* A run that has drained or changed no node cannot have cost any data. */
 static bool has_touched_a_node(const struct cau_report *report)
@@ -261,74 +202,71 @@ static bool has_touched_a_node(const struct cau_report *report)
     return false;
 }
 
-/* "Because" is what ended the run, which may be only the last of the limits that its cause tripped.
- * Its remedy is then left out. */
-static void print_account(FILE *file, const struct cau_report *report,
-                          const struct cau_account *account)
+/* Returns whether what ended the run is all that went wrong, so that it needs no line "Cause". */
+static bool is_stop_the_cause(const struct cau_report *report, const struct cau_items *items)
 {
-    const struct cau_report_message *error = &report->error;
-    CAU_OWNED char *as_cause = xasprintf("%s (%s)", error->text, error->id);
-    if (account->cause.count == 1 && streq(account->cause.list[0], as_cause)) {
-        fprintf(file, "Because   %s: %s\n", error->id, error->text);
-        cau_account_print(file, &(struct cau_account){.now = account->now, .next = account->next});
-        return;
+    STRV causes = cau_account_lines(items, "Cause");
+    const struct cau_item *cause = cau_items_find(items, CAU_ITEM_FIRST_CAUSE);
+    return causes.count == 1 && cause != NULL && cause->nodes.count == 0 &&
+           streq(cause->reason, report->error.id);
+}
+
+/* `advice` has the steps; it is empty if they follow in another summary. */
+static void print_report(FILE *file, const struct cau_report *report, const cJSON *context,
+                         const struct cau_items *advice, uint32_t columns)
+{
+    CAU_ITEMS items;
+    cau_items_of_run(&items, report, NULL, context);
+    fprintf(file, "Cluster   %s\nRun       %s\nStatus    %s%s\n", or_dash(report->cluster),
+            or_dash(report->run_id), report->interrupted ? "Unfinished" : or_dash(report->status),
+            report->left_out.count > 0 ? ", with omissions" : "");
+    bool is_cause = is_stop_the_cause(report, &items);
+    cau_account_print(file, &items, is_cause ? "Simulated|Because|Now" : "Simulated|Cause|Now");
+    cau_account_print(file, advice, "Next");
+    cau_account_print(file, &items, is_cause ? "" : "Because");
+    cau_account_print(file, advice, "Try");
+    cau_account_print(file, &items, "Withheld");
+    CAU_TEXT(omissions);
+    cau_left_out_append(&omissions, &report->left_out, OMISSIONS_LISTED);
+    fputs(omissions.data, file);
+    cau_account_print(file, &items, "WARNING|At risk|Quorum");
+    if (!report->interrupted) {
+        fprintf(file, "Started   %s\nDuration  %s\n", or_dash(report->start),
+                cau_format_stored_duration(report->duration, (char[32]){0}));
     }
-    cau_account_print(file, account);
-    if (*error->id != '\0') {
-        fprintf(file, "Because   %s: %.*s\n", error->id, cau_message_lead(error->text),
-                error->text);
+    cau_account_print(file, &items, "Plan|Note");
+    if (report->node_count > 0) {
+        print_table(file, report, columns != UINT32_MAX ? columns : USUAL_WIDTH);
+        print_details(file, report);
     }
+    bool service_at_risk = false;
+    JSON_FOR_EACH (risk, report->risks) {
+        service_at_risk |= json_get_string(risk, "Service", NULL) != NULL;
+    }
+    cau_downtime_print(file, &report->downtime, service_at_risk && has_touched_a_node(report));
 }
 
 int cau_summary_print(FILE *file, const char *text)
 {
-    return cau_summary_print_within(file, text, NULL, UINT32_MAX);
+    return cau_summary_print_within(file, text, NULL, NULL, UINT32_MAX);
 }
 
-int cau_summary_print_within(FILE *file, const char *text, const cJSON *context, uint32_t columns)
+int cau_summary_print_within(FILE *file, const char *text, const char *rollback,
+                             const cJSON *context, uint32_t columns)
 {
-    CAU_REPORT report;
-    if (!cau_report_parse(&report, text)) {
+    CAU_REPORT report, undone;
+    bool is_report = cau_report_parse(&report, text);
+    bool rolled_back = cau_report_parse(&undone, rollback);
+    if (!is_report) {
         return -EINVAL;
     }
-    fprintf(file, "Cluster   %s\nRun       %s\nStatus    %s%s\n", or_dash(report.cluster),
-            or_dash(report.run_id), report.interrupted ? "Unfinished" : or_dash(report.status),
-            report.left_out.count > 0 ? ", with omissions" : "");
-    CAU_ACCOUNT account;
-    cau_account_in_context(&account, &report, context);
-    print_simulated(file, context, "BadUpdates", "Simulated");
-    print_simulated(file, context, "Faults", "Simulated");
-    print_account(file, &report, &account);
-    print_simulated(file, context, "Experiments", "Try");
-    print_withheld(file, &report);
-    CAU_TEXT(omissions);
-    cau_left_out_append(&omissions, &report.left_out, OMISSIONS_LISTED);
-    fputs(omissions.data, file);
-    const struct cau_downtime *downtime = &report.downtime;
-    if (downtime->unexpected > 0) {
-        CAU_OWNED char *warning =
-            cau_downtime_warning(downtime->services, downtime->unexpected - 1);
-        fprintf(file, "WARNING   %s\n", warning);
+    CAU_ITEMS all;
+    cau_items_of_run(&all, &report, rolled_back ? &undone : NULL, context);
+    print_report(file, &report, context, rolled_back ? &(struct cau_items){0} : &all, columns);
+    if (rolled_back) {
+        fputs("\nThe automatic rollback:\n\n", file);
+        print_report(file, &undone, NULL, &all, columns);
     }
-    bool service_at_risk = false;
-    JSON_FOR_EACH (risk, report.risks) {
-        service_at_risk |= json_get_string(risk, "Service", NULL) != NULL;
-        fprintf(file, "At risk   %s\n", json_get_string(risk, "Message", ""));
-    }
-    print_notes(file, &report, context, true);
-    if (!report.interrupted) {
-        fprintf(file, "Started   %s\nDuration  %s\n", or_dash(report.start),
-                cau_format_stored_duration(report.duration, (char[32]){0}));
-    }
-    if (*report.plan != '\0') {
-        fprintf(file, "Plan      %s\n", report.plan);
-    }
-    print_notes(file, &report, context, false);
-    if (report.node_count > 0) {
-        print_table(file, &report, columns != UINT32_MAX ? columns : USUAL_WIDTH);
-        print_details(file, &report, &account);
-    }
-    cau_downtime_print(file, downtime, service_at_risk && has_touched_a_node(&report));
     return 0;
 }
 
@@ -400,7 +338,7 @@ void cau_summary_what_if(FILE *file, const char *records)
     fputs("\nWhat would be done, in this order:\n", file);
     JSON_FOR_EACH (result, results) {
         const char *node = json_get_string(result, "Node", "-");
-        const struct cau_report_message error = cau_report_error(result);
+        const struct cau_failure_report error = cau_report_error(result);
         if (streq(error.id, "WhatIf")) {
             bool plain = streq(error.text, cau_sentence_reason(CAU_WHY_WHAT_IF));
             fprintf(file, "  %2d  ", ++place);
@@ -411,7 +349,7 @@ void cau_summary_what_if(FILE *file, const char *records)
             const char *why = canceled != NULL ? canceled : error.text;
             fprintf(file, "   -  %s %s%.*s\n", node,
                     *error.id == '\0' ? "has no updates" : "is not updated: ",
-                    cau_message_lead(why), why); /* the summary has the remedy */
+                    cau_event_length(error.id, why), why); /* the summary has the remedy */
         }
     }
 }
@@ -434,8 +372,7 @@ int cau_report_failed(const char *text, struct strv *names)
     }
     for (size_t i = 0; i < report.node_count; i++) {
         const struct cau_node_result *node = &report.nodes[i];
-        if (*node->name != '\0' &&
-            (streq(node->status, "Failed") || streq(node->status, "PartiallyFailed"))) {
+        if (*node->name != '\0' && node->has_failed) {
             strv_add(names, node->name);
         }
     }

@@ -13,9 +13,10 @@
 /* Prints a report.json as text. Returns 0, or -EINVAL when it is none. */
 int cau_summary_print(FILE *file, const char *text);
 
-/* The same with a context, which may be NULL, for a terminal with that many columns instead of 80.
- * UINT32_MAX: no terminal. */
-int cau_summary_print_within(FILE *file, const char *text, const cJSON *context, uint32_t columns);
+/* The same with the report of the automatic rollback and a context, which may be NULL, for a
+ * terminal with that many columns instead of 80. UINT32_MAX: no terminal. */
+int cau_summary_print_within(FILE *file, const char *text, const char *rollback,
+                             const cJSON *context, uint32_t columns);
 
 /* The same in one line, for the end of a long table: how it ended, when, and for how many nodes. */
 void cau_summary_short(FILE *file, const char *text);

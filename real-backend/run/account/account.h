@@ -1,4 +1,4 @@
-/* What real runs and `caucus status` contribute to the account (core/driver/report/account.h). */
+/* What real runs and `caucus status` contribute to the items (core/driver/report/items.h). */
 #ifndef RUN_ACCOUNT_H
 #define RUN_ACCOUNT_H
 
@@ -39,9 +39,9 @@ void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *s
  * The caller deletes it. */
 cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *told);
 
-/* Builds the account of the live cluster. Its cause is that of `last_result`, which may be NULL. */
-void run_account_of_cluster(struct cau_account *ret, const struct run_request *request,
-                            const struct real_answer *answer, const struct run_told *told,
-                            const struct marks *marks, const cJSON *last_result, const cJSON *past);
+/* Builds the items of the live cluster. Its cause is that of `last_result`, which may be NULL. */
+void run_items_of_cluster(struct cau_items *ret, const struct run_request *request,
+                          const struct real_answer *answer, const struct run_told *told,
+                          const struct marks *marks, const cJSON *last_result, const cJSON *past);
 
 #endif

@@ -1,7 +1,6 @@
-/* The account of the live cluster, for `caucus status`. */
+/* The items of the live cluster, for `caucus status`. */
 #include "core/conditions.h"
 #include "core/services/evidence.h"
-#include "core/util/plain.h"
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/downtime/service_tracker.h"
 #include "real-backend/run/holder.h"
@@ -123,81 +122,83 @@ static void add_services(struct cau_standing *standing, const struct real_answer
 /* ---- what to do ---- */
 
 /* Any other run, and so any repair by Caucus, would be refused now. */
-static void advise_on_run(struct cau_account *account, const struct snapshot *snapshot,
-                          const cJSON *past, struct cau_advice_values values)
+static void advise_on_run(struct cau_items *items, const struct snapshot *snapshot,
+                          const cJSON *past)
 {
     size_t size = 0;
     CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
     RUN_HOLDER holder = run_holder_read(snapshot);
     bool silent = run_holder_is_silent(&snapshot->lock);
-    values.verb = cau_progress_is_rollback(progress, size) ? "rollback" : NULL;
     bool is_known =
         streq(json_get_string(past, "RunId", ""), cau_word_guid(snapshot->lock.run, (char[37]){0}));
-    values.options = is_known ? json_get_string(past, "TakeOverOptions", NULL) : NULL;
-    values.host = run_holder_host(&holder);
-    values.detail = silent ? NULL : "wait; if the coordinator has died, ";
+    const char *host = run_holder_host(&holder);
+    cau_items_set_commands(items, items->cluster, NULL,
+                           is_known ? json_get_string(past, "TakeOverOptions", NULL) : NULL);
+    items->rollback = cau_progress_is_rollback(progress, size);
+    items->host = host != NULL ? xstrdup(host) : NULL;
     if (!silent && cau_progress_paused(progress, size)) {
-        cau_account_advise(account, CAU_ADVICE_CONTINUE, &values);
+        CAU_ADD(items, CAU_ADVICE_CONTINUE, 0);
     } else if (!holder.by_role) { /* the role continues its own runs */
-        cau_account_advise(account, CAU_ADVICE_RESUME, &values);
+        CAU_ADD(items, CAU_ADVICE_RESUME,
+                .condition = silent ? NULL : "wait; if the coordinator has died, ");
     }
     if (silent) {
-        values.detail = holder.by_role ? "if the role does not continue the run"
-                                       : "or, if that machine is lost";
-        cau_account_advise(account, CAU_ADVICE_TAKE_OVER, &values);
+        CAU_ADD(items, CAU_ADVICE_TAKE_OVER,
+                .condition = holder.by_role ? "if the role does not continue the run, "
+                                            : "or, if that machine is lost, ");
     }
 }
 
-static bool is_work_owed(const struct cau_standing *standing)
+static void add_owed_work(struct cau_items *items, const struct snapshot *snapshot)
 {
-    for (size_t i = 0; i < standing->node_count; i++) {
-        if (standing->nodes[i].conditions &
-            (CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED)) {
-            return true;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (snapshot->nodes[i].facts.restart_needed) {
+            CAU_ADD(items, CAU_ITEM_RESTART_OWED, .node = snapshot->nodes[i].name);
+        }
+        if (snapshot->nodes[i].facts.standby == CAU_STANDBY_OURS) {
+            CAU_ADD(items, CAU_ITEM_RESUME_OWED, .node = snapshot->nodes[i].name);
         }
     }
-    return false;
 }
 
-void run_account_of_cluster(struct cau_account *ret, const struct run_request *request,
-                            const struct real_answer *answer, const struct run_told *told,
-                            const struct marks *marks, const cJSON *last_result, const cJSON *past)
+void run_items_of_cluster(struct cau_items *ret, const struct run_request *request,
+                          const struct real_answer *answer, const struct run_told *told,
+                          const struct marks *marks, const cJSON *last_result, const cJSON *past)
 {
     const struct snapshot *snapshot = &answer->snapshot;
     bool running = run_lock_is_run(&snapshot->lock);
-    *ret = (struct cau_account){0};
+    *ret = (struct cau_items){0};
     JSON_FOR_EACH (line, json_get_array(last_result, "Cause")) {
-        CAU_OWNED char *plain = cau_plain_line(xstrdup(wire_text(cJSON_GetStringValue(line))));
-        strv_add(&ret->cause, plain);
+        CAU_ADD(ret, CAU_ITEM_LAST_CAUSE, .detail = cJSON_GetStringValue(line));
     }
     CAU_STANDING standing = {.observed = true, .no_quorum = !snapshot->observer.quorate};
     /* A run marks each node in its turn. */
     add_nodes(&standing, snapshot, told, running ? NULL : marks, past);
     add_services(&standing, answer, told, &request->options);
     run_add_fail_counts(&standing, snapshot, marks, &request->options);
-    cau_account_describe(ret, &standing);
+    cau_items_add_state(ret, &standing);
+    marks_add_items(ret, marks);
+    patched_add_items(ret, past);
+    add_owed_work(ret, snapshot);
 
     CAU_OWNED char *cluster = run_cluster_argument(request);
     const cJSON *options = json_get_object(past, "Options");
     CAU_OWNED char *command = run_update_command(cluster, options);
-    struct cau_advice_values values = {
-        .cluster = cluster, .run = command, .options = json_get_string(options, "Run", NULL)};
+    cau_items_set_commands(ret, cluster, command, json_get_string(options, "Run", NULL));
     if (running) {
-        cau_account_advise_urgent(ret, &standing);
-        advise_on_run(ret, snapshot, past, values);
+        cau_items_add_urgent_steps(ret, &standing);
+        advise_on_run(ret, snapshot, past);
         return;
     }
-    cau_account_advise_repairs(ret, &standing);
+    cau_items_add_repairs(ret, &standing);
     if (snapshot->lock.phase != CAU_LOCK_FREE || run_rests(snapshot, NULL)) {
         return; /* a new run would be refused, or would continue the waiting one */
     }
-    STRV advice = {0};
-    marks_advise(&advice, marks, request, past);
-    for (uint32_t i = 0; i < advice.count; i++) {
-        cau_account_add_next(ret, advice.list[i]);
-    }
-    if (marks->count == 0 && is_work_owed(&standing)) {
-        values.detail = ret->next.count > 0 ? "after that, " : NULL;
-        cau_account_advise(ret, CAU_ADVICE_RUN_AGAIN, &values);
+    marks_advise(ret, marks, request, past);
+    STRV owing =
+        cau_standing_nodes_with(&standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
+    if (marks->count == 0 && owing.count > 0) {
+        CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN,
+                .condition = cau_items_have_steps(ret) ? "after that, " : NULL);
     }
 }

@@ -1,7 +1,7 @@
 /* See commands.h. */
 #include "real-backend/run/account/commands.h"
 
-#include "core/driver/report/advice.h"
+#include "core/driver/report/items.h"
 #include "core/driver/report/json_tree.h"
 #include "core/util/plain.h"
 #include "real-backend/run/live.h"

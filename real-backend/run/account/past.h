@@ -15,7 +15,7 @@
 #ifndef RUN_PAST_H
 #define RUN_PAST_H
 
-#include "core/driver/report/model.h"
+#include "core/driver/report/items.h"
 #include "core/util/json_write.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/run/command.h"
@@ -57,8 +57,8 @@ void patched_add_report(cJSON *past, const struct cau_report *report, const char
 cau_msec patched_last_complete(const cJSON *node);
 bool patched_is_complete(const cJSON *node);
 
-/* Prints the lines "Updated" of `caucus status`, and adds a node's member "Update" to its JSON. */
-void patched_print(FILE *file, const cJSON *past);
+/* Adds the items "Updated" of `caucus status`, and a node's member "Update" to its JSON. */
+void patched_add_items(struct cau_items *items, const cJSON *past);
 void patched_put(struct json_writer *json, const cJSON *node);
 
 /* ---- copies.c ---- */

@@ -1,7 +1,6 @@
 /* Answers for each node: when was its last complete update, and what has it lacked since? */
 #include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
-#include "core/util/plain.h"
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/holder.h"
 
@@ -32,7 +31,7 @@ static void add_items(struct gap *gap, const char *reason, const char *label,
 {
     CAU_TEXT(list);
     for (uint32_t i = 0; i < items->count && i < ITEMS_LISTED; i++) {
-        cau_text_item(&list, ", ", "%.*s", cau_message_lead(items->list[i]), items->list[i]);
+        cau_text_item(&list, ", ", "%s", items->list[i]);
     }
     if (items->count > ITEMS_LISTED) {
         cau_text_printf(&list, " and %u more", items->count - ITEMS_LISTED);
@@ -45,12 +44,13 @@ static void add_items(struct gap *gap, const char *reason, const char *label,
 
 static void add_error(struct gap *gap, const struct cau_node_result *node)
 {
-    const struct cau_report_message *error = &node->error;
+    const struct cau_failure_report *error = &node->error;
     if (!streq(node->status, cau_word_status(CAU_STATUS_SUCCEEDED))) {
         bool skipped = streq(node->status, cau_word_status(CAU_STATUS_CANCELED)) && !node->changed;
         bool detailed = error->detail != NULL && strlen(error->detail) <= DETAIL_MAX;
-        CAU_OWNED char *message = xasprintf("%.*s%s%s", cau_message_lead(error->text), error->text,
-                                            detailed ? ": " : "", detailed ? error->detail : "");
+        CAU_OWNED char *message =
+            xasprintf("%.*s%s%s", cau_event_length(error->id, error->text), error->text,
+                      detailed ? ": " : "", detailed ? error->detail : "");
         add_gap(gap, *error->id != '\0' ? error->id : node->status,
                 skipped ? "the run stopped before the node's turn" : message);
     } else if ((node->conditions & CAU_CONDITION_MARKED) != 0) {
@@ -97,8 +97,7 @@ static cJSON *get_before(cJSON *entry)
 /* Returns whether the rollback has changed the node. */
 static bool add_rollback(cJSON *entry, const struct cau_node_result *node)
 {
-    json_set(entry, "RollbackFailed",
-             cJSON_CreateBool(node->succeeded == 0 && ends_with(node->status, "Failed")));
+    json_set(entry, "RollbackFailed", cJSON_CreateBool(node->succeeded == 0 && node->has_failed));
     if (node->succeeded == 0) {
         return false;
     }
@@ -213,21 +212,13 @@ static char *describe(const cJSON *node, cau_msec now)
     return cau_text_take(&text);
 }
 
-void patched_print(FILE *file, const cJSON *past)
+void patched_add_items(struct cau_items *items, const cJSON *past)
 {
-    JSON_OWNED *groups = xcheck(cJSON_CreateObject()); /* description -> nodes */
     cau_msec now = run_now();
     JSON_FOR_EACH (node, json_get(past, "Nodes")) {
         CAU_OWNED char *description = describe(node, now);
-        const char *others = json_get_string(groups, description, NULL);
-        CAU_OWNED char *names =
-            others != NULL ? xasprintf("%s, %s", others, node->string) : xstrdup(node->string);
-        json_set_string(groups, description, names);
-    }
-    JSON_FOR_EACH (group, groups) {
-        CAU_OWNED char *line =
-            cau_plain_line(xasprintf("%s: %s", group->valuestring, group->string));
-        fprintf(file, "Updated   %s\n", line);
+        CAU_ADD(items, CAU_ITEM_UPDATE_STATE, .node = node->string,
+                .reason = json_get_string(node, "Reason", NULL), .detail = description);
     }
 }
 

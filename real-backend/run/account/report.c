@@ -73,7 +73,7 @@ static int fold_report(struct run *run, const struct cau_findings *findings, cha
 }
 
 /* The advice needs run->report, which has what this run installed on the other nodes. */
-static void advise_on_marks(struct strv *advice, const struct run *run,
+static void advise_on_marks(struct cau_items *advice, const struct run *run,
                             const struct run_request *request)
 {
     const struct marks *marks = real_backend_marks(run->backend);
@@ -91,7 +91,8 @@ int run_write_report(struct run *run)
     const struct snapshot *snapshot = real_backend_snapshot(run->backend);
     const struct marks *marks = real_backend_marks(run->backend);
     const cJSON *past = run_load_past(run), *options = json_get_object(past, "Options");
-    STRV advice = {0}, replicated = {0}, locked_out = {0};
+    CAU_ITEMS advice = {0};
+    STRV replicated = {0}, locked_out = {0};
     CAU_STANDING failures = {0};
     if (snapshot != NULL) {
         run_list_replicated(&replicated, snapshot);
@@ -108,7 +109,7 @@ int run_write_report(struct run *run)
                                           .cluster_argument = cluster,
                                           .command = json_get_string(past, "Command", bare_command),
                                           .options = json_get_string(options, "Run", NULL),
-                                          .mark_advice = &advice,
+                                          .mark_steps = &advice,
                                           .locked_out = &locked_out,
                                           .replicated = &replicated,
                                           .failures = &failures};
@@ -129,16 +130,17 @@ char *run_result_text(const struct run *run)
 {
     char now[32];
     CAU_REPORT report;
-    CAU_ACCOUNT account;
+    CAU_ITEMS items;
     cau_report_parse(&report, run->report);
-    cau_account_of_report(&account, &report);
+    cau_items_of_run(&items, &report, NULL, NULL);
+    STRV causes = cau_account_lines(&items, "Cause");
     JSON_OWNED *result = cJSON_CreateObject();
     json_set_string(result, "RunId", report.run_id);
     json_set_string(result, "Status", report.status);
     json_set_string(result, "Timestamp", cau_word_time(run_now(), now));
     cJSON *cause = json_set(result, "Cause", cJSON_CreateArray());
-    for (uint32_t i = 0; i < account.cause.count; i++) {
-        json_append(cause, cJSON_CreateString(account.cause.list[i]));
+    for (uint32_t i = 0; i < causes.count; i++) {
+        json_append(cause, cJSON_CreateString(causes.list[i]));
     }
     return json_print(result);
 }

@@ -59,11 +59,12 @@ static void append_unexpected(struct cau_text *ret, const struct cau_downtime *d
 /* Returns what happened as one line, malloc'd; "" for a run that went well. */
 static char *cause_of(const struct history_run *run)
 {
-    CAU_ACCOUNT account = {0};
+    CAU_ITEMS items = {0};
     if (run->report != NULL && streq(run->status, run->result.status)) {
-        cau_account_of_report(&account, &run->result);
+        cau_items_of_run(&items, &run->result, NULL, NULL);
     }
-    return strv_join(&account.cause, "; ");
+    STRV causes = cau_account_lines(&items, "Cause");
+    return strv_join(&causes, "; ");
 }
 
 static void add_row(void *to, const struct history_run *run, add_cell *add)

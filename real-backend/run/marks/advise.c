@@ -1,5 +1,5 @@
 /* Advises how to clear the marks: first the rollback, if one can help, and then the next update. */
-#include "core/driver/report/advice.h"
+#include "core/driver/report/account.h"
 #include "real-backend/run/account/commands.h"
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/marks/marks.h"
@@ -10,18 +10,9 @@
 struct adviser {
     const struct marks *marks;
     const cJSON *past, *options;
-    struct cau_advice_values values; /* those that all rows share */
+    struct cau_items *items;
     bool after_rollback;
-    struct strv *lines;
 };
-
-static void add_line(const struct adviser *adviser, const char *prefix, enum cau_advice advice,
-                     const struct cau_advice_values *values)
-{
-    CAU_OWNED char *text = cau_advice_format(advice, values);
-    CAU_OWNED char *line = xasprintf("%s%s", prefix, text);
-    strv_add_once(adviser->lines, line);
-}
 
 static bool is_undone(const struct mark *mark)
 {
@@ -91,40 +82,33 @@ static bool advise_rollback(const struct adviser *adviser, const struct mark *fi
     if (plugin == NULL) {
         return false;
     }
-    struct cau_advice_values values = adviser->values;
-    CAU_OWNED char *command = run_rollback_command(values.cluster, adviser->options,
+    CAU_OWNED char *command = run_rollback_command(adviser->items->cluster, adviser->options,
                                                    (struct run_rollback_scope){.plugin = plugin});
     CAU_OWNED char *detail =
         xasprintf("%s%s", adviser->after_rollback ? " that are still installed" : "",
                   several ? SELECTIVE : "");
-    values.rollback = command;
-    values.detail = detail;
-    add_line(adviser, "", CAU_ADVICE_ROLL_BACK, &values);
+    CAU_ADD(adviser->items, CAU_ADVICE_ROLL_BACK, .detail = detail, .extra = command);
     return true;
 }
 
 static void advise_on_copies(const struct adviser *adviser, const struct copy_group *group)
 {
-    struct cau_advice_values values = adviser->values;
     CAU_OWNED char *nodes = strv_join(&group->nodes, ",");
-    CAU_OWNED char *names = strv_join(&group->nodes, ", ");
     CAU_OWNED char *packages = strv_join(&group->packages, ",");
     CAU_OWNED char *updates = marks_join_ids(&group->updates);
     bool has_others = group->most_installed > (int64_t)group->updates.count;
     const struct run_rollback_scope scope = {group->plugin, group->run, nodes,
                                              has_others ? packages : NULL};
-    CAU_OWNED char *command = run_rollback_command(values.cluster, adviser->options, scope);
-    values.rollback = command;
-    values.nodes = names;
-    values.detail = updates;
-    add_line(adviser, "",
-             plugin_can_undo(group->plugin) ? CAU_ADVICE_ROLL_BACK_COPIES : CAU_ADVICE_WATCH_COPIES,
-             &values);
+    CAU_OWNED char *command =
+        run_rollback_command(adviser->items->cluster, adviser->options, scope);
+    CAU_ADD(adviser->items,
+            plugin_can_undo(group->plugin) ? CAU_ADVICE_ROLL_BACK_COPIES : CAU_ADVICE_WATCH_COPIES,
+            .nodes = &group->nodes, .detail = updates, .extra = command);
 }
 
 /* ---- the next update ---- */
 
-static enum cau_advice choose_update(const struct adviser *adviser, const struct mark *mark)
+static enum cau_item_id choose_update(const struct adviser *adviser, const struct mark *mark)
 {
     bool failed_since = (mark->checks & CAU_CHECK_AFTER_UNDO) != 0;
     bool retries_itself = json_get_bool(adviser->options, "AutoRollback");
@@ -150,15 +134,13 @@ static enum cau_advice choose_update(const struct adviser *adviser, const struct
 static void advise_update(const struct adviser *adviser, const struct mark *mark,
                           const char *prefix)
 {
-    enum cau_advice advice = choose_update(adviser, mark);
-    struct cau_advice_values values = adviser->values;
+    enum cau_item_id step = choose_update(adviser, mark);
+    bool proves = step == CAU_ADVICE_PROVE_REPAIR;
     CAU_OWNED char *moves = strv_join(&mark->moves, "; crm_resource --move ");
     CAU_OWNED char *clears = strv_join(&mark->moves, "; crm_resource --clear ");
-    values.nodes = mark->node;
-    values.moves = moves;
-    values.clears = clears;
-    values.detail = is_undone(mark) ? "; a service has failed since the rollback" : NULL;
-    add_line(adviser, prefix, advice, &values);
+    const char *remark = is_undone(mark) ? "; a service has failed since the rollback" : NULL;
+    CAU_ADD(adviser->items, step, .node = mark->node, .condition = prefix,
+            .detail = proves ? moves : remark, .extra = proves ? clears : NULL);
 }
 
 /* The vendor may have fixed the faulty package, while the innocent ones keep their versions. */
@@ -172,9 +154,7 @@ static void advise_release(const struct adviser *adviser, const struct mark *mar
     CAU_OWNED char *names = strv_join(&replaced, ",");
     CAU_TEXT(argument);
     cau_text_word(&argument, names);
-    struct cau_advice_values values = adviser->values;
-    values.detail = argument.data;
-    add_line(adviser, "", CAU_ADVICE_KEEP_SUSPECTS, &values);
+    CAU_ADD(adviser->items, CAU_ADVICE_KEEP_SUSPECTS, .detail = argument.data);
 }
 
 /* One run serves all marks, so it is advised once, with the condition that comes first in
@@ -184,7 +164,7 @@ static void advise_updates(const struct adviser *adviser, const struct mark *fir
 {
     const struct mark *chosen = first;
     for (const struct mark *mark = first; mark < first + count; mark++) {
-        enum cau_advice advice = choose_update(adviser, mark);
+        enum cau_item_id advice = choose_update(adviser, mark);
         if (advice <= CAU_ADVICE_PROVE_REPAIR) {
             advise_update(adviser, mark, prefix);
         }
@@ -201,8 +181,8 @@ static void advise(struct adviser adviser, const struct mark *first, uint32_t co
 {
     CAU_OWNED char *cluster = run_cluster_argument(request);
     CAU_OWNED char *run = run_update_command(cluster, adviser.options);
-    adviser.values = (struct cau_advice_values){
-        .cluster = cluster, .run = run, .options = json_get_string(adviser.options, "Run", NULL)};
+    cau_items_set_commands(adviser.items, cluster, run,
+                           json_get_string(adviser.options, "Run", NULL));
     bool rolls_back = advise_rollback(&adviser, first, count);
     COPY_GROUPS copies = copies_group(adviser.past, adviser.marks);
     for (size_t i = 0; i < copies.count; i++) {
@@ -211,14 +191,14 @@ static void advise(struct adviser adviser, const struct mark *first, uint32_t co
     advise_updates(&adviser, first, count, rolls_back ? INSTEAD : "");
 }
 
-void marks_advise(struct strv *advice, const struct marks *marks, const struct run_request *request,
-                  const cJSON *past)
+void marks_advise(struct cau_items *items, const struct marks *marks,
+                  const struct run_request *request, const cJSON *past)
 {
     const struct adviser adviser = {.marks = marks,
                                     .past = past,
                                     .options = json_get_object(past, "Options"),
                                     .after_rollback = request->options.policy.rollback,
-                                    .lines = advice};
+                                    .items = items};
     if (marks->count > 0) {
         advise(adviser, marks->list, marks->count, request);
     }
@@ -227,9 +207,10 @@ void marks_advise(struct strv *advice, const struct marks *marks, const struct r
 char *mark_advise(const struct marks *marks, const struct mark *mark,
                   const struct run_request *request)
 {
-    STRV lines = {0};
+    CAU_ITEMS items = {0};
     JSON_OWNED *options = run_advice_options(request);
-    advise((struct adviser){.marks = marks, .options = options, .lines = &lines}, mark, 1, request);
+    advise((struct adviser){.marks = marks, .options = options, .items = &items}, mark, 1, request);
+    STRV lines = cau_account_lines(&items, "Next");
     return strv_join(&lines, "; ");
 }
 

@@ -3,6 +3,7 @@
 #ifndef RUN_MARKS_H
 #define RUN_MARKS_H
 
+#include "core/driver/report/items.h"
 #include "core/util/json_write.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/run/command.h"
@@ -63,7 +64,8 @@ bool mark_is_only_unchecked(const struct mark *mark);
 char *marks_join_ids(const struct strv *ids);
 char *mark_describe(const struct marks *marks, const struct mark *mark);
 
-/* Prints a line for each mark. */
+/* These add an item, or print a line, for each mark. */
+void marks_add_items(struct cau_items *items, const struct marks *marks);
 void marks_show(FILE *file, const struct marks *marks);
 
 /* Adds the member "Marks". */
@@ -71,9 +73,9 @@ void marks_put(struct json_writer *json, const struct marks *marks);
 
 /* ---- advise.c ---- */
 
-/* Adds the advice for all marks. `past` (account/past.h) may be NULL. */
-void marks_advise(struct strv *advice, const struct marks *marks, const struct run_request *request,
-                  const struct cJSON *past);
+/* Adds the steps for all marks. `past` (account/past.h) may be NULL. */
+void marks_advise(struct cau_items *items, const struct marks *marks,
+                  const struct run_request *request, const struct cJSON *past);
 
 /* For `caucus check`, with its options: the advice for one mark, and its first command; malloc'd.
  */

@@ -1,4 +1,5 @@
 /* Renders marks for `status`, `check`, the end of a run and its notices. */
+#include "core/driver/report/account.h"
 #include "core/util/plain.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/marks/marks.h"
@@ -62,17 +63,27 @@ char *mark_describe(const struct marks *marks, const struct mark *mark)
         is_undone(mark) ? "undone and " : "", mark->unknown ? "all updates" : suspects));
 }
 
-void marks_show(FILE *file, const struct marks *marks)
+void marks_add_items(struct cau_items *items, const struct marks *marks)
 {
     if (marks->unreadable) {
-        fputs("Marked    " MARKS_UNREADABLE "\n", file);
+        CAU_ADD(items, CAU_ITEM_MARKS_UNREADABLE, .detail = MARKS_UNREADABLE);
     }
     for (uint32_t i = 0; i < marks->count; i++) {
         const struct mark *mark = &marks->list[i];
-        CAU_OWNED char *node = cau_plain_line(xstrdup(mark->node));
+        STRV services = {0};
         CAU_OWNED char *description = mark_describe(marks, mark);
-        fprintf(file, "Marked    %s %s\n", node, description);
+        list_services(mark, &services);
+        /* `extra` keeps each node on a line of its own. */
+        CAU_ADD(items, CAU_ITEM_MARK, .node = mark->node, .services = &services,
+                .reason = cau_word_reason(mark->why), .detail = description, .extra = mark->node);
     }
+}
+
+void marks_show(FILE *file, const struct marks *marks)
+{
+    CAU_ITEMS items = {0};
+    marks_add_items(&items, marks);
+    cau_account_print(file, &items, "Marked");
     if (marks->count > 0) {
         fputs("          " MARKS_OVERRIDE "\n", file);
     }

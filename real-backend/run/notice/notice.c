@@ -16,11 +16,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define HELD_UP_MS          300000 /* what lasts so long will hardly mend itself */
-#define PROGRESS_MS         60000
-#define LINGER_MS           5000
-#define HEADLINE_DETAIL_MAX 300
-#define UNDELIVERED         "undelivered.txt"
+#define HELD_UP_MS  300000 /* what lasts so long will hardly mend itself */
+#define PROGRESS_MS 60000
+#define LINGER_MS   5000
+#define UNDELIVERED "undelivered.txt"
 
 struct receiver {
     struct cau_hook hook;
@@ -363,18 +362,17 @@ void notice_tick(struct run *run)
     }
 }
 
-/* " (failed on node2, node3)" */
-static void print_broken_nodes(FILE *file, const struct run *run)
+/* Returns " (failed on node2, node3)" or "", malloc'd. */
+static char *list_broken_nodes(const struct run *run)
 {
     const struct watched *nodes = run->notices->nodes;
-    bool any = false;
+    CAU_TEXT(list);
     for (uint32_t i = 0; nodes != NULL && i < run->plan.node_count; i++) {
         if (nodes[i].broke_service) {
-            fprintf(file, "%s%s", any ? ", " : " (failed on ", run->names.nodes[i]);
-            any = true;
+            cau_text_item(&list, ", ", "%s", run->names.nodes[i]);
         }
     }
-    fputs(any ? ")" : "", file);
+    return list.size > 0 ? xasprintf(" (failed on %s)", list.data) : xstrdup("");
 }
 
 static void print_oldest_mark(FILE *file, const struct run *run)
@@ -387,42 +385,15 @@ static void print_oldest_mark(FILE *file, const struct run *run)
     }
 }
 
-static void print_lines(FILE *file, const char *prefix, const struct strv *lines)
-{
-    for (uint32_t i = 0; i < lines->count; i++) {
-        fprintf(file, "%s%s", i == 0 ? prefix : "; ", lines->list[i]);
-    }
-}
-
 /* Prints the line that is all that most receivers get. */
 static void print_headline(FILE *file, const struct run *run, const struct cau_report *report)
 {
-    const struct cau_downtime *downtime = &report->downtime;
-    const struct cau_left_out *left_out = &report->left_out;
-    CAU_ACCOUNT account;
-    cau_account_of_report(&account, report);
-    fprintf(file, "the %s has ended as %s", kind_of(run), cau_word_status(status_of(run).status));
-    if (left_out->count > 0) {
-        CAU_OWNED char *brief = cau_left_out_brief(left_out);
-        fprintf(file, ", WITH OMISSIONS (%s)", brief);
-    }
-    if (downtime->unexpected > 0) {
-        CAU_OWNED char *warning =
-            cau_downtime_warning(downtime->services, downtime->unexpected - 1);
-        fputs(", WITH UNEXPECTED DOWNTIME", file);
-        strv_add(&account.cause, warning);
-    }
-    if (left_out->count > 0 && strlen(left_out->list[0].message) <= HEADLINE_DETAIL_MAX) {
-        strv_addf(&account.cause, "%s%s", left_out->list[0].message,
-                  left_out->count > 1 ? "; more in the report" : "");
-    }
-    print_lines(file, ": ", &account.cause);
-    print_broken_nodes(file, run);
-    fputs((report->note_bits & CAU_NOTE_ROLLBACK_DUE) != 0 ? ". A rollback follows" : "", file);
-    if (!account.healthy) {
-        print_lines(file, ". Now: ", &account.now);
-    }
-    print_lines(file, ". Next: ", &account.next);
+    CAU_ITEMS items;
+    cau_items_of_run(&items, report, NULL, NULL);
+    CAU_OWNED char *broken = list_broken_nodes(run);
+    CAU_OWNED char *account = cau_account_format_notice(&items, report, broken);
+    fprintf(file, "the %s has ended as %s%s", kind_of(run), cau_word_status(status_of(run).status),
+            account);
     print_oldest_mark(file, run);
 }
 

@@ -120,7 +120,7 @@ static int play_through(struct play *play)
             play_complain(play, "%s", why);
             free(why);
         }
-        cau_print_run_summary(report, NULL);
+        cau_print_run_summary(report, NULL, NULL);
     }
     return play->complaints > 0 ? CAU_EXIT_FAILED : 0;
 }

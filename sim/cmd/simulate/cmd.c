@@ -116,6 +116,7 @@ static void print_run_options(void)
 
 /* Fills a run directory. After the first error nothing more is written. */
 struct writer {
+    struct cau_last_screen summary; /* all NULL while the run goes on */
     struct cau_rundir *dir;
     const struct sim_outcome *outcome;
     const struct result *result; /* NULL: the run is still under way */
@@ -191,9 +192,12 @@ static void put_coordinator(struct writer *to, const char *prefix, uint32_t inde
         free(earlier);
     }
     if (to->error == 0) {
-        char *report = sim_report_of(outcome, index, &to->why);
+        CAU_OWNED char *report = sim_report_of(outcome, index, &to->why);
+        const struct cau_last_screen *all =
+            index == sim_principal(outcome) ? &to->summary : &(struct cau_last_screen){0};
         to->error = report != NULL ? 0 : -EINVAL;
-        put(to, prefix, "report.json", report);
+        put(to, prefix, "report.json",
+            report != NULL ? cau_report_with_items(report, all->rollback, all->context) : NULL);
     }
 }
 
@@ -246,13 +250,14 @@ static bool render(const char *stage)
 }
 
 static int write_rundir(struct cau_rundir *dir, const struct request *r,
-                        const struct sim_measurement *run, const cJSON *context, bool *ret_has_page)
+                        const struct sim_measurement *run, struct cau_last_screen summary,
+                        bool *ret_has_page)
 {
     const struct scenario *scenario = run->scenario;
     const struct sim_outcome *outcome = &run->outcome;
-    struct writer to = {.dir = dir, .outcome = outcome, .result = &run->result};
+    struct writer to = {.dir = dir, .outcome = outcome, .result = &run->result, .summary = summary};
     put_run(&to, r, scenario);
-    put(&to, "", CAU_CONTEXT_FILE, json_print(context));
+    put(&to, "", CAU_CONTEXT_FILE, json_print(summary.context));
     put(&to, "", "trace.paje", sim_paje_trace(outcome, sim_principal(outcome)));
     if (engine_from_name(r->question.engine_flag) == ENGINE_SIMGRID) {
         put(&to, "", "platform.xml", sim_platform_file(scenario));
@@ -334,21 +339,21 @@ static void print_coordinators(const struct scenario *scenario, const struct sim
     }
 }
 
-static void print_end(const struct sim_outcome *outcome, const char *records, const char *report,
-                      const cJSON *context)
+static void print_end(const struct sim_outcome *outcome, const char *records,
+                      const struct cau_last_screen *result)
 {
     const struct sim_outcome_coordinator *o = &outcome->coordinators[sim_principal(outcome)];
     if (*records != '\0' && o->ended) {
-        cau_print_run_summary(report, context);
+        cau_print_run_summary(result->report, result->rollback, result->context);
         if (o->status.notes & CAU_NOTE_WHAT_IF) {
             cau_summary_what_if(stdout, records);
         }
         if (isatty(STDOUT_FILENO) == 1) {
             putchar('\n');
-            cau_summary_short(stdout, report);
+            cau_summary_short(stdout, result->report);
         }
     } else if (sim_ending_of(o).died) {
-        cau_print_run_summary(report, context);
+        cau_print_run_summary(result->report, result->rollback, result->context);
     } else if (sim_paused(outcome)) {
         puts("The run is paused, and no request in the scenario continues or stops it.");
     } else if (!o->started) {
@@ -381,11 +386,7 @@ static void print_long_summary(const struct sim_measurement *run, const char *re
 {
     static const char *const labels[] = {"Later", "Assumed"};
     print_coordinators(run->scenario, &run->outcome);
-    print_end(&run->outcome, records, result->report, result->context);
-    if (result->rollback != NULL) {
-        puts("\nThe automatic rollback:\n");
-        cau_print_run_summary(result->rollback, NULL);
-    }
+    print_end(&run->outcome, records, result);
     STRV warnings = cau_context_lines(result->context, "Warnings");
     for (uint32_t i = 0; i < warnings.count; i++) {
         printf("\n%-10s", "Warning");
@@ -454,8 +455,9 @@ static int save_and_print(const struct request *r, const struct sim_measurement 
         return cau_say_why("simulate", why, CAU_EXIT_INTERNAL);
     }
     JSON_OWNED *context = make_context(run, history, report);
-    int code = r->question.out != NULL ? write_rundir(dir, r, run, context, &has_page) : 0;
-    print_result(r, run, (struct cau_last_screen){report, rollback, context, NULL}, has_page);
+    const struct cau_last_screen summary = {report, rollback, context, NULL};
+    int code = r->question.out != NULL ? write_rundir(dir, r, run, summary, &has_page) : 0;
+    print_result(r, run, summary, has_page);
     return code;
 }
 

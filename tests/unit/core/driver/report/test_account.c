@@ -81,12 +81,12 @@ static void check_account(const struct cau_status_run *status, const char *servi
 {
     CAU_OWNED char *text = fold(status, services), *printed = NULL;
     CAU_REPORT report;
-    CAU_ACCOUNT account;
+    CAU_ITEMS items;
     size_t size;
     CU_ASSERT_TRUE(cau_report_parse(&report, text));
-    cau_account_of_report(&account, &report);
+    cau_items_of_run(&items, &report, NULL, NULL);
     FILE *file = open_memstream(&printed, &size);
-    cau_account_print(file, &account);
+    cau_account_print(file, &items, CAU_ACCOUNT_LABELS);
     fclose(file);
     if (!streq(printed, expected)) {
         printf("expected:\n%sprinted:\n%s", expected, printed);
