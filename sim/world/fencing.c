@@ -36,6 +36,11 @@ static bool wins_against(const struct sim_world *w, const struct part *a, const 
     return a->first < b->first;
 }
 
+uint32_t sim_fencing_winner_of_pair(const struct sim_world *w)
+{
+    return wins_against(w, &(struct part){.first = 0}, &(struct part){.first = 1}) ? 0 : 1;
+}
+
 static uint32_t find_strongest(const struct sim_world *w, bool needs_quorum)
 {
     uint32_t best = NONE;

@@ -96,6 +96,8 @@ bool sim_quorate(const struct sim_world *w, uint32_t node);
 
 /* fencing.c */
 void sim_fencing_node_lost(struct sim_world *w, uint32_t node);
+/* The node that would carry on if a pair with two_node were split. */
+uint32_t sim_fencing_winner_of_pair(const struct sim_world *w);
 /* Both are called after each change of membership or quorum, in this order. */
 void sim_fencing_choose_partition(struct sim_world *w);
 void sim_fencing_decide(struct sim_world *w);

@@ -231,12 +231,25 @@ static void up(struct sim_world *w, uint32_t node)
     sim_happen_node(w, SIM_UP, node, 0);
 }
 
+/* Pacemaker needs the DC's consent to leave, and no message passes until a loss has been noticed.
+ */
+static sim_nsec time_until_losses_are_noticed(const struct sim_world *w)
+{
+    sim_nsec last = w->now;
+
+    for (uint32_t i = 0; i < w->scenario->node_count; i++) {
+        last = nodes(w)[i].missed_at > last ? nodes(w)[i].missed_at : last;
+    }
+    return last - w->now;
+}
+
 /* An orderly shutdown begins: the stack leaves first, so roles are safe and nobody is fenced. */
 static void shut_down(struct sim_world *w, uint32_t node, enum sim_event_kind why)
 {
     struct node *n = &nodes(w)[node];
     sim_nsec takes = sim_draw_node(w, node, &w->scenario->nodes[node].shutdown, SIM_FOR_SHUTDOWN);
 
+    takes = sim_later(takes, n->running ? time_until_losses_are_noticed(w) : 0);
     n->power = SIM_SHUTDOWN;
     sim_timer_drop(w, &n->timer_resync);
     sim_roles_of_node_leaving(w, node);

@@ -292,6 +292,7 @@ static void stop_for(struct sim_world *w, uint32_t role, uint32_t target, sim_ns
     if (target != NONE) {
         sim_plan_role(w, target, 1);
     }
+    w->score_withdrawn |= w->scenario->roles[role].promotable;
     sim_role_begin(w, role, takes, FAULT_FAILED_STOP);
 }
 
@@ -505,6 +506,10 @@ void sim_roles_run(struct sim_world *w)
     }
     if (w->has_replicas) {
         sim_promotion_run(w, active);
+    }
+    if (w->score_withdrawn) { /* the actions that began together with that stop go on */
+        w->score_withdrawn = false;
+        sim_transition_abort(w);
     }
     w->roles_dirty = false; /* what waits for free hands waits for an action's end */
 }

@@ -12,7 +12,8 @@
  * and live migrations wait for all fencing, on every node (order_start_vs_fencing).
  *
  * The DC is assumed to survive, which is the worse case: a new one does not wait for the actions
- * of the old one. */
+ * of the old one. Likewise, a replica's agent is assumed to withdraw its score at the beginning of
+ * a stop, as pgsql and mysql do. */
 #include "sim/world/truth.h"
 
 /* The actions of a lost node count as failed, and are not waited for. */

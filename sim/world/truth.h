@@ -447,6 +447,7 @@ struct sim_world {
     uint32_t roles_nowhere;    /* OFF or LOST */
     uint32_t roles_queued;
     uint32_t marked_nodes;
+    bool score_withdrawn; /* a replica's stop has just begun, and its agent does that first */
     bool has_replicas, has_unmanaged, any_stranded, any_migration_failed;
     bool has_service_events; /* scenario_has_service_events() */
     bool starts_can_fail;    /* or that is so: the tables `failures` and `records` exist */

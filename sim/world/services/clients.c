@@ -79,7 +79,8 @@ static void move_clients(struct sim_world *w, uint32_t site)
 static uint32_t rank_side(const struct sim_world *w, uint32_t side)
 {
     const struct scenario *s = w->scenario;
-    uint32_t tie_breaker = scenario_tie_breaker(s);
+    uint32_t tie_breaker = s->quorum.two_node && s->node_count == 2 ? sim_fencing_winner_of_pair(w)
+                                                                    : scenario_tie_breaker(s);
     uint32_t rank = s->witness_site != CAU_NO_NODE && sites(w)[s->witness_site] == side ? 2 : 0;
 
     for (uint32_t i = 0; i < s->node_count; i++) {

@@ -36,17 +36,9 @@ static void end(void)
     }
 }
 
-static void begin(struct setup setup)
+static void begin_scenario(const char *quoted)
 {
-    const char *needs = setup.fence_needs != NULL ? setup.fence_needs : "nothing";
-    CAU_OWNED char *text = xasprintf(
-        "{'caucus':1,'cluster':{'name':'c','detection':'2s','fencing':{'delay':'10s'%s}%s},"
-        "'sites':[{'name':'a'},{'name':'b'}],"
-        "'nodes':[{'name':'node1','site':'a','fence_needs':'%s'},{'name':'node2','site':'b'},"
-        "{'name':'node3','site':'b'},{'name':'node4','site':'b'},{'name':'node5','site':'b'}],"
-        "'roles':[%s],'faults':[%s],'coordinators':[{'name':'c','start':'20d'}]}",
-        setup.fencing != NULL ? setup.fencing : "", setup.cluster != NULL ? setup.cluster : "",
-        needs, setup.roles, setup.faults);
+    CAU_OWNED char *text = xstrdup(quoted);
     char *why = NULL;
 
     end();
@@ -61,6 +53,21 @@ static void begin(struct setup setup)
     simulation = sim_play_begin(
         &(struct sim_run_options){.scenario = scenario, .engine = ENGINE_HEAP}, &why);
     CU_ASSERT_PTR_NOT_NULL_FATAL(simulation);
+}
+
+static void begin(struct setup setup)
+{
+    const char *needs = setup.fence_needs != NULL ? setup.fence_needs : "nothing";
+    CAU_OWNED char *text = xasprintf(
+        "{'caucus':1,'cluster':{'name':'c','detection':'2s','fencing':{'delay':'10s'%s}%s},"
+        "'sites':[{'name':'a'},{'name':'b'}],"
+        "'nodes':[{'name':'node1','site':'a','fence_needs':'%s'},{'name':'node2','site':'b'},"
+        "{'name':'node3','site':'b'},{'name':'node4','site':'b'},{'name':'node5','site':'b'}],"
+        "'roles':[%s],'faults':[%s],'coordinators':[{'name':'c','start':'20d'}]}",
+        setup.fencing != NULL ? setup.fencing : "", setup.cluster != NULL ? setup.cluster : "",
+        needs, setup.roles, setup.faults);
+
+    begin_scenario(text);
 }
 
 static struct sim_world *world_at(double seconds)
@@ -326,6 +333,36 @@ static void test_promotion_waits_for_starts(void)
     CU_ASSERT(is_available_at(12 + 60 + 2.1));
 }
 
+static void test_slow_stop_of_a_replica(void)
+{
+    begin((struct setup){
+        .roles = ROLE("web", "node2", QUICK) "," ROLE(
+            "db2", "node2",
+            "'service':'db','promotable':true,'stop':'30s'") "," REPLICA(3, ",'promoted':true"),
+        FAULT_AT("standby", "node2", "10s", "")});
+    CU_ASSERT(returns_at(10 + 30 + 1));
+}
+
+static void test_shutdown_waits_for_detection(void)
+{
+    begin((struct setup){.roles = WEB(""), CRASH1 "," FAULT_AT("power_off", "node2", "11s", "")});
+    CU_ASSERT(node_at(21.9, 1).power == SIM_SHUTDOWN && node_at(22.1, 1).power == SIM_OFF);
+}
+
+static void test_clients_stay_with_the_winner(void)
+{
+    static const char pair[] =
+        "{'caucus':1,'cluster':{'name':'c','quorum':{'two_node':true}},'sites':[{'name':'a'},{'"
+        "name':'b'}],"
+        "'nodes':[{'name':'node1','site':'a'},{'name':'node2','site':'b','fencing_delay':'8s'}],"
+        "'roles':[{'name':'web','node':'node2'}],'faults':[{'kind':'partition','sites':['a'],'at':'"
+        "10s'}],"
+        "'coordinators':[{'name':'c','start':'20d'}]}";
+
+    begin_scenario(pair);
+    CU_ASSERT(is_available_at(10.1) && is_available_at(30) && !node_at(30, 0).running);
+}
+
 /* Returns when four guests, which take 20 s each, have left node1 after its standby at 10 s. */
 static unsigned drained_at(const char *cluster)
 {
@@ -362,6 +399,9 @@ static const struct unit_test tests[] = {
     {"a failed promotion", test_failed_promotion},
     {"a failed demotion", test_failed_demotion},
     {"a promotion waits for the starts of other replicas", test_promotion_waits_for_starts},
+    {"a replica's slow stop delays the start of other services", test_slow_stop_of_a_replica},
+    {"a shutdown waits until a loss is noticed", test_shutdown_waits_for_detection},
+    {"in a fence race, the clients stay with the winner", test_clients_stay_with_the_winner},
     {"migration_limit", test_migration_limit},
 };
 
