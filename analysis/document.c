@@ -61,7 +61,7 @@ static void add_lead(struct output *out, const struct run *run)
                                             run->node_count == 1 ? "" : "s", nodes.data);
     output_lead(out, sheet_tone(run), "%s%s%s. %s.", *run->status ? run->status : "No result",
                 run->unexpected_count ? ", with unexpected downtime" : "",
-                left_out_nodes(run) ? ", with omissions" : "", tally);
+                left_out_nodes(run) ? ", with updates left out" : "", tally);
 }
 
 /* Returns report.json, or else the fold of the records; NULL if there is neither. */

@@ -442,7 +442,7 @@ char *timeline_headline(const struct run *run)
                      *run->zero ? duration : "nothing was recorded",
                      quorum_was_lost(run) ? ", quorum lost" : "",
                      run->unexpected_count ? ", unexpected downtime" : "",
-                     left_out_nodes(run) ? ", omissions" : "");
+                     left_out_nodes(run) ? ", updates left out" : "");
 }
 
 static void titles(const struct drawing *drawing)

@@ -48,6 +48,7 @@ struct cau_status_run {
     uint8_t rests_for;     /* enum cau_reason: WindowClosed, HandOver, GateClosed or NotNow */
     uint8_t windows_lost;  /* in a row, to the last two of these */
     bool touched;          /* the lock was taken: something in the cluster was changed */
+    bool no_witness;       /* the cluster has one, but it did not vote in the latest view */
 };
 
 /* Checks a plan. Returns NULL, or one static sentence that says what is wrong. */

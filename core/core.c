@@ -189,6 +189,8 @@ void cau_status_of_run(const struct cau_core *core, struct cau_status_run *ret)
     ret->status = core->status;
     ret->why = core->why != CAU_WHY_NONE ? core->why : core->stop_why;
     ret->touched = core->touched;
+    ret->no_witness =
+        core->plan.quorum.device != CAU_QUORUM_DEVICE_NONE && core->votes.witness == 0;
 }
 
 void cau_status_of_node(const struct cau_core *core, uint32_t index, struct cau_status_node *ret)

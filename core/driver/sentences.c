@@ -34,7 +34,7 @@ static const char *const list_note_sentence[] = {
     "the cluster's feature level was not raised: some node did not succeed, or it was refused",
     "the cluster's feature level may have been raised, but there was no answer; check it",
     "the cluster lost quorum during the run",
-    "a node is marked, and its suspect updates are held back",
+    "a node is marked, so runs leave out its suspect updates",
     "a node's mark was cleared",
     "this was a rollback: it restores packages, but no data",
     "the cluster could not be seen at the end, so the state of its nodes is not known",

@@ -168,6 +168,22 @@ static const char *state_of(const struct shown *shown)
                                  : "";
 }
 
+/* Between runs, the state in which the last one left a node could be mistaken for its patch level.
+ */
+static const char *state_for_people(const struct shown *shown, const cJSON *past)
+{
+    const char *state = state_of(shown);
+    const cJSON *patched = past_node(past, shown->node->name);
+    bool was_skipped =
+        streq(state, cau_word_node_state(CAU_NODE_EXCLUDED)) && !shown->node->updating_suspended;
+    if (run_lock_is_run(&shown->snapshot->lock) ||
+        !(was_skipped || streq(state, cau_word_node_state(CAU_NODE_SUCCEEDED)))) {
+        return state;
+    }
+    bool is_behind = json_get(patched, "State") != NULL && !patched_is_complete(patched);
+    return is_behind ? "behind" : was_skipped ? "" : state;
+}
+
 /* A node in its turn that is not there. */
 static void say_gone(const struct shown *shown, struct cau_text *text)
 {
@@ -256,7 +272,7 @@ static void print_nodes(const struct known *known)
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct shown shown = shown_of(known, i);
         name_width = MAX(name_width, (int)strlen(shown.node->name));
-        state_width = MAX(state_width, (int)strlen(state_of(&shown)));
+        state_width = MAX(state_width, (int)strlen(state_for_people(&shown, known->past)));
     }
     printf("\n%-*s  Cluster  %-*s  Resources  Moved away  Remarks\n", name_width, "Node",
            state_width, "State");
@@ -264,7 +280,7 @@ static void print_nodes(const struct known *known)
         const struct shown shown = shown_of(known, i);
         const struct cau_node_facts *facts = &shown.node->facts;
         const char *there = presence_of(facts);
-        const char *state = state_of(&shown);
+        const char *state = state_for_people(&shown, known->past);
         CAU_OWNED char *remarks = format_remarks(&shown);
         CAU_OWNED char *row = xasprintf(
             "%-*s  %-7s  %-*s  %9" PRIu32 "  %10" PRIu32 "  ", name_width, shown.node->name, there,

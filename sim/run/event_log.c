@@ -101,6 +101,9 @@ void sim_event_log_add(struct sim_event_log *event_log, const struct sim_world *
         sim_service_log_add(&event_log->services, world, (uint32_t)what->value);
         return;
     }
+    if (what->kind == SIM_QUORUM_LOST) {
+        sim_service_log_add_all(&event_log->services, world);
+    }
     if (words[what->kind].event != NULL) {
         event_log->events =
             grown(event_log->events, event_log->count, &event_log->capacity, sizeof *what);

@@ -9,10 +9,13 @@
 
 void sim_service_log_begin(struct sim_service_log *log, const struct sim_world *world)
 {
-    uint32_t count = sim_world_scenario(world)->service_count;
+    log->last = xcalloc(sim_world_scenario(world)->service_count, sizeof *log->last);
+    sim_service_log_add_all(log, world);
+}
 
-    log->last = xcalloc(count, sizeof *log->last);
-    for (uint32_t i = 0; i < count; i++) {
+void sim_service_log_add_all(struct sim_service_log *log, const struct sim_world *world)
+{
+    for (uint32_t i = 0; i < sim_world_scenario(world)->service_count; i++) {
         sim_service_log_add(log, world, i);
     }
 }
@@ -54,7 +57,15 @@ void sim_service_log_add(struct sim_service_log *log, const struct sim_world *wo
     if (truth.absent && was_deleted(world, service)) {
         now.state = CAU_SERVICE_IGNORED;
     }
-    if (now.state == last->state && now.node == last->node && now.failed == last->failed) {
+    if (now.state == CAU_SERVICE_DOWN && !truth.absent) {
+        struct sim_best best;
+
+        sim_world_best(world, &best);
+        now.no_quorum = !best.quorate;
+        now.no_successor = !truth.up && truth.running > 0 && truth.ready == 0;
+    }
+    if (now.state == last->state && now.node == last->node && now.failed == last->failed &&
+        now.no_quorum == last->no_quorum && now.no_successor == last->no_successor) {
         return;
     }
     *ARRAY_APPEND(log->entries, log->count) = *last = now;
@@ -133,6 +144,8 @@ int sim_service_log_write(const struct sim_service_log *log, const struct scenar
             .client_recovery = scenario->services[entry->service].client_recovery / 1000000,
             .state = entry->state,
             .failed = entry->failed,
+            .no_quorum = entry->no_quorum,
+            .no_successor = entry->no_successor,
             .may_stop = may_stop(scenario, entry->service)};
 
         rc = cau_service_change_write(sink, &change);

@@ -11,7 +11,7 @@ struct sim_service_entry {
     sim_nsec at;
     uint32_t service, node;
     uint8_t state; /* enum cau_service_state */
-    bool failed;
+    bool failed, no_quorum, no_successor;
 };
 
 /* Begins as all zero. */
@@ -23,8 +23,9 @@ struct sim_service_log {
     bool has_canary;
 };
 
-/* Notes the state of all services at the start, and then of one that may have changed. */
+/* Notes the state of all services at the start, and then of those that may have changed. */
 void sim_service_log_begin(struct sim_service_log *log, const struct sim_world *world);
+void sim_service_log_add_all(struct sim_service_log *log, const struct sim_world *world);
 void sim_service_log_add(struct sim_service_log *log, const struct sim_world *world,
                          uint32_t service);
 

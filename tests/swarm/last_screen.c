@@ -1,28 +1,34 @@
 /* See last_screen.h. */
 #include "tests/swarm/last_screen.h"
 
-#include "core/cli/last_screen.h"
 #include "sim/run/expect.h"
+#include "tests/lib/forms.h"
 
 #define AWAY (CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN)
 #define OUT                                                                                        \
     (AWAY | CAU_CONDITION_UNREACHABLE | CAU_CONDITION_SUSPENDED | CAU_CONDITION_STANDBY |          \
      CAU_CONDITION_MAINTENANCE)
 
-/* Alternatives are separated by bars. */
+/* The items that must name a node with one of these conditions, and no other node. */
 static const struct {
     uint32_t conditions;
-    const char *words;
-} phrases[] = {
-    {AWAY, "down"},
-    {AWAY | CAU_CONDITION_UNREACHABLE, "down|not answering"},
-    {CAU_CONDITION_SUSPENDED | CAU_CONDITION_STANDBY, "standby"},
-    {CAU_CONDITION_MAINTENANCE, "maintenance"},
-    {CAU_CONDITION_OLD_KERNEL, "old kernel"},
-    {CAU_CONDITION_RESTART_NEEDED, "restart pending"},
+    const char *ids;
+} facts_by_condition[] = {
+    {CAU_CONDITION_DOWN, "Down"},
+    {CAU_CONDITION_SHUT_DOWN, "ShutDown"},
+    {AWAY | CAU_CONDITION_UNREACHABLE, "Down ShutDown Unreachable"},
+    {CAU_CONDITION_UNFENCED, "Unfenced"},
+    {CAU_CONDITION_BLOCKED, "Blocked"},
+    {CAU_CONDITION_SUSPENDED, "Suspended"},
+    {CAU_CONDITION_STANDBY, "Standby"},
+    {CAU_CONDITION_MAINTENANCE, "Maintenance"},
+    {CAU_CONDITION_OLD_KERNEL, "OldKernel"},
+    {CAU_CONDITION_RESTART_NEEDED, "RestartNeeded"},
 };
 
-#define BEHIND "not updated|not fully updated|unfinished|withheld|excluded|rolled back"
+#define BEHIND                                                                                     \
+    "NotUpdated PartlyUpdated UpdateUnfinished WithoutSuspects Excluded RolledBack NotRolledBack " \
+    "RollbackUnfinished"
 
 void screen_judge_event(struct screen_judge *judge, const struct sim_world *world,
                         const struct sim_event *event)
@@ -68,78 +74,40 @@ void screen_judge_record(struct screen_judge *judge, uint32_t coordinator,
     }
 }
 
-static void replace_all(char **text, const char *old, const char *new)
-{
-    for (const char *at; (at = strstr(*text, old)) != NULL;) {
-        cau_replace(text, xasprintf("%.*s%s%s", (int)(at - *text), *text, new, at + strlen(old)));
-    }
-}
-
-/* An item is "n1", "n1 to n4", "site a" or "all 5 nodes". */
-static bool covers(char *item, const char *node, const char *site)
-{
-    char *to = strstr(item, " to ");
-    if (to != NULL) {
-        *to = '\0';
-        return strverscmp(item, node) <= 0 && strverscmp(node, to + strlen(" to ")) <= 0;
-    }
-    return streq(item, node) || streq(skip_prefix(item, "site "), site) ||
-           starts_with(item, "all ");
-}
-
-/* Returns all that the middle part of the screen says about a node, malloc'd. */
-static char *read_fate(const char *screen, const char *node, const char *site)
-{
-    const char *part = strstr(screen, "\nHow things stand\n");
-    CAU_OWNED char *text = xstrdup(part != NULL ? part : "");
-    CAU_TEXT(fate);
-    STRV lines = {0};
-    replace_all(&text, "\n  ", " ");
-    replace_all(&text, " and ", ",");
-    replace_all(&text, ", ", ",");
-    strv_split(&lines, text, "\n");
-    for (uint32_t i = 1; i < lines.count && starts_with(lines.list[i], "- "); i++) {
-        const char *line = lines.list[i] + strlen("- ");
-        size_t size = strcspn(line, ":");
-        STRV items = {0};
-        strv_split_n(&items, line, size, ",");
-        for (uint32_t k = 0; k < items.count; k++) {
-            if (covers(items.list[k], node, site)) {
-                cau_text_say(&fate, line + size);
-            }
-        }
-    }
-    return cau_text_take(&fate);
-}
-
-static bool has_any(const char *fate, const char *words)
+/* Does one of these items of the short form name the node? */
+static bool has_any(const struct cau_items *items, const char *node, const char *ids)
 {
     STRV list = {0};
-    strv_split(&list, words, "|");
-    for (uint32_t i = 0; i < list.count; i++) {
-        if (strstr(fate, list.list[i]) != NULL) {
+    strv_split(&list, ids, " ");
+    for (size_t i = 0; i < items->count; i++) {
+        const struct cau_item *item = &items->list[i];
+        if (strv_contains(&list, cau_item_rows[item->id].identifier) &&
+            strv_contains(&item->nodes, node) && cau_item_is_in(item, CAU_FORM_SHORT)) {
             return true;
         }
     }
     return false;
 }
 
-/* Returns the words that are wrongly there or missing, or NULL. */
-static const char *find_flaw(const char *fate, struct screen_facts facts, bool is_sure)
+/* Returns the ids that are wrongly there or missing, or NULL. */
+static const char *find_flaw(const struct cau_items *items, const char *node,
+                             struct screen_facts facts)
 {
+    bool is_sure = cau_items_find(items, CAU_ITEM_UNKNOWN) == NULL &&
+                   cau_items_find(items, CAU_ITEM_OUTDATED) == NULL;
     if (facts.conditions & AWAY) { /* it has to start anyway */
         facts.conditions &= ~(uint32_t)CAU_CONDITION_RESTART_NEEDED;
     }
-    for (size_t i = 0; i < ARRAY_SIZE(phrases); i++) {
-        bool holds = (facts.conditions & phrases[i].conditions) != 0;
-        if (holds != has_any(fate, phrases[i].words) && (holds || is_sure)) {
-            return phrases[i].words;
+    for (size_t i = 0; i < ARRAY_SIZE(facts_by_condition); i++) {
+        bool holds = (facts.conditions & facts_by_condition[i].conditions) != 0;
+        if (holds != has_any(items, node, facts_by_condition[i].ids) && (holds || is_sure)) {
+            return facts_by_condition[i].ids;
         }
     }
-    if (has_any(fate, "in service") && (!is_sure || (facts.conditions & OUT) != 0)) {
-        return "in service";
+    if (has_any(items, node, "InService") && (!is_sure || (facts.conditions & OUT) != 0)) {
+        return "InService";
     }
-    return facts.behind && !has_any(fate, BEHIND) ? "behind" : NULL;
+    return facts.behind && !has_any(items, node, BEHIND) ? BEHIND : NULL;
 }
 
 void screen_judge_read(const struct screen_judge *judge, const struct sim_outcome *outcome,
@@ -157,19 +125,24 @@ void screen_judge_read(const struct screen_judge *judge, const struct sim_outcom
     CAU_OWNED char *report = sim_report_of(outcome, principal, &why);
     CAU_OWNED char *rollback = closing != principal ? sim_report_of(outcome, closing, &why) : NULL;
     JSON_OWNED *context = sim_context_of(&judge->history, outcome);
-    CAU_OWNED char *screen =
-        cau_last_screen_format(&(struct cau_last_screen){report, rollback, context, ""}, 80);
-    bool is_sure = strstr(screen, "- not known for sure") == NULL;
+    CAU_REPORT own, undone;
+    CAU_ITEMS items;
+    cau_report_parse(&own, report);
+    cau_items_of_run(&items, &own, cau_report_parse(&undone, rollback) ? &undone : NULL, context);
     for (uint32_t n = 0; n < scenario->node_count; n++) {
-        const struct scenario_node *node = &scenario->nodes[n];
         struct screen_facts facts = judge->facts[closing][n];
-        facts.behind &= !options->policy.rollback && strstr(screen, "has updated no node") == NULL;
-        CAU_OWNED char *fate = read_fate(screen, node->name, scenario->sites[node->site].name);
-        const char *flaw = find_flaw(fate, facts, is_sure);
+        facts.behind &=
+            !options->policy.rollback && cau_items_find(&items, CAU_ITEM_NO_NODES) == NULL;
+        const char *flaw = find_flaw(&items, scenario->nodes[n].name, facts);
         if (flaw != NULL) {
-            snprintf(finding, size, "S67: the last screen is wrong about \"%s\" for %s%s", flaw,
-                     node->name, fate);
+            snprintf(finding, size, "S67: the summary is wrong about %s: %s",
+                     scenario->nodes[n].name, flaw);
             return;
         }
+    }
+    CAU_OWNED char *flaw =
+        forms_find_flaw(&(struct cau_last_screen){report, rollback, context, ""});
+    if (flaw != NULL) {
+        snprintf(finding, size, "S67: %s", flaw);
     }
 }

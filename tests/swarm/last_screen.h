@@ -1,7 +1,7 @@
-/* Reads the last screen of a run as a person would, and looks for each node's fate in it.
+/* Looks for each node's fate in the items of a run's summary, and compares the summary's forms.
  *
- * The checker holds the closing records to the simulated cluster (S67), and this holds the printed
- * text to those records. Which nodes are behind comes from the cluster itself. */
+ * The checker holds the closing records to the simulated cluster (S67), and this holds the items
+ * to those records. Which nodes are behind comes from the cluster itself. */
 #ifndef TESTS_SWARM_LAST_SCREEN_H
 #define TESTS_SWARM_LAST_SCREEN_H
 

@@ -44,7 +44,7 @@ char *cau_account_format_notice(const struct cau_items *items, const struct cau_
     CAU_TEXT(text);
     if (left_out->count > 0) {
         CAU_OWNED char *kinds = cau_left_out_brief(left_out);
-        cau_text_printf(&text, ", WITH OMISSIONS (%s)", kinds);
+        cau_text_printf(&text, ", WITH UPDATES LEFT OUT (%s)", kinds);
     }
     cau_text_say(&text, warnings.count > 0 ? ", WITH UNEXPECTED DOWNTIME" : "");
     strv_add_all(&causes, &warnings);

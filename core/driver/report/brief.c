@@ -108,7 +108,7 @@ static char *format_verdict(const struct cau_report *report, const struct cau_it
                         report->rollback ? "rolled back" : "updated");
     }
     cau_text_say(&text, cau_context_scope(items->context));
-    cau_text_say(&text, report->left_out.count > 0 ? ", with omissions" : "");
+    cau_text_say(&text, report->left_out.count > 0 ? ", some updates left out" : "");
     return cau_plain_line(cau_text_take(&text));
 }
 

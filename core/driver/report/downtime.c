@@ -45,6 +45,12 @@ int cau_service_change_write(struct cau_sink *sink, const struct cau_service_cha
     if (change->failed) {
         json_put_bool(&json, "Failed", true);
     }
+    if (change->no_quorum) {
+        json_put_bool(&json, "NoQuorum", true);
+    }
+    if (change->no_successor) {
+        json_put_bool(&json, "NoSuccessor", true);
+    }
     if (change->at_least) {
         json_put_bool(&json, "AtLeast", true);
     }
@@ -141,6 +147,8 @@ static bool parse_change(const cJSON *line, struct cau_service_change *ret)
                                     .anomaly = (uint8_t)(anomaly < 0 ? CAU_ANOMALY_NONE : anomaly),
                                     .failed = json_get_bool(line, "Failed"),
                                     .at_least = json_get_bool(line, "AtLeast"),
+                                    .no_quorum = json_get_bool(line, "NoQuorum"),
+                                    .no_successor = json_get_bool(line, "NoSuccessor"),
                                     .may_stop = json_get_bool(line, "MayStop"),
                                     .operation = json_get_string(line, "Operation", NULL)};
     if (!cau_parse_duration(json_get_string(line, CAU_CLIENT_RECOVERY, ""),

@@ -19,6 +19,9 @@
  * that to "DownDuration", but not to the measured "Outages", and has the sum as
  * "ClientRecoveryDuration". A recovery is cut short by the next outage, but not by the run's end.
  *
+ * While a service is down, "NoQuorum":true means that the cluster has none, and "NoSuccessor":true
+ * that replicas run of which none can be promoted.
+ *
  * A state may have an "Anomaly": "TooFewInstances", "SecondCopy" or "UnplannedPromotion".
  *
  * report.json gains a list beside "NodeResults", unless the run has no such lines:
@@ -33,7 +36,8 @@
  *         "Message": "...",                    why; only if unexpected
  *         "Outages": [{"StartTimestamp": T, "Duration": "00:00:05.200",
  *             "Node": "n1", "ToNode": "n2",    where it stopped and came back; null: not known
- *             "Cause": "Drain",                Drain, Failback, MayStop; Failure, NotMoved, Other
+ *             "Cause": "Drain",                Drain, Failback, MayStop;
+ *                                              Failure, NoQuorum, NotMoved, Other
  *             "Planned": true,                 the first three causes
  *             "Ended": true}],                 false: it was still down when last seen
  *         "NoSpare": [{"StartTimestamp": T, "Duration": "00:04:10.000"}],
@@ -91,7 +95,8 @@ struct cau_service_change {
     uint8_t anomaly; /* enum cau_anomaly */
     bool failed;     /* down by a failure; may be repeated while it is down to report one */
     bool at_least;   /* it may have been down for a while before `at` */
-    bool may_stop;   /* the options allow it to stay down while its node is updated */
+    bool no_quorum, no_successor;
+    bool may_stop; /* the options allow it to stay down while its node is updated */
     /* Instead of a state: an operation that began at `at` and succeeded, for `calibrate`. */
     const char *operation;
     cau_msec duration;

@@ -25,6 +25,7 @@ enum cause {
     FAILBACK,
     MAY_STOP,
     FAILURE,
+    NO_QUORUM,
     NOT_MOVED,
     OTHER,
     TOO_FEW,
@@ -39,6 +40,7 @@ static const struct {
     [FAILBACK] = {"Failback", NULL},
     [MAY_STOP] = {"MayStop", NULL},
     [FAILURE] = {"Failure", "the service or its node failed"},
+    [NO_QUORUM] = {"NoQuorum", "the cluster had no quorum"},
     [NOT_MOVED] = {"NotMoved", "it was stopped and did not start on another node"},
     [OTHER] = {"Other", "it stopped while the run was not moving anything"},
     [TOO_FEW] = {"Other", "it had fewer instances than it needs"},
@@ -52,7 +54,7 @@ struct outage {
     cau_msec from, to;
     const char *node, *to_node;
     uint8_t anomaly; /* enum cau_anomaly */
-    bool failed, at_least, ended;
+    bool failed, no_quorum, at_least, ended;
 };
 
 /* One service, while its changes go by. */
@@ -151,6 +153,9 @@ static enum cause cause_of(const struct service *service, const struct outage *o
     }
     enum cause cause = cause_by_time(service, outage);
     bool unexplained = cause == NOT_MOVED || cause == OTHER;
+    if (outage->no_quorum && (unexplained || cause == FAILURE)) {
+        return NO_QUORUM;
+    }
     return outage->anomaly == CAU_ANOMALY_TOO_FEW && unexplained ? TOO_FEW : cause;
 }
 
@@ -224,6 +229,7 @@ static void apply(struct service *service, const struct cau_service_change *chan
     }
     if (down) {
         service->outage.failed |= change->failed;
+        service->outage.no_quorum |= change->no_quorum;
     } else {
         end_outage(service, at, change->node, true);
         note_node(service, change->node);
@@ -283,6 +289,7 @@ static void apply_state(struct service *service, cau_msec at,
         seen.state = CAU_SERVICE_DOWN;
     }
     seen.failed = cause->failed;
+    seen.no_quorum = cause->no_quorum;
     seen.at_least = cause->at_least;
     seen.anomaly = cause->anomaly;
     apply(service, &seen, at);

@@ -85,6 +85,9 @@ void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const
     set_if_given(result, "PlanProblem", findings->plan_problem);
     set_strings(result, "ServicesDown", &standing.services_down);
     set_strings(result, "ServicesWithoutSpare", &standing.services_without_spare);
+    set_strings(result, "ServicesWithoutSuccessor", &standing.services_without_successor);
+    set_if_true(result, "NoWitness",
+                findings->status->no_witness && json_get_bool(result, "Observed"));
     set_fail_counts(result, findings->failures);
     set_strings(result, "StillLockedOut", findings->locked_out);
     if (findings->mark_steps != NULL && findings->mark_steps->count > 0) {

@@ -5,6 +5,8 @@
  *                                       "Conditions" is in service
  *     "ServicesDown": ["db"]            when the run ended, or was last heard of
  *     "ServicesWithoutSpare": ["web"]
+ *     "ServicesWithoutSuccessor": ["db"]  down, and no replica that runs can be promoted
+ *     "NoWitness": true                 the closing look saw no vote of the witness
  *     "FailCounts": [{Service, Node}]   those that keep a mark from being cleared
  *     "MarkAdvice": ["..."]             the steps that clear the marks,
  *     "MarkSteps": [{Id, Nodes, ...}]   and the same as items (items.h)

@@ -41,8 +41,9 @@ static enum cau_item_id choose_step(const struct item_sources *from,
     const uint32_t advised = CAU_CONDITION_DOWN | CAU_CONDITION_UNFENCED | CAU_CONDITION_BLOCKED |
                              CAU_CONDITION_OLD_KERNEL;
     bool is_late = failure.why == CAU_WHY_REBOOT_TIMEOUT;
-    if (step_of(failure.why) != CAU_ADVICE_REMEDY) {
-        return step_of(failure.why);
+    enum cau_item_id step = step_of(failure.why);
+    if (step != CAU_ADVICE_REMEDY && step != CAU_ADVICE_RECONNECT) {
+        return step;
     }
     if (is_late && is_back(from, failure)) {
         return CAU_ADVICE_EXPLAIN_DELAY;
@@ -53,7 +54,7 @@ static enum cau_item_id choose_step(const struct item_sources *from,
     }
     return failure.why == CAU_WHY_ROLE_FIXED && (report->note_bits & CAU_NOTE_SINGLE_NODE)
                ? CAU_ADVICE_MANAGE_SERVICE
-               : CAU_ADVICE_REMEDY;
+               : step;
 }
 
 /* Returns what the node has reported about this failure, or NULL. */
@@ -95,7 +96,9 @@ static void add_failure(const struct item_sources *from, const struct cau_report
                                            : CAU_ITEM_FAILURE,
                   values);
     enum cau_item_id step = choose_step(from, report, failure);
-    if (step != CAU_ADVICE_NONE) {
+    /* The cluster's state has the same step, for all nodes that lack that vote. */
+    bool is_witness = failure.why == CAU_WHY_QDEVICE_NOT_VOTING && from->last->standing.no_witness;
+    if (step != CAU_ADVICE_NONE && !is_witness) {
         CAU_ADD(from->items, step, .node = failure.node, .reason = failure.id,
                 .detail = step == CAU_ADVICE_REMEDY ? cau_reason_hint(failure.why) : NULL);
     }

@@ -35,6 +35,9 @@ void cau_items_add_state(struct cau_items *items, const struct cau_standing *sta
     if (standing->unsettled) {
         CAU_ADD(items, CAU_ITEM_UNSETTLED, 0);
     }
+    if (standing->no_witness) {
+        CAU_ADD(items, CAU_ITEM_NO_WITNESS, 0);
+    }
     for (size_t i = 0; i < ARRAY_SIZE(conditions); i++) {
         STRV nodes = cau_standing_nodes_with(standing, conditions[i].condition);
         if (nodes.count > 0) {
@@ -47,6 +50,9 @@ void cau_items_add_state(struct cau_items *items, const struct cau_standing *sta
     }
     if (standing->services_down.count > 0) {
         CAU_ADD(items, CAU_ITEM_SERVICE_DOWN, .services = &standing->services_down);
+    }
+    if (standing->services_without_successor.count > 0) {
+        CAU_ADD(items, CAU_ITEM_NO_SUCCESSOR, .services = &standing->services_without_successor);
     }
     if (standing->services_without_spare.count > 0) {
         CAU_ADD(items, CAU_ITEM_NO_SPARE, .services = &standing->services_without_spare);

@@ -42,6 +42,14 @@ void cau_items_add_repairs(struct cau_items *items, const struct cau_standing *s
     advise_on_nodes(items, standing, CAU_CONDITION_UNREACHABLE, CAU_ADVICE_RECONNECT);
     advise_on_nodes(items, standing, CAU_CONDITION_OLD_KERNEL, CAU_ADVICE_FIX_KERNEL);
 
+    if (standing->no_witness) {
+        CAU_ADD(items, CAU_ADVICE_RESTORE_WITNESS, 0);
+    }
+    if (standing->services_without_successor.count > 0) {
+        CAU_ADD(items, CAU_ADVICE_DO_NOT_PROMOTE,
+                .services = &standing->services_without_successor);
+    }
+
     /* The urgent steps explain an outage. That for a blocked node also has its cleanup. */
     if (standing->services_down.count > 0 &&
         !any_node_has(standing, CAU_CONDITION_BLOCKED | CAU_CONDITION_UNFENCED)) {
@@ -101,7 +109,7 @@ static void advise_on_absences(struct cau_items *items, const struct cau_report 
         advise_on_nodes(items, &failed, CAU_CONDITION_MAINTENANCE, CAU_ADVICE_END_MAINTENANCE);
     }
     if ((standing->no_quorum || standing->unsettled || is_about_votes(report->first_cause.why)) &&
-        !any_node_has(standing, CAU_CONDITION_DOWN)) {
+        !any_node_has(standing, CAU_CONDITION_DOWN) && !standing->no_witness) {
         CAU_ADD(items, CAU_ADVICE_CHECK_VOTES, 0);
     }
 }
@@ -229,7 +237,6 @@ void items_add_steps(const struct item_sources *from)
         CAU_ADD(items, CAU_ADVICE_TAKE_OVER, .condition = "or, if that machine is lost, ");
         return;
     }
-    size_t before = items->count;
     if (report->disk_full) {
         CAU_ADD(items, CAU_ADVICE_FREE_SPACE, 0);
     }
@@ -250,7 +257,7 @@ void items_add_steps(const struct item_sources *from)
                (!streq(report->status, cau_word_status(CAU_STATUS_SUCCEEDED)) ||
                 any_node_has(&report->standing, CAU_CONDITION_SUSPENDED))) {
         CAU_ADD(items, CAU_ADVICE_RUN_AGAIN,
-                .condition = items->count > before               ? "after that, "
+                .condition = cau_items_have_steps(items)         ? "after that, "
                              : *report->first_cause.node != '\0' ? "once the cause is removed, "
                                                                  : NULL);
     }

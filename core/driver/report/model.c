@@ -129,6 +129,8 @@ static void read_standing(struct cau_report *report, const cJSON *result)
     }
     read_strings(&standing->services_down, result, "ServicesDown");
     read_strings(&standing->services_without_spare, result, "ServicesWithoutSpare");
+    read_strings(&standing->services_without_successor, result, "ServicesWithoutSuccessor");
+    standing->no_witness = json_get_bool(result, "NoWitness");
     JSON_FOR_EACH (failure, json_get_array(result, "FailCounts")) {
         cau_standing_add_fail_count(standing, json_get_string(failure, "Service", ""),
                                     json_get_string(failure, "Node", ""));

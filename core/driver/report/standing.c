@@ -44,12 +44,17 @@ void cau_standing_read_services(struct cau_standing *standing, const char *log, 
         const char *name = parsed.changes[i].service;
         bool needs_spare = replicated != NULL && strv_contains(replicated, name);
         uint8_t state = CAU_SERVICE_IGNORED;
+        bool no_successor = false;
         for (; i < parsed.count && streq(parsed.changes[i].service, name); i++) {
             const struct cau_service_change *change = &parsed.changes[i];
             if (change->operation == NULL && change->via == NULL && change->at <= until) {
                 state = change->state;
+                no_successor = change->no_successor;
                 needs_spare |= state == CAU_SERVICE_REDUNDANT;
             }
+        }
+        if (no_successor) {
+            strv_add(&standing->services_without_successor, name);
         }
         if (state == CAU_SERVICE_DOWN) {
             strv_add(&standing->services_down, name);
@@ -69,5 +74,6 @@ void cau_standing_clear(struct cau_standing *standing)
     free(standing->nodes);
     strv_clear(&standing->services_down);
     strv_clear(&standing->services_without_spare);
+    strv_clear(&standing->services_without_successor);
     *standing = (struct cau_standing){0};
 }

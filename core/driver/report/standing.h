@@ -22,9 +22,11 @@ struct cau_standing {
     struct cau_fail_count *fail_counts;
     size_t node_count, fail_count_count;
     struct strv services_down, services_without_spare;
+    struct strv services_without_successor; /* down, with replicas of which none can be promoted */
     bool no_quorum;
-    bool unsettled; /* the nodes disagree about membership or quorum */
-    bool observed;  /* the whole cluster was seen, so what is not listed is well */
+    bool no_witness; /* one is configured, but does not vote */
+    bool unsettled;  /* the nodes disagree about membership or quorum */
+    bool observed;   /* the whole cluster was seen, so what is not listed is well */
 };
 
 /* One that is freed at the end of its block. */

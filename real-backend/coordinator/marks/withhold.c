@@ -239,12 +239,9 @@ static void report_withheld(struct real_backend *backend, const struct op *op, u
     }
     char time[32];
     CAU_OWNED char *words =
-        xasprintf("withheld as suspects since %.10s", cau_word_time(oldest->marked_at, time));
+        xasprintf("suspect since %.10s", cau_word_time(oldest->marked_at, time));
     report(backend, op, n, words, &suspects);
-    report(backend, op, n,
-           all ? "withheld, because they may need a suspect"
-               : "withheld, because they need a suspect",
-           &others);
+    report(backend, op, n, all ? "may need a suspect" : "need a suspect", &others);
 }
 
 bool withhold_hides_note(const struct op *op, const struct wire_said *said)

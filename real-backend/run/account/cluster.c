@@ -171,7 +171,9 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     JSON_FOR_EACH (line, json_get_array(last_result, "Cause")) {
         CAU_ADD(ret, CAU_ITEM_LAST_CAUSE, .detail = cJSON_GetStringValue(line));
     }
-    CAU_STANDING standing = {.observed = true, .no_quorum = !snapshot->observer.quorate};
+    CAU_STANDING standing = {.observed = true,
+                             .no_quorum = !snapshot->observer.quorate,
+                             .no_witness = snapshot->has_qdevice && snapshot->votes.witness == 0};
     /* A run marks each node in its turn. */
     add_nodes(&standing, snapshot, told, running ? NULL : marks, past);
     add_services(&standing, answer, told, &request->options);

@@ -11,6 +11,8 @@
 #define ROLLED_BACK "RolledBack"
 #define UNKNOWN     "Unknown"
 
+#define LEFT_OUT "LeftOut" /* a reason beside those of a run */
+
 #define ITEMS_LISTED 3
 #define DETAIL_MAX   200
 
@@ -78,7 +80,7 @@ static void add_missing_updates(struct gap *gap, const cJSON *result)
         }
     }
     add_items(gap, cau_word_reason(CAU_WHY_UPDATE_FAILED), "failed", &failed);
-    add_items(gap, "LeftOut", "left out", &omitted);
+    add_items(gap, LEFT_OUT, "left out", &omitted);
 }
 
 static void set_state(cJSON *entry, const char *state, const char *reason, const char *message)
@@ -103,7 +105,7 @@ static bool add_rollback(cJSON *entry, const struct cau_node_result *node)
     }
     JSON_OWNED *before = cJSON_DetachItemFromArray(get_before(entry), 0);
     json_set_string(entry, "LastComplete", cJSON_GetStringValue(before));
-    set_state(entry, ROLLED_BACK, cau_word_reason(CAU_WHY_ROLLED_BACK), "updates were undone");
+    set_state(entry, ROLLED_BACK, cau_word_reason(CAU_WHY_ROLLED_BACK), "updates were rolled back");
     return true;
 }
 
@@ -205,9 +207,13 @@ static char *describe(const cJSON *node, cau_msec now)
         append_date(&text, patched_last_complete(node), now);
     }
     if (!patched_is_complete(node)) {
+        const char *reason = json_get_string(node, "Reason", "");
         cau_text_printf(&text, "; run %.8s of %.10s: %s (%s)", json_get_string(node, "RunId", ""),
-                        json_get_string(node, "Started", ""), json_get_string(node, "Message", ""),
-                        json_get_string(node, "Reason", ""));
+                        json_get_string(node, "Started", ""),
+                        /* The lines "Left out" have the details. */
+                        streq(reason, LEFT_OUT) ? "updates were left out"
+                                                : json_get_string(node, "Message", ""),
+                        reason);
     }
     return cau_text_take(&text);
 }

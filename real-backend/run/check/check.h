@@ -40,7 +40,8 @@ struct check_finding {
     const struct check_rule *rule;
     const char *node; /* NULL: the cluster, or the options */
     char *text, *remedy;
-    const char *service; /* of a risk; or NULL */
+    const char *service; /* of a risk or a refused drain; or NULL */
+    size_t cause_at;     /* where the cause begins in `text`, after its consequence; or 0 */
     uint8_t why;         /* enum cau_reason: why a run would refuse or wait, if that is known */
 };
 

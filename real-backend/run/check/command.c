@@ -98,6 +98,12 @@ char *check_render_json(const struct check *check)
         }
         json_put_string(&json, "Message", finding->text);
         json_put_string(&json, "Remedy", finding->remedy);
+        if (finding->service != NULL) {
+            json_put_string(&json, "Service", finding->service);
+        }
+        if (finding->cause_at > 0) {
+            json_put_string(&json, "Cause", finding->text + finding->cause_at);
+        }
         if (check_is_mandatory(finding->rule)) {
             json_put_bool(&json, "Mandatory", true);
         }

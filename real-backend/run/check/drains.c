@@ -195,6 +195,17 @@ static void append_limits(const struct check *check, uint32_t service_id, struct
     }
 }
 
+static const char *name_service(const struct check *check, uint32_t service_id)
+{
+    EACH_SERVICE(service)
+    {
+        if (cau_service_id(service->name) == service_id) {
+            return service->name;
+        }
+    }
+    return NULL;
+}
+
 static void report(struct check *check, bool final)
 {
     for (uint32_t i = 0; i < check->drains.count; i++) {
@@ -212,7 +223,10 @@ static void report(struct check *check, bool final)
                        why == CAU_WHY_QUORUM_WOULD_BE_LOST ? "corosync-quorumtool -s" : "",
                        "%s: %s%s%s", drain_consequence(outlook), outlook->verdict.message,
                        limits.size > 0 ? "; its placement is limited by " : "", limits.data);
-            check->findings[check->finding_count - 1].why = why;
+            struct check_finding *finding = &check->findings[check->finding_count - 1];
+            finding->why = why;
+            finding->service = name_service(check, outlook->verdict.service);
+            finding->cause_at = strlen(drain_consequence(outlook)) + strlen(": ");
         }
     }
 }

@@ -28,12 +28,13 @@ struct tracked_service {
     char *address_of; /* the promotable service that clients reach by it, or NULL */
     struct servers servers;
     struct anomaly_watch anomalies;
-    cau_msec changed_at; /* of its last line */
-    cau_msec seen_at;    /* it was still as that line says */
-    uint8_t state;       /* enum cau_service_state */
-    bool failed;         /* its outage is known to be by a failure */
-    bool too_few;        /* it runs, but with fewer instances than it needs */
-    bool present;        /* in the snapshot at hand */
+    cau_msec changed_at;          /* of its last line */
+    cau_msec seen_at;             /* it was still as that line says */
+    uint8_t state;                /* enum cau_service_state */
+    bool failed;                  /* its outage is known to be by a failure */
+    bool too_few;                 /* it runs, but with fewer instances than it needs */
+    bool no_quorum, no_successor; /* as in its last line */
+    bool present;                 /* in the snapshot at hand */
 };
 
 /* One service in one snapshot. */
@@ -283,6 +284,14 @@ static uint8_t anomaly_of(const struct tracked_service *tracked)
     return tracked->too_few ? CAU_ANOMALY_TOO_FEW : CAU_ANOMALY_NONE;
 }
 
+/* Do replicas run of which none can be promoted? */
+static bool has_no_successor(const struct update *update)
+{
+    struct cau_counts now =
+        update->guard->rows[update->service - update->snapshot->services.list].now;
+    return update->by_promotion && now.running > 0 && now.promoted == 0 && now.ready == 0;
+}
+
 /* The change came after the last snapshot and before now, whatever a node's clock claims. */
 static void write_state(struct update *update, uint8_t state, cau_msec at, const char *host,
                         bool failed)
@@ -295,6 +304,8 @@ static void write_state(struct update *update, uint8_t state, cau_msec at, const
     bool counts = state != CAU_SERVICE_DOWN || tracked->state >= CAU_SERVICE_UP;
     tracked->state = state;
     tracked->failed = failed;
+    tracked->no_quorum = state == CAU_SERVICE_DOWN && !update->snapshot->observer.quorate;
+    tracked->no_successor = state == CAU_SERVICE_DOWN && has_no_successor(update);
     cau_msec recovery = update->service == NULL ? 0
                                                 : capture_client_recovery(&update->snapshot->cib,
                                                                           update->service, NULL);
@@ -306,6 +317,8 @@ static void write_state(struct update *update, uint8_t state, cau_msec at, const
                            .state = state,
                            .anomaly = anomaly_of(tracked),
                            .failed = failed,
+                           .no_quorum = tracked->no_quorum,
+                           .no_successor = tracked->no_successor,
                            /* Monitors and Corosync notice a failure only after a while. */
                            .at_least = failed && host != NULL,
                            .may_stop = update->service != NULL &&
@@ -432,6 +445,11 @@ static void update_service(struct update *update)
                                  strcmp(now.list[0].host, tracked->servers.list[0].host) != 0)) {
         write_state(update, state, noticed_at, now.list[0].host, false);
     }
+    if (tracked->state == CAU_SERVICE_DOWN &&
+        ((!tracked->no_quorum && !update->snapshot->observer.quorate) ||
+         tracked->no_successor != has_no_successor(update))) {
+        write_state(update, CAU_SERVICE_DOWN, UNKNOWN, NULL, tracked->failed);
+    }
     servers_clear(&tracked->servers);
     tracked->servers = now;
 }
@@ -469,6 +487,8 @@ void service_tracker_load(struct service_tracker *tracker, const char *text)
         }
         tracked->state = change->state;
         tracked->failed = change->failed;
+        tracked->no_quorum = change->no_quorum;
+        tracked->no_successor = change->no_successor;
         tracked->too_few = change->anomaly == CAU_ANOMALY_TOO_FEW;
         tracked->changed_at = tracked->seen_at = change->at;
         servers_clear(&tracked->servers);

@@ -5,7 +5,7 @@
 #include "real-backend/run/marks/marks.h"
 
 #define INSTEAD   "or, instead of a rollback, "
-#define SELECTIVE "; to undo only some packages, add Query=NAME to --cau-plugin-arguments"
+#define SELECTIVE "; to roll back only some packages, add Query=NAME to --cau-plugin-arguments"
 
 struct adviser {
     const struct marks *marks;
@@ -17,6 +17,13 @@ struct adviser {
 static bool is_undone(const struct mark *mark)
 {
     return mark_summarize(mark) == CAU_SUSPECTS_UNDONE;
+}
+
+/* The node has newer versions of all suspects. If one of those had failed, it would be a suspect.
+ */
+static bool is_replaced(const struct mark *mark)
+{
+    return mark_summarize(mark) == CAU_SUSPECTS_REPLACED;
 }
 
 static bool has_several_packages(const struct marks *marks, const struct mark *mark)
@@ -57,7 +64,8 @@ static bool has_rollback_failed(const struct adviser *adviser, const struct mark
 static const char *find_undoing_plugin(const struct adviser *adviser, const struct mark *mark)
 {
     const struct marks *marks = adviser->marks;
-    if (is_undone(mark) || mark->has_left || has_rollback_failed(adviser, mark) ||
+    if (is_undone(mark) || is_replaced(mark) || mark->has_left ||
+        has_rollback_failed(adviser, mark) ||
         (mark_is_only_unchecked(mark) && !adviser->after_rollback)) {
         return NULL;
     }

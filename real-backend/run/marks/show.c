@@ -56,11 +56,13 @@ char *mark_describe(const struct marks *marks, const struct mark *mark)
     list_services(mark, &names);
     CAU_OWNED char *services = strv_join(&names, ", ");
     CAU_OWNED char *suspects = list_suspects(marks, mark);
+    const char *reason = cau_word_reason(mark->why), *message = cau_sentence_reason(mark->why);
     return cau_plain_line(xasprintf(
-        "was marked %s ago (%s%s%s, run %.8s%s); %sheld back: %s",
-        run_ago(run_now() - mark->since, age), cau_word_reason(mark->why),
-        names.count > 0 ? ": " : "", services, mark->run, mark->doubtful ? ", doubtful" : "",
-        is_undone(mark) ? "undone and " : "", mark->unknown ? "all updates" : suspects));
+        "was marked %s ago (%s%s%s, run %.8s): %.*s%s; %sleft out: %s",
+        run_ago(run_now() - mark->since, age), reason, names.count > 0 ? ": " : "", services,
+        mark->run, cau_event_length(reason, message), message,
+        mark->doubtful ? ", but an earlier update may be the cause" : "",
+        is_undone(mark) ? "rolled back and " : "", mark->unknown ? "all updates" : suspects));
 }
 
 void marks_add_items(struct cau_items *items, const struct marks *marks)

@@ -50,12 +50,15 @@ static bool is_excluded(const struct plan *plan, const char *node)
     return false;
 }
 
-/* Do the options include the --may-stop with which the finding's message ends? */
+/* Does --may-stop name the finding's service? A capture of 0.5.0 has that name only at the end of
+ * its message. */
 static bool accepts_loss(const struct cau_options *options, const cJSON *finding)
 {
+    const char *last_word = strrchr(json_get_string(finding, "Message", ""), ' ');
+    const char *service =
+        json_get_string(finding, "Service", last_word != NULL ? last_word + 1 : NULL);
     for (uint32_t i = 0; i < options->may_stop_count; i++) {
-        CAU_OWNED char *remedy = xasprintf("--may-stop %s", options->may_stop[i]);
-        if (ends_with(json_get_string(finding, "Message", ""), remedy)) {
+        if (streq(options->may_stop[i], service)) {
             return true;
         }
     }
@@ -137,10 +140,9 @@ static void add_failure(struct plan *plan, const char *what, uint32_t node, uint
     if (finding != NULL && is_error(finding)) {
         return;
     }
-    if (finding != NULL) { /* its message is "CONSEQUENCE: CAUSE" */
-        const char *message = json_get_string(finding, "Message", ""),
-                   *colon = strstr(message, ": ");
-        cau_text_printf(&cause, "%s [%s]", colon != NULL ? colon + 2 : message,
+    if (finding != NULL) {
+        cau_text_printf(&cause, "%s [%s]",
+                        json_get_string(finding, "Cause", json_get_string(finding, "Message", "")),
                         json_get_string(finding, "Rule", ""));
     } else if (why == CAU_WHY_SERVICE_FAILED || why == CAU_WHY_SERVICE_NOT_RECOVERED) {
         forecast_append_rejoin_obstacle(&cause, answer, service);

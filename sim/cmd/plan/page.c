@@ -11,8 +11,8 @@
 #define OBSTACLES_MAX 3u /* before the details */
 #define SCREEN_LINES  24u
 
-/* Which service does a summary name first? One that stays down, then a promotable one, which
- * usually holds data, then the one with the longer time. */
+/* Which service without a spare copy is named first? One that stays so, then a promotable one,
+ * which usually holds data, then the one with the longer time. */
 static bool comes_first(const struct scenario_service *a, sim_nsec time_a,
                         const struct scenario_service *b, sim_nsec time_b)
 {
@@ -20,6 +20,7 @@ static bool comes_first(const struct scenario_service *a, sim_nsec time_a,
     return comparable && a->promotable != b->promotable ? a->promotable : time_a > time_b;
 }
 
+/* Names the service with the longest outage. */
 static void append_interruptions(struct cau_text *text, const struct plan *plan)
 {
     const struct scenario *scenario = plan->question.scenario;
@@ -30,10 +31,7 @@ static void append_interruptions(struct cau_text *text, const struct plan *plan)
     for (uint32_t i = 0; i < scenario->service_count; i++) {
         count += services[i].down > 0;
         guessed |= services[i].at_most > services[i].down;
-        if (comes_first(&scenario->services[i], services[i].down, &scenario->services[first],
-                        services[first].down)) {
-            first = i;
-        }
+        first = services[i].down > services[first].down ? i : first;
     }
     if (count == 0) {
         cau_text_say(text, guessed ? "downtime unknown" : "interrupts no service");

@@ -15,8 +15,8 @@ static const struct {
     {CAU_WHY_STOP_AFTER, "--stop-after 7d", "how long the whole run takes"},
     {CAU_WHY_SERVICE_NOT_RECOVERED, "--recover-limit 4h", "whether a longer wait helps"},
     {CAU_WHY_GATE_TIMEOUT, "--not-now-limit 1d", "whether a longer wait helps"},
-    {CAU_WHY_SUSPECT_UPDATE, "--retry-suspects", "what the withheld updates do"},
-    {CAU_WHY_REPAIR_UNPROVEN, "--retry-suspects", "what the withheld updates do"},
+    {CAU_WHY_SUSPECT_UPDATE, "--retry-suspects", "what the suspects do"},
+    {CAU_WHY_REPAIR_UNPROVEN, "--retry-suspects", "what the suspects do"},
 };
 
 static void suggest(cJSON *list, const char *flags, const char *purpose)
@@ -42,7 +42,7 @@ static void suggest_for_bad_update(cJSON *list, const struct cau_policy *policy,
         suggest(list, "--canary auto", "whether the update reaches fewer nodes");
     }
     if (can_roll_back && !policy->auto_rollback) {
-        suggest(list, "--auto-rollback", "Caucus undo the update");
+        suggest(list, "--auto-rollback", "Caucus roll the update back");
     }
 }
 
@@ -119,7 +119,9 @@ static void suggest_for_caucus(cJSON *list, const struct sim_outcome *outcome,
     } else if (run->status == CAU_STATUS_PARTIALLY_FAILED && run->nodes_failed > 0) {
         suggest(list, "--max-failed-nodes 0", "whether the run stops earlier");
     }
-    for (size_t i = 0; i < ARRAY_SIZE(answers); i++) {
+    /* A replica cannot catch up without a primary, however long the run waits. */
+    bool is_stuck = report->standing.services_without_successor.count > 0;
+    for (size_t i = 0; !is_stuck && i < ARRAY_SIZE(answers); i++) {
         if (run->why == answers[i].why ||
             streq(report->first_cause.id, cau_word_reason(answers[i].why))) {
             suggest(list, answers[i].flags, answers[i].purpose);
