@@ -349,9 +349,9 @@ static void rewrite_node(const struct reader *reader, uint32_t index)
 {
     const struct sim_world *w = reader->world;
     struct node *node = &nodes(reader->copy)[index];
-    uint32_t *handles[] = {&node->timer_power,  &node->timer_startup, &node->timer_join,
-                           &node->timer_resync, &node->timer_flag,    &node->timer_fence,
-                           &node->timer_repair, &node->timer_impaired};
+    uint32_t *handles[] = {&node->timer_power,  &node->timer_startup,  &node->timer_join,
+                           &node->timer_resync, &node->timer_flag,     &node->timer_fence,
+                           &node->timer_repair, &node->timer_impaired, &node->timer_stopped};
     for (size_t i = 0; i < ARRAY_SIZE(handles); i++) {
         hide_handle(handles[i]);
     }

@@ -119,6 +119,10 @@ static inline void sim_transition_abort(struct sim_world *w)
 {
     w->aborted |= sim_transition_is_active(w);
 }
+/* Keeps the transition busy with stops on a node whose roles already count as stopped. They end
+ * after `takes`, or with sim_transition_release. */
+void sim_transition_occupy(struct sim_world *w, uint32_t node, sim_nsec takes);
+void sim_transition_release(struct sim_world *w, uint32_t node);
 /* A member is lost. No message passes until the next membership has formed. */
 static inline void sim_transition_stall(struct sim_world *w)
 {

@@ -708,7 +708,7 @@ static void break_off(struct sim_world *w, uint32_t role, uint32_t node)
     }
 }
 
-void sim_roles_of_node_down(struct sim_world *w, uint32_t node)
+static void break_off_all(struct sim_world *w, uint32_t node)
 {
     if (nodes(w)[node].planned > 0) { /* some are on their way to it, from anywhere */
         for (uint32_t i = 0; i < w->scenario->role_count; i++) {
@@ -719,6 +719,15 @@ void sim_roles_of_node_down(struct sim_world *w, uint32_t node)
             break_off(w, i, node);
         }
     }
+}
+
+void sim_roles_of_node_down(struct sim_world *w, uint32_t node)
+{
+    if (nodes(w)[node].timer_stopped != NONE) {
+        sim_timer_drop(w, &nodes(w)[node].timer_stopped);
+        sim_transition_release(w, node);
+    }
+    break_off_all(w, node);
 }
 
 /* Does the role end with its node's membership? A blocked one stays while the node runs. */
@@ -772,6 +781,24 @@ static void demote_or_stop(struct sim_world *w, uint32_t role)
     }
 }
 
+/* Returns how long the node needs to apply the no-quorum-policy to its roles. */
+static sim_nsec time_to_stop_all(const struct sim_world *w, uint32_t node, uint8_t policy)
+{
+    sim_nsec longest = 0, shared = 0;
+
+    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
+        const struct scenario_role *s = &w->scenario->roles[i];
+        sim_nsec takes = sim_later(roles(w)[i].phase != REPLICA_UNPROMOTED ? s->demote : 0,
+                                   s->promotable && policy == NO_QUORUM_DEMOTE ? 0 : s->stop);
+
+        if (roles(w)[i].state == SIM_ROLE_RUNNING) {
+            longest = takes > longest ? takes : longest;
+            shared = sim_later(shared, takes / SCENARIO_ROLE_ACTIONS);
+        }
+    }
+    return longest > shared ? longest : shared;
+}
+
 /* Applies the no-quorum-policy. To a partition that carries on without the node, its roles are lost
  * under any policy, and nobody may start them before the node is fenced. */
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node)
@@ -782,7 +809,10 @@ void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node)
     if (nodes(w)[node].roles == 0 || policy == NO_QUORUM_FREEZE || policy == NO_QUORUM_IGNORE) {
         return;
     }
-    sim_roles_of_node_down(w, node);
+    break_off_all(w, node);
+    if (!excluded) { /* if quorum returns soon, the next transition has to wait */
+        sim_transition_occupy(w, node, time_to_stop_all(w, node, policy));
+    }
     if (policy != NO_QUORUM_DEMOTE) {
         sim_roles_of_node_missed(w, node);
         return;

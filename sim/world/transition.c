@@ -41,3 +41,24 @@ void sim_transition_advance(struct sim_world *w)
         sim_fencing_begin(w);
     }
 }
+
+void sim_transition_occupy(struct sim_world *w, uint32_t node, sim_nsec takes)
+{
+    struct node *n = &nodes(w)[node];
+
+    if (takes == 0 || n->timer_stopped != NONE) {
+        return;
+    }
+    n->timer_stopped = sim_timer_put(w, sim_later(w->now, takes), TIMER_STOPPED, node, node, 0);
+    n->acting++;
+    w->acting++;
+    sim_transition_abort(w);
+}
+
+void sim_transition_release(struct sim_world *w, uint32_t node)
+{
+    nodes(w)[node].timer_stopped = NONE;
+    nodes(w)[node].acting--;
+    w->acting--;
+    w->roles_dirty = true;
+}

@@ -53,6 +53,7 @@ enum timer_kind {
     TIMER_FLAG,     /* node: have-quorum follows */
     TIMER_FENCE,    /* node: its fence state ends */
     TIMER_ROLE,     /* subject = role: stop or start done */
+    TIMER_STOPPED,  /* node: the stops for its lack of quorum are done */
     TIMER_POLICY,   /* subject = role: may go home */
     TIMER_SYNC,     /* subject = role: the replica has caught up */
     TIMER_SCORE,    /* subject = role: its promotion score follows */
@@ -173,7 +174,7 @@ struct node {
     uint32_t feature_set;      /* as it runs, or ran last */
     uint32_t feature_next;     /* installed: as it will run after the next start */
     uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
-        timer_repair, timer_impaired;
+        timer_repair, timer_impaired, timer_stopped;
     uint32_t holds;      /* its replicas for which a primary is held */
     uint32_t last_run;   /* that installed something on it */
     uint32_t trial_node; /* cau_action.target of its latest drain */

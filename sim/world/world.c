@@ -153,6 +153,7 @@ static void init_node(struct sim_world *w, uint32_t node)
                        .timer_startup = NONE,
                        .timer_join = NONE,
                        .timer_resync = NONE,
+                       .timer_stopped = NONE,
                        .timer_flag = NONE,
                        .timer_fence = NONE,
                        .timer_repair = NONE,
@@ -421,11 +422,11 @@ static void role_note(struct sim_world *w, uint32_t role, enum timer_kind kind)
 }
 
 static void (*const node_timers[])(struct sim_world *w, uint32_t node) = {
-    [TIMER_REPAIR] = sim_power_repair,   [TIMER_POWER] = sim_power_step,
-    [TIMER_STARTUP] = startup_done,      [TIMER_JOIN] = sim_power_join,
-    [TIMER_RESYNC] = sim_power_resynced, [TIMER_FLAG] = sim_member_flag,
-    [TIMER_FENCE] = sim_fencing_timer,   [TIMER_IMPAIRED] = sim_impairment_ended,
-    [TIMER_CRASH] = sim_version_crash,
+    [TIMER_REPAIR] = sim_power_repair,        [TIMER_POWER] = sim_power_step,
+    [TIMER_STARTUP] = startup_done,           [TIMER_JOIN] = sim_power_join,
+    [TIMER_STOPPED] = sim_transition_release, [TIMER_RESYNC] = sim_power_resynced,
+    [TIMER_FLAG] = sim_member_flag,           [TIMER_FENCE] = sim_fencing_timer,
+    [TIMER_IMPAIRED] = sim_impairment_ended,  [TIMER_CRASH] = sim_version_crash,
 };
 
 static void dispatch(struct sim_world *w, const struct note *n)
@@ -445,6 +446,7 @@ static void dispatch(struct sim_world *w, const struct note *n)
     case TIMER_STARTUP:
     case TIMER_JOIN:
     case TIMER_RESYNC:
+    case TIMER_STOPPED:
     case TIMER_FLAG:
     case TIMER_FENCE:
     case TIMER_IMPAIRED:

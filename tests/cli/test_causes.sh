@@ -27,7 +27,7 @@ has_item() {
 
 echo "after an outdated replica was promoted, the comparison comes first, and one run last"
 simulate "$tmp/pair.json" --fault crash:node=node1,at=2m
-steps_are '["CompareReplicas", "BringBack", "RunAgain"]'
+steps_are '["CompareReplicas", "BringBack", "CheckAgain"]'
 
 echo "a database that stays down because its only replica is behind"
 jq 'del(.roles[].probed)' "$tmp/pair.json" >"$tmp/scored.json"

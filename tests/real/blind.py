@@ -86,7 +86,9 @@ def draw_fault(rng, scenario, is_race):
         return updated, fault
     updated = rng.choice([role["node"] for role in scenario["roles"]])
     state = rng.choice(["Suspending", "Installing", "Resuming", "Resuming"] + ([] if is_race else ["Restarting"]))
-    fault = {"kind": kind, "when": {"node": updated, "state": state, "after": f"{rng.randrange(2, 6)}s"}}
+    # A failback begins 3 to 6 s after a node's return, depending on the machine, so no fault is drawn for that time.
+    after = rng.choice([1, 2, 8, 9] if state == "Resuming" else [2, 3, 4, 5])
+    fault = {"kind": kind, "when": {"node": updated, "state": state, "after": f"{after}s"}}
     if kind == "failed_monitor":
         fault["services"] = ["web"]
     elif kind in ("site_power", "partition"):

@@ -343,6 +343,16 @@ static void test_slow_stop_of_a_replica(void)
     CU_ASSERT(returns_at(10 + 30 + 1));
 }
 
+/* Quorum is lost at 12 s, and is back long before the stop has ended. */
+static void test_stop_without_quorum(void)
+{
+    begin((struct setup){
+        .roles = ROLE("web", "node1", "'stop':'10m','start':'1s'"),
+        "{'kind':'crash','nodes':['node2','node3','node4'],'at':'10s','repair':'5s'}"});
+    CU_ASSERT(!is_available_at(12.1) && node_at(200, 0).quorate);
+    CU_ASSERT(returns_at(12 + 600 + 1));
+}
+
 static void test_shutdown_waits_for_detection(void)
 {
     begin((struct setup){.roles = WEB(""), CRASH1 "," FAULT_AT("power_off", "node2", "11s", "")});
@@ -400,6 +410,7 @@ static const struct unit_test tests[] = {
     {"a failed demotion", test_failed_demotion},
     {"a promotion waits for the starts of other replicas", test_promotion_waits_for_starts},
     {"a replica's slow stop delays the start of other services", test_slow_stop_of_a_replica},
+    {"recovery waits for the stops that a loss of quorum began", test_stop_without_quorum},
     {"a shutdown waits until a loss is noticed", test_shutdown_waits_for_detection},
     {"in a fence race, the clients stay with the winner", test_clients_stay_with_the_winner},
     {"migration_limit", test_migration_limit},

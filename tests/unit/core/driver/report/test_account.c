@@ -28,9 +28,11 @@ static char *format_error(const char *key, enum cau_reason why, const char *node
     if (why == CAU_WHY_NONE) {
         return xasprintf("'%s':null", key);
     }
-    return xasprintf(
-        "'%s':{'FullyQualifiedErrorId':'%s','Message':'it broke; repair it','Node':'%s'}", key,
-        cau_word_reason((uint8_t)why), node);
+    const char *hint = cau_reason_hint((int)why);
+    bool has_hint = *hint != '\0' && strchr(hint, '\'') == NULL;
+    return xasprintf("'%s':{'FullyQualifiedErrorId':'%s','Message':'it broke%s%s','Node':'%s'}",
+                     key, cau_word_reason((uint8_t)why), has_hint ? "; " : "", has_hint ? hint : "",
+                     node);
 }
 
 static void add_coordinator(void)
@@ -187,7 +189,7 @@ static void test_maintenance_mode(void)
     add_end("PartiallyFailed", CAU_WHY_NONE, CAU_WHY_RESTART_PENDING, "n1");
     check_account(
         &failed, NULL,
-        "Cause     n1: it broke; repair it (RestartPending)\n"
+        "Cause     n1: it broke (RestartPending)\n"
         "Now       n1 is in maintenance mode\n"
         "Next      wait until n1 can leave maintenance mode, and end it\n"
         "Next      after that, `caucus run CLUSTER` with the same options does what remains\n");
@@ -213,7 +215,7 @@ static void test_crash_and_return(void)
     add_result("n2", "Succeeded", CAU_WHY_NONE, UPDATED);
     add_end("Failed", CAU_WHY_NONE, CAU_WHY_NODE_CRASHED, "n1");
     check_account(&failed, NULL,
-                  "Cause     n1: it broke; repair it (NodeCrashed)\n"
+                  "Cause     n1: it broke (NodeCrashed)\n"
                   "Now       all nodes are in service\n"
                   "Next      find out why n1 went down, in the journal of the previous boot\n");
 }
@@ -260,9 +262,10 @@ static void test_earlier_version(void)
     add_end("Failed", CAU_WHY_MAX_FAILED_NODES_EXCEEDED, CAU_WHY_NONE, "");
     check_account(
         NULL, NULL,
-        "Cause     n1: it broke; repair it (RebootTimeout)\n"
+        "Cause     n1: it broke (RebootTimeout)\n"
         "Now       n1 is in standby for the update\n"
         "Now       that was the last known state: the run did not look at the cluster at its end\n"
+        "Next      n1: check its console\n"
         "Next      `caucus status CLUSTER` shows how the cluster stands\n");
 }
 

@@ -84,7 +84,7 @@ static void test_marks(void)
     check(format_screen(run, "{'Marks':[{'Node':'n1','Reason':'Unchecked','Suspects':['a=2']}]}"),
           "to be checked|nothing points to a bad update", "suspect");
     check(format_screen(run, "{'Marks':[{'Node':'n1','Reason':'NodeCrashed','Suspects':['a=2']}]}"),
-          "suspects and holds back a=2", "to be checked|nothing points");
+          "suspects and leaves out a=2", "to be checked|nothing points");
     check(format_screen(run, "{'Marks':7,'Sites':[1]}"), "marked",
           "suspect|to be checked|nothing points");
 }
@@ -142,13 +142,15 @@ static void test_advice(void)
     static const char *const rows[][3] = {
         {FAILED NODE("SuspendTimeout", "degraded", "") "]", "repair the storage", ""},
         {FAILED NODE("PostScriptFailed", "failed", "") "]", "fix the post-update script", ""},
-        {FAILED NODE("NotNow", "not now; it is retried", "") "]", "see why", "retried"},
+        {FAILED NODE("NotNow", "not now; it is retried until not_now_limit", "") "]", "see why",
+         "retried"},
         {FAILED NODE("RebootTimeout", "late", "") "]", "back by now", ""},
         {FAILED NODE("RebootTimeout", "late", "'Conditions':['Down'],") "]", "late", "back by now"},
-        {FAILED NODE("ClusterMaintenance", "on; run again later",
+        {FAILED NODE("ClusterMaintenance", "on; run again when that maintenance is over",
                      "'Conditions':['Maintenance'],") "]",
-         "until the cluster can leave", "later"},
-        {FAILED NODE("RoleFixed", "fixed; exclude it", "") "],'Notes':[{'Id':'SingleNode'}]",
+         "until the cluster can leave", "is over"},
+        {FAILED NODE("RoleFixed", "fixed; let the cluster manage it, or exclude the node",
+                     "") "],'Notes':[{'Id':'SingleNode'}]",
          "manage the service", "exclude"},
         {FAILED CRASHED ",'Notes':[{'Id':'LaggingPromoted'}]", "lost writes", ""},
         {FAILED "'ServicesDown':['db']," NODE("QuorumWouldBeLost", "votes",
