@@ -244,6 +244,7 @@ class Trial:
                 run.wait(900)
             finally:
                 run.kill()
+        time.sleep(5)  # until a monitor has noticed a fault that came at the run's end
         self.call("testbed", "wait", 60, check=False)  # a blocked service never settles
         time.sleep(5)
         return run.returncode
