@@ -212,7 +212,7 @@ static void draw_recovery_fault(struct placed *p, const struct scenario *cluster
     if (cluster->role_count > 0 && chance(&dice, 8)) {
         p->kind = chance(&dice, 65) ? FAULT_FAILED_STOP : FAULT_FAILED_START;
         p->any_service = chance(&dice, 40);
-    } else if (has_replicas(cluster) && chance(&dice, 6)) {
+    } else if (has_replicas(cluster) && chance(&dice, 15)) {
         p->kind = chance(&dice, 50) ? FAULT_FAILED_PROMOTION : FAULT_FAILED_DEMOTION;
         p->any_service = true;
     }

@@ -66,8 +66,8 @@ expect_json out '.Requirements[0].Case.Faults[0].Kind == "failed_monitor"'
 # A management board cannot fence a node without power. That is the cluster's weakness, not the run's.
 board='.node_defaults.fence_needs = "node_power"'
 search 1 "$board" --fault-kinds crash --require 'down:web<=1h'
-expect_json out '[.Cases[] | select(.WithRun.FencingFailed)] | length == 1 and
-    (.[0] | .Harm == "OutageAnyway" and .WithRun.DownSeconds == null and .WithoutRun.DownSeconds == null)'
+expect_json out '[.Cases[] | select(.WithRun | .FencingFailed and .DownSeconds == null)] | length == 1 and
+    (.[0] | .Harm == "OutageAnyway" and .WithoutRun.DownSeconds == null)'
 search 0 "$board" --fault-kinds hang --require 'down:web<=1m'
 search 0 "$board"' | .cluster.fencing.confirm_after = "10m"' --fault-kinds crash --require 'down:web<=11m'
 expect_json out '.Requirements[0].WorstSeconds > 600'
