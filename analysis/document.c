@@ -10,8 +10,8 @@
 #include "core/cli/options.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/account.h"
+#include "core/driver/report/brief.h"
 #include "core/driver/report/report.h"
-#include "core/driver/report/summary.h"
 #include "core/driver/times.h"
 #include "core/driver/words.h"
 #include "core/util/file.h"
@@ -35,35 +35,6 @@ static void add_duration(struct output *out, int64_t ms)
 
 /* ---- the top ---- */
 
-static void add_lead(struct output *out, const struct run *run)
-{
-    static const struct {
-        const char *status, *text;
-    } kinds[] = {{"Succeeded", "succeeded"},
-                 {"PartiallyFailed", "partially failed"},
-                 {"Failed", "failed"},
-                 {"Canceled", "skipped or canceled"},
-                 {CAU_WOULD_BE_UPDATED, CAU_WOULD_BE_UPDATED},
-                 {"no result", "without a result"}};
-    CAU_TEXT(nodes);
-    for (size_t k = 0; k < ARRAY_SIZE(kinds); k++) {
-        size_t count = 0;
-        for (size_t i = 0; i < run->node_count; i++) {
-            count += streq(run_node_status_text(&run->nodes[i]), kinds[k].status);
-        }
-        if (count > 0) {
-            cau_text_printf(&nodes, ", %zu %s", count, kinds[k].text);
-        }
-    }
-    CAU_OWNED char *tally = run->node_count == 0
-                                ? xstrdup("No node took part")
-                                : xasprintf("Of %zu node%s%s", run->node_count,
-                                            run->node_count == 1 ? "" : "s", nodes.data);
-    output_lead(out, sheet_tone(run), "%s%s%s. %s.", *run->status ? run->status : "No result",
-                run->unexpected_count ? ", with unexpected downtime" : "",
-                left_out_nodes(run) ? ", with updates left out" : "", tally);
-}
-
 /* Returns report.json, or else the fold of the records; NULL if there is neither. */
 static char *read_report(const char *dir)
 {
@@ -84,31 +55,23 @@ static void add_lines(struct output *out, const struct cau_items *items, const c
 }
 
 /* The steps follow from the automatic rollback too, if there was one. */
-static void add_account(struct output *out, const struct cau_report *report, const char *dir)
+static void add_account(struct output *out, const struct run *run, const struct cau_report *report,
+                        const char *dir)
 {
     JSON_OWNED *context = run_read_json(dir, CAU_CONTEXT_FILE);
     CAU_REPORT rollback;
+    CAU_BRIEF brief;
     CAU_ITEMS own, all;
+    cau_brief_of_report(&brief, report, NULL, context);
     cau_items_of_run(&own, report, NULL, context);
     cau_items_of_run(&all, report, sheet_read_rollback(&rollback, dir), context);
+    output_lead(out, sheet_tone(run), "%s%s.", brief.verdict,
+                run->unexpected_count > 0 ? ", with unexpected downtime" : "");
     add_lines(out, &own, "Cause");
     add_lines(out, &own, "Now");
     add_lines(out, &all, "Next");
-}
-
-static void add_warnings(struct output *out, const struct run *run)
-{
     output_field(out, "Warning", "%s", run->warning);
-    for (size_t i = 0, count = 0; i < run->node_count && count < 4; i++) {
-        if (run->nodes[i].service_failure != NULL) {
-            output_field(out, "Warning", "on %s: %s", run->nodes[i].name,
-                         run->nodes[i].service_failure);
-            count++;
-        }
-    }
-    for (size_t i = 0; i < run->risk_count; i++) {
-        output_field(out, "At risk", "%s", run->risks[i]);
-    }
+    add_lines(out, &own, "At risk");
     for (size_t i = 0; i < run->note_count; i++) {
         output_field(out, "Note", "%s", run->notes[i]);
     }
@@ -545,17 +508,13 @@ static int add_report(struct output *out, enum output_target target, const struc
     bool page = target == OUTPUT_PAGE;
     CAU_OWNED char *text = read_report(dir);
     CAU_REPORT report;
-    bool has_report = cau_report_parse(&report, text);
+    cau_report_parse(&report, text);
     output_select(out, target);
     if (page) {
         error = sheet_output(out, run, &report, missing, dir);
         series_output(out, run, missing == NULL ? gnuplot : NULL, dir);
     } else {
-        add_lead(out, run);
-        if (has_report) {
-            add_account(out, &report, dir);
-        }
-        add_warnings(out, run);
+        add_account(out, run, &report, dir);
     }
     add_figures(out, run);
     left_out_output(out, run);

@@ -66,9 +66,6 @@ void reader_services(struct reader *reader, const cJSON *result)
         run->services[run->service_count] =
             read_service(reader, &downtime.services[run->service_count]);
     }
-    JSON_FOR_EACH (risk, json_get_array(result, "Risks")) {
-        *RUN_APPEND(run->memory, run->risks, run->risk_count) = json_text(reader, risk, "Message");
-    }
     if (json_get_object(result, "Plan") != NULL) {
         run->plan = json_text(reader, json_get(result, "Plan"), "Message");
     }

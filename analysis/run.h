@@ -187,9 +187,7 @@ struct run {
     size_t unexpected_count; /* the first so many */
     const char *warning;     /* about those, or "" */
     struct run_votes *votes;
-    const char *plan;   /* as in struct cau_report; or NULL */
-    const char **risks; /* what was not measured */
-    size_t risk_count;
+    const char *plan;       /* as in struct cau_report; or NULL */
     const char *incomplete; /* the note that records are missing, or NULL */
     const char **notes;     /* sentences */
     struct run_facts parameters, versions;

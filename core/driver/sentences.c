@@ -68,9 +68,9 @@ const char *cau_reason_hint(int why)
 
 int cau_event_length(const char *reason, const char *message)
 {
-    const char *hint = cau_reason_hint(cau_word_value(&cau_words_reason, reason));
-    size_t size = strlen(message), tail = strlen("; ") + strlen(hint);
-    return (int)(*hint != '\0' && size > tail && ends_with(message, hint) ? size - tail : size);
+    bool has_hint = *cau_reason_hint(cau_word_value(&cau_words_reason, reason)) != '\0';
+    const char *separator = has_hint ? strrchr(message, ';') : NULL;
+    return (int)(separator != NULL ? (size_t)(separator - message) : strlen(message));
 }
 
 /* "its role db cannot move", or "" */
@@ -112,6 +112,9 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
         snprintf(buf, CAU_SENTENCE_MAX, "service %.250s%s", name,
                  list_sentence[why] + strlen("a service"));
         return buf;
+    }
+    if (why == CAU_WHY_REPAIR_UNPROVEN) {
+        return "a node that was marked earlier is not yet proven to work; see caucus status";
     }
     if (why == CAU_WHY_WHAT_IF && *cau_sentence_drain(names, node, buf) != '\0') {
         return buf;

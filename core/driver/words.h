@@ -99,8 +99,7 @@ const struct cau_state_text *cau_state_text(uint8_t state);
 const char *cau_sentence_reason(uint8_t why);
 /* The part of that sentence which follows the event; "" if there is none, or no such reason. */
 const char *cau_reason_hint(int why);
-/* Returns the length of a message without the hint of the reason that has this identifier. A
- * message that another version has worded differently stays whole. */
+/* Returns the length of a message without its hint, if the reason with this identifier has one. */
 int cau_event_length(const char *reason, const char *message);
 
 #define CAU_SENTENCE_MAX 512u

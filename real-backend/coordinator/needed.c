@@ -118,8 +118,7 @@ static void explain(struct real_backend *backend, struct link *link, const struc
     link->needed.failed = facts.service_failed != 0;
     /* The warning comes first, because a long detail is cut off. */
     CAU_OWNED char *detail =
-        xasprintf("%s%s; repair that%s, then run again",
-                  guard_primary_is_missing(guard, node) ? FORMER_PRIMARY : "", text.data,
+        xasprintf("%s%s%s", guard_primary_is_missing(guard, node) ? FORMER_PRIMARY : "", text.data,
                   facts.lacks == CAU_WHY_NONE ? " (see `crm_mon -1rf`)" : "");
     needed_set_detail(backend, link, detail);
     link->needed.explains = facts.service_down == 0; /* an outage remains the cause of the stop */

@@ -82,25 +82,6 @@ static void log_plan_problem(const struct run *run)
     }
 }
 
-/* Returns the text of context.json, malloc'd. */
-static char *format_context(const struct run *run)
-{
-    const struct snapshot *snapshot = real_backend_snapshot(run->backend);
-    const struct marks *marks = real_backend_marks(run->backend);
-    CAU_TEXT(text);
-    struct json_writer json = {.out = &text, .layout = JSON_COMPACT};
-    json_begin_object(&json, NULL);
-    json_begin_object(&json, "Sites");
-    for (uint32_t i = 0; snapshot != NULL && i < snapshot->node_count; i++) {
-        json_put_string(&json, snapshot->nodes[i].name, snapshot->nodes[i].site);
-    }
-    json_end(&json);
-    marks_put(&json, marks);
-    json_put_string(&json, "Warnings", marks->unreadable ? MARKS_UNREADABLE : NULL);
-    json_end(&json);
-    return cau_text_take(&text);
-}
-
 static void print_details(const struct run *run, const cJSON *context, int code)
 {
     if (code != CAU_EXIT_RESTING) {
@@ -138,8 +119,8 @@ int run_finish(struct run *run)
     } else if (run_live_end(&run->live, code, &why) != 0) {
         code = run_say_why(run->request, why, CAU_EXIT_INTERNAL);
     }
-    CAU_OWNED char *context_text = format_context(run);
-    JSON_OWNED *context = cJSON_Parse(context_text);
+    JSON_OWNED *context = run_context(run);
+    CAU_OWNED char *context_text = xcheck(cJSON_PrintUnformatted(context));
     bool is_short = cau_last_screen_is_available() && !run->request->details &&
                     !run->request->json && run->plan.mode == CAU_MODE_RUN &&
                     code != CAU_EXIT_RESTING && run->report != NULL;

@@ -338,8 +338,8 @@ int run_live_put(const struct run_live *live, const char *name, const char *text
     return run_live_write(live, name, text, strlen(text), reterr_why);
 }
 
-int run_live_report(struct run_live *live, const struct cau_findings *findings, char **ret_report,
-                    char **reterr_why)
+int run_live_report(struct run_live *live, const struct cau_findings *findings,
+                    const cJSON *context, char **ret_report, char **reterr_why)
 {
     *ret_report = NULL;
     size_t size = 0, earlier_size = 0;
@@ -361,7 +361,7 @@ int run_live_report(struct run_live *live, const struct cau_findings *findings, 
     if (rc != 0) {
         return CAU_EXIT_INTERNAL;
     }
-    cau_replace(ret_report, cau_report_with_items(*ret_report, NULL, NULL));
+    cau_replace(ret_report, cau_report_with_items(*ret_report, NULL, context));
     return run_live_put(live, "report.json", *ret_report, reterr_why) == 0 ? 0 : CAU_EXIT_INTERNAL;
 }
 

@@ -101,8 +101,8 @@ int run_live_put(const struct run_live *live, const char *name, const char *text
 /* Folds the records so far (with those of predecessors elsewhere, earlier.ndjson, before them) into
  * report.json. Returns 0, or an exit code with a sentence. `findings` may be NULL. `*ret_report`
  * is malloc'd, even if only the file could not be written, or NULL. */
-int run_live_report(struct run_live *live, const struct cau_findings *findings, char **ret_report,
-                    char **reterr_why);
+int run_live_report(struct run_live *live, const struct cau_findings *findings,
+                    const struct cJSON *context, char **ret_report, char **reterr_why);
 
 /* Allocates disk space beyond the end of each file that grows, `size` bytes for the journal, so
  * that the run can return its nodes to service when the disk is full. Returns false if it is full.

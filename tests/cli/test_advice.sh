@@ -47,6 +47,8 @@ status
 expect_match "$tmp/out" '^Last run  ........ .*Failed'
 expect_wording "$tmp/out" '^Cause     n1: .*cache'
 expect_wording "$tmp/out" '^Now .*cache'
+"$CAUCUS" status root@n1 --format json >"$tmp/status.json"
+expect_json "$tmp/status.json" '[.Items[] | select(.Step) | .Id] == ["CleanUp", "AfterRepair"]'
 followed CLEAN_UP "$tmp/out" 0
 followed AFTER_REPAIR "$tmp/out" 0
 all_have app=2

@@ -11,7 +11,9 @@ followed ROLL_BACK "$tmp/out" 0
 offer 2 3
 followed AFTER_ROLLBACK_OF_SEVERAL "$tmp/out.followed" 1
 ends 0 status root@n1
-printed '^Updated  *n2: BEHIND.*withheld.*app=2'
+printed '^Updated  *n2: BEHIND.*(LeftOut)'
+printed '^Left out .*n2: .*app=2'
+printed '^n2  *online  *behind '
 followed KEEP_SUSPECTS "$tmp/out" 1
 versions_are app '2 1'
 followed ROLL_BACK "$tmp/out.followed" 0

@@ -36,6 +36,15 @@ has_item NoSuccessor '.Services == ["db"]'
 expect_json "$report" '.ClusterResult.Items[] | select(.Step == 1) | .Id == "DoNotPromote"'
 expect_no_match "$tmp/summary" -e '--recover-limit 4h'
 
+echo "a later loss of quorum is not the cause of that outage, and leaves the warning"
+simulate "$tmp/scored.json" --fault crash:node=node1,at=2m --fault witness_lost:at=10m
+expect_json "$report" '.ClusterResult.Services[] | select(.Name == "db") | .Outages[-1].Cause == "Failure"'
+has_item DoNotPromote
+
+echo "a node that a service needs is to be started before the next run"
+simulate "$tmp/pair.json" --fault power_off:node=node1,at=2m --exclude node1
+has_item StartNodes '.Nodes == ["node1"]'
+
 echo "a lost witness is the cause of the downtime, and part of how things stand"
 simulate "$tmp/pair.json" --fault witness_lost:at=4m
 expect_json "$report" '.ClusterResult.Services[] | select(.Name == "db") | [.Outages[] | select(.Planned | not) | .Cause] == ["NoQuorum"]'

@@ -55,8 +55,8 @@ want "in one message" [ "$(wc -l <err)" -eq 1 ]
 # Damage: the report comes from the records, or stands in for them.
 echo '{"Cluster' >"$kept/$first/report.json"
 here 0 report show local "$first" --format json
-want "the report must be rebuilt, without what only the coordinator knew" [ "$(jq . out)" = \
-    "$(jq '.ClusterResult |= del(.Observed, .ExitCode, .ClusterArgument, .Command, .AdviceOptions)' first/report.json)" ]
+want "the report must be rebuilt, without what only the coordinator knew" [ "$(jq 'del(.ClusterResult.Items)' out)" = \
+    "$(jq '.ClusterResult |= del(.Observed, .ExitCode, .ClusterArgument, .Command, .AdviceOptions, .Items)' first/report.json)" ]
 mask_wording "s/$first/RUN/; s/${first%%-*}/RUN/"
 expect_wording err report.json
 cp first/report.json "$kept/$first/"

@@ -41,7 +41,7 @@ for size in 4:8m 48:40m 48:3h 12:40m; do
     expect_match "$seen" "^- simulated: .*west.* ${size#*:}$"
     expect_match "$seen" '^- site west: down'
     account_wording
-    expect_no_match "$seen" -iE 'suspect|held back|holds back|fenced'
+    expect_no_match "$seen" -iE 'suspect|left out|leaves out|fenced'
 done
 expect_match "$seen" '^- west6: .*standby'
 
@@ -51,7 +51,7 @@ for long in --details '| cat'; do
     expect_match "$seen" '^Cause  '
     expect_wording "$seen" '^east1  *Canceled '
     expect_wording "$seen" '^west1  *Canceled '
-    expect_no_match "$seen" -iE 'suspect|held back'
+    expect_no_match "$seen" -iE 'suspect|left out|leaves out'
 done
 
 fits "$loss,lasts=5m"
@@ -61,7 +61,7 @@ fits 'scenarios/two-sites.json --stop-after 1m'
 expect_no_match "$seen" -iE 'suspect'
 fits 'scenarios/update-breaks-a-service.json'
 expect_match "$seen" '^- simulated: .*nginx.*web'
-expect_match "$seen" '^- node1: .*suspect'
+expect_match "$seen" '^- node1: .*marked'
 account_wording
 sed '/^ *\/\//d' scenarios/update-breaks-a-service.json | jq '.updates[].restart = true' >"$tmp/restarts.json"
 fits "$tmp/restarts.json --fault no_return:node=node1"

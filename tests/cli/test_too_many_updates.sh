@@ -15,5 +15,5 @@ echo '{"result":"ok"}'
 END
 chmod 755 "$plugins"/*
 ends 1 run local --backend local --force --no-forecast --cau-plugin-name one,two --out "$tmp/run"
-expect_wording "$tmp/run/report.json" -o '[^"]* 4096 [^"]*'
+expect_wording "$tmp/run/report.json" -m 1 -o '[^"]* 4096 [^"]*'
 finish "the limit of updates is named"

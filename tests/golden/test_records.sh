@@ -29,7 +29,7 @@ check() {
 
     over "$dir/records.ndjson" 'include "records"; fold' >"$tmp/fold"
     jq '.ClusterResult |= del(.NodeResults[].TransientInstallErrors, .Services, .ServicesDown, .ServicesWithoutSpare,
-        .Observed, .ExitCode)' "$dir/report.json" >"$tmp/report"
+        .Observed, .ExitCode, .Items)' "$dir/report.json" >"$tmp/report"
     diff "$tmp/fold" "$tmp/report" >"$tmp/diff" || {
         fail "$name: report.json must be the fold of records.ndjson"
         head -n 20 "$tmp/diff"
@@ -180,7 +180,7 @@ summary contoso-fc1 '^Status    Succeeded$'
 summary contoso-fc1 '^CONTOSO-N3 *Succeeded *1 *1 *2 *7m[0-9s]*$'
 summary contoso-fc1-two-plugins '^CONTOSO-N4 *Failed .* UpdateFailed$'
 summary_wording contoso-fc1-recovery '^Note '
-expect_wording "$tmp/summary" '^CONTOSO-N1: '
+expect_wording "$tmp/summary" '^Now  *CONTOSO-N1 '
 summary_wording lock-held '^Because   Locked: '
 summary two-coordinators-alive '^Coordinator c1: Failed, '
 

@@ -67,19 +67,19 @@ expect 2 'record.json.*\[undo-store\]' check --skip reachable,auto-updates,resta
 chmod o-w "$record"
 expect 0 'app=1' rollback --what-if
 holds "a dry run changes nothing" has app 2 installed
-expect 0 'undone and held back: app=2' rollback
+expect 0 'rolled back and left out: app=2' rollback
 expect 1 SuspectUpdate run --gate "$gate"
 holds "the update is undone, and does not return" has app 1 installed
 
-expect 1 '; held back: app=2' run --gate "$gate" --retry-suspects
+expect 1 '; left out: app=2' run --gate "$gate" --retry-suspects
 inside dpkg -i /srv/old/app_1_all.deb >/dev/null 2>&1
-expect 0 'undone and held back: app=2' run --gate "$gate" --cau-plugin-arguments Exclude=app
+expect 0 'rolled back and left out: app=2' run --gate "$gate" --cau-plugin-arguments Exclude=app
 expect 1 SuspectUpdate run --gate "$gate" # its advice has no Exclude
 
 publish 3
 follow AFTER_ROLLBACK "$said" 0
 holds "a fixed version clears the mark" has_no_mark
-expect 0 'RolledBack.*undone and held back: app=3' rollback "$(sed -n 's/^Run  *\(........\).*/\1/p' "$said.followed")"
+expect 0 'RolledBack.*rolled back and left out: app=3' rollback "$(sed -n 's/^Run  *\(........\).*/\1/p' "$said.followed")"
 holds "a run that succeeded is undone by its RunId" has app 1 installed
 
 gate='command=grep -qvx [456] /usr/share/app/version'
@@ -122,7 +122,7 @@ publish 10
 package main lib 3
 index main Test stable
 gate='command=grep -qvx 10 /usr/share/app/version'
-expect 1 'held back: app=10, lib=3' run --gate "$gate"
+expect 1 'left out: app=10, lib=3' run --gate "$gate"
 while read -r code option value fact; do
     expect_worded "$code" "$fact" rollback --what-if "--$option=$value"
 done <<'END'
@@ -148,9 +148,9 @@ done
 echo n | inside CAUCUS_RUNS=/srv/runs CAUCUS_NODE_ROOT=/srv/node \
     script -qec '/srv/bin/caucus rollback local --backend local --cau-plugin-arguments Query=app' /dev/null >"$said" 2>&1 || true
 holds "a selection is shown before the question" sh -c "sed '/Roll back 1 node/q' '$said' | grep 'restore app 9'"
-expect 1 'held back: app=10, lib=3' rollback --cau-plugin-arguments Query=lib --gate "$gate"
+expect 1 'left out: app=10, lib=3' rollback --cau-plugin-arguments Query=lib --gate "$gate"
 holds "the wrong package is undone, and both stay suspect" has lib 2 installed
 inside dpkg -i /srv/main/lib_3_all.deb >/dev/null
-expect 0 'undone and held back: app=10$' rollback --cau-plugin-arguments Query=app --gate "$gate"
+expect 0 'rolled back and left out: app=10$' rollback --cau-plugin-arguments Query=app --gate "$gate"
 holds "the right one is undone, and is the only suspect" has lib 3 installed
 finish_said

@@ -13,6 +13,7 @@ struct strv cau_account_lines(const struct cau_items *items, const char *label);
 /* Prints the lines of each label. The labels are separated by bars. */
 void cau_account_print(FILE *file, const struct cau_items *items, const char *labels);
 #define CAU_ACCOUNT_LABELS "Cause|Now|Next"
+#define CAU_NO_LABEL       "" /* of the lines below the table of nodes */
 
 /* Returns the same as one line for a notice, malloc'd. It continues "the run has ended as STATUS".
  * `remark` follows the causes. */

@@ -34,28 +34,16 @@ static char *name_subject(const struct cau_items *items, const struct cau_item *
     return cau_plain_line(names);
 }
 
-/* The ways of being behind are listed in the order of their nodes, and so are the marks. */
-static enum cau_item_id rank_of(enum cau_item_id id)
-{
-    if (cau_item_rows[id].part != CAU_ITEMS_NODES) {
-        return CAU_ADVICE_NONE;
-    }
-    return id >= CAU_ITEM_MARKED     ? CAU_ITEM_MARKED
-           : id >= CAU_ITEM_EXCLUDED ? CAU_ITEM_EXCLUDED
-                                     : id;
-}
-
 /* Adds lines such as "site west: down, not updated". Facts about the same nodes share a line. */
 static void add_node_facts(struct strv *lines, const struct cau_items *items)
 {
     CAU_GROUPS by_subject = {0};
-    for (enum cau_item_id rank = CAU_ITEM_DOWN; rank <= CAU_ITEM_MARKED; rank++) {
-        for (size_t i = 0; i < items->count; i++) {
-            const struct cau_item *item = &items->list[i];
-            if (rank_of(item->id) == rank && cau_item_is_in(item, CAU_FORM_SHORT)) {
-                CAU_OWNED char *subject = name_subject(items, item);
-                cau_groups_add(&by_subject, cau_item_rows[item->id].brief, subject);
-            }
+    for (enum cau_item_id id = 0; id < CAU_ADVICE_NONE; id++) {
+        const struct cau_item *item = cau_items_find(items, id);
+        if (item != NULL && cau_item_rows[id].part == CAU_ITEMS_NODES &&
+            cau_item_is_in(item, CAU_FORM_SHORT)) {
+            CAU_OWNED char *subject = name_subject(items, item);
+            cau_groups_add(&by_subject, cau_item_rows[id].brief, subject);
         }
     }
     for (size_t i = 0; i < by_subject.count; i++) {

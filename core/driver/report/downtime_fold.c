@@ -18,6 +18,10 @@
 #define FORECAST_FACTOR    2
 #define FORECAST_MARGIN_MS 30000
 
+/* A cluster notices within this time that the loss of a node has cost its quorum. A later loss of
+ * quorum is not the cause of an outage. */
+#define DETECTION_MS 60000
+
 #define NOTE_NAMES_MAX 3u
 
 enum cause {
@@ -229,7 +233,7 @@ static void apply(struct service *service, const struct cau_service_change *chan
     }
     if (down) {
         service->outage.failed |= change->failed;
-        service->outage.no_quorum |= change->no_quorum;
+        service->outage.no_quorum |= change->no_quorum && at - service->outage.from <= DETECTION_MS;
     } else {
         end_outage(service, at, change->node, true);
         note_node(service, change->node);

@@ -110,10 +110,8 @@ static void add_remarks(struct cau_items *items, const struct cau_report *report
                         .reason = json_get_string(error, "FullyQualifiedErrorId", NULL));
             }
         }
-    }
-    for (size_t i = 0; i < report->node_count; i++) {
-        if (report->nodes[i].no_trial_boot) {
-            CAU_ADD(items, CAU_ITEM_NO_TRIAL_BOOT, .node = report->nodes[i].name);
+        if (node->no_trial_boot) {
+            CAU_ADD(items, CAU_ITEM_NO_TRIAL_BOOT, .node = node->name);
         }
     }
 }

@@ -38,12 +38,15 @@ static enum cau_item_id choose_step(const struct item_sources *from,
                                     struct cau_failure_report failure)
 {
     /* The steps for these conditions are more specific than the hint of any reason. */
-    const uint32_t advised = CAU_CONDITION_DOWN | CAU_CONDITION_UNFENCED | CAU_CONDITION_BLOCKED |
-                             CAU_CONDITION_OLD_KERNEL;
+    const uint32_t advised = CAU_CONDITIONS_ABSENT | CAU_CONDITION_UNFENCED |
+                             CAU_CONDITION_BLOCKED | CAU_CONDITION_OLD_KERNEL;
     bool is_late = failure.why == CAU_WHY_REBOOT_TIMEOUT;
     enum cau_item_id step = step_of(failure.why);
     if (step != CAU_ADVICE_REMEDY && step != CAU_ADVICE_RECONNECT) {
         return step;
+    }
+    if (failure.why == CAU_WHY_QDEVICE_NOT_VOTING && from->last->standing.no_witness) {
+        return CAU_ADVICE_NONE; /* the cluster's state has that step */
     }
     if (is_late && is_back(from, failure)) {
         return CAU_ADVICE_EXPLAIN_DELAY;
@@ -57,50 +60,26 @@ static enum cau_item_id choose_step(const struct item_sources *from,
                : step;
 }
 
-/* Returns what the node has reported about this failure, or NULL. */
-static const char *detail_of(const struct cau_report *report, struct cau_failure_report failure)
-{
-    const struct cau_node_result *node = cau_report_node(report, failure.node);
-    return streq(node->error.id, failure.id) ? cau_node_detail(report, node) : NULL;
-}
-
-/* What a real cluster reports about a service has both the event and its remedy. */
-static bool has_own_remedy(const struct cau_report *report, struct cau_failure_report failure)
-{
-    return detail_of(report, failure) != NULL &&
-           cau_reason_has(failure.why, CAU_REASON_NAMES_SERVICE);
-}
-
-/* Without the name of a service, the message of this reason would not be understood. */
-static bool is_vague(struct cau_failure_report failure)
-{
-    return failure.why == CAU_WHY_REPAIR_UNPROVEN && failure.service == NULL;
-}
-
 static void add_failure(const struct item_sources *from, const struct cau_report *report,
                         struct cau_failure_report failure)
 {
-    const char *detail = detail_of(report, failure);
-    struct cau_item_values values = {
-        .node = failure.node, .service = failure.service, .reason = failure.id, .detail = detail};
-    if (has_own_remedy(report, failure)) {
-        cau_items_add(from->items, CAU_ITEM_FAILURE, values);
-        return;
-    }
+    const struct cau_node_result *node = cau_report_node(report, failure.node);
+    const struct cau_failure_report *cause = &report->first_cause;
+    const char *detail = streq(node->error.id, failure.id) ? cau_node_detail(report, node) : NULL;
+    /* What a real cluster reports about a service has the event in it. */
+    bool has_event = detail != NULL && cau_reason_has(failure.why, CAU_REASON_NAMES_SERVICE);
+    bool is_cause = streq(failure.node, cause->node) && streq(failure.id, cause->id);
     CAU_OWNED char *event = event_of(failure);
-    values.detail = event;
-    values.extra = detail;
-    cau_items_add(from->items,
-                  is_vague(failure)        ? CAU_ITEM_UNPROVEN
-                  : is_back(from, failure) ? CAU_ITEM_PAST_FAILURE
-                                           : CAU_ITEM_FAILURE,
-                  values);
+    CAU_ADD(from->items, is_back(from, failure) ? CAU_ITEM_PAST_FAILURE : CAU_ITEM_FAILURE,
+            .node = failure.node, .service = failure.service, .reason = failure.id,
+            .detail = has_event ? detail : event, .extra = has_event ? NULL : detail,
+            .repeats = is_cause && detail == NULL ? CAU_FORM_LONG : 0u);
     enum cau_item_id step = choose_step(from, report, failure);
-    /* The cluster's state has the same step, for all nodes that lack that vote. */
-    bool is_witness = failure.why == CAU_WHY_QDEVICE_NOT_VOTING && from->last->standing.no_witness;
-    if (step != CAU_ADVICE_NONE && !is_witness) {
-        CAU_ADD(from->items, step, .node = failure.node, .reason = failure.id,
-                .detail = step == CAU_ADVICE_REMEDY ? cau_reason_hint(failure.why) : NULL);
+    if (step == CAU_ADVICE_REMEDY) {
+        CAU_ADD(from->items, step, .node = failure.node, .service = failure.service,
+                .reason = failure.id, .detail = cau_reason_hint(failure.why));
+    } else if (step != CAU_ADVICE_NONE) {
+        CAU_ADD(from->items, step, .node = failure.node, .reason = failure.id);
     }
 }
 
@@ -168,8 +147,10 @@ static void add_node(const struct item_sources *from, const struct cau_report *r
         streq(node->error.id, report->error.id) ||
         (why == CAU_WHY_DRAIN_UNCLEAN && report->error.why == CAU_WHY_DRAIN_FENCED);
     bool has_own_error =
-        node->has_failed || (!is_stop_reason && why != CAU_WHY_EXCLUDED &&
-                             cau_sentence_canceled(node->status, node->error.id) == NULL);
+        node->has_failed ||
+        (is_stop_reason ? cau_node_detail(report, node) != NULL
+                        : why != CAU_WHY_EXCLUDED &&
+                              cau_sentence_canceled(node->status, node->error.id) == NULL);
     bool is_stated =
         why == CAU_WHY_RESTART_PENDING && (node->conditions & CAU_CONDITION_RESTART_NEEDED);
     if (*node->error.id != '\0' && has_own_error && !is_stated && !is_plain_loss(from, node, why) &&
@@ -236,7 +217,7 @@ static void add_first_cause(const struct item_sources *from, const struct cau_re
     }
     CAU_OWNED char *event = event_of(cause);
     CAU_ADD(from->items, CAU_ITEM_FIRST_CAUSE, .node = cause.node, .service = cause.service,
-            .reason = cause.id, .detail = has_own_remedy(report, cause) ? cause.text : event);
+            .reason = cause.id, .detail = event);
     if (streq(node->error.id, cause.id)) {
         add_node(from, report, node);
     }
@@ -249,15 +230,10 @@ static void add_first_cause(const struct item_sources *from, const struct cau_re
 static void add_stop(const struct item_sources *from, const struct cau_report *report)
 {
     const struct cau_failure_report error = report->error;
-    bool is_known = error.why != CAU_WHY_MAX_LOST_NODES_EXCEEDED &&
-                    (streq(error.id, report->first_cause.id) || has_failure(from->items, error.id));
+    bool is_known = streq(error.id, report->first_cause.id) || has_failure(from->items, error.id);
     CAU_OWNED char *event = event_of(error);
-    CAU_ADD(from->items,
-            error.why == CAU_WHY_MAX_LOST_NODES_EXCEEDED ? CAU_ITEM_TOO_MANY_LOST
-            : error.why == CAU_WHY_SUSPECT_UPDATE        ? CAU_ITEM_ENDED_FOR_SUSPECTS
-            : is_vague(error)                            ? CAU_ITEM_STOPPED_UNPROVEN
-                                                         : CAU_ITEM_STOPPED,
-            .service = error.service, .reason = error.id, .detail = event,
+    CAU_ADD(from->items, CAU_ITEM_STOPPED, .service = error.service, .reason = error.id,
+            .detail = event,
             .weight = error.why == CAU_WHY_MAX_FAILED_NODES_EXCEEDED ? CAU_MEDIUM : CAU_MAJOR,
             .repeats = is_known ? CAU_FORM_SHORT : 0u);
     if (!is_known && step_of(error.why) != CAU_ADVICE_NONE &&

@@ -78,20 +78,21 @@ static bool is_about_votes(int why)
            why == CAU_WHY_QUORUM_LOST || why == CAU_WHY_SPARE_VOTES || why == CAU_WHY_UNSETTLED;
 }
 
-/* An orderly shutdown or maintenance mode needs no step, unless the node has failed or its vote was
- * missing. */
+/* An orderly shutdown or maintenance mode needs no step, unless the node has failed, or the
+ * cluster needed it. */
 static void advise_on_absences(struct cau_items *items, const struct cau_report *report)
 {
     const struct cau_standing *standing = &report->standing;
     CAU_STANDING failed = {0};
-    bool lacked_votes = standing->no_quorum;
+    bool were_needed = standing->no_quorum;
     bool whole_cluster = report->error.why == CAU_WHY_CLUSTER_MAINTENANCE;
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         if (node->has_failed) {
             cau_standing_add_node(&failed, node->name, node->conditions);
         }
-        lacked_votes |= is_about_votes(node->error.why);
+        were_needed |=
+            is_about_votes(node->error.why) || node->error.why == CAU_WHY_SERVICE_NEEDS_NODE;
         whole_cluster |= node->error.why == CAU_WHY_CLUSTER_MAINTENANCE &&
                          (node->conditions & CAU_CONDITION_MAINTENANCE) != 0;
         /* The last old member may not restart, because it would be locked out. While a node is
@@ -101,7 +102,7 @@ static void advise_on_absences(struct cau_items *items, const struct cau_report 
             CAU_ADD(items, CAU_ADVICE_UPGRADE_PACEMAKER, .node = node->name);
         }
     }
-    advise_on_nodes(items, lacked_votes ? standing : &failed, CAU_CONDITION_SHUT_DOWN,
+    advise_on_nodes(items, were_needed ? standing : &failed, CAU_CONDITION_SHUT_DOWN,
                     CAU_ADVICE_START_NODES);
     if (whole_cluster) {
         CAU_ADD(items, CAU_ADVICE_END_CLUSTER_MAINTENANCE, 0);

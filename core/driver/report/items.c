@@ -90,6 +90,7 @@ void cau_items_add(struct cau_items *items, enum cau_item_id id, struct cau_item
     for (size_t i = items->sealed; i < items->count; i++) {
         if (differ_only_in_nodes(&items->list[i], &item)) {
             merge_nodes(&items->list[i].nodes, &item.nodes);
+            items->list[i].repeats &= item.repeats;
             clear_item(&item);
             return;
         }

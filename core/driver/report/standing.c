@@ -49,7 +49,8 @@ void cau_standing_read_services(struct cau_standing *standing, const char *log, 
             const struct cau_service_change *change = &parsed.changes[i];
             if (change->operation == NULL && change->via == NULL && change->at <= until) {
                 state = change->state;
-                no_successor = change->no_successor;
+                /* A replica that stops meanwhile is still behind. */
+                no_successor = state == CAU_SERVICE_DOWN && (no_successor || change->no_successor);
                 needs_spare |= state == CAU_SERVICE_REDUNDANT;
             }
         }

@@ -1,7 +1,6 @@
 #include "core/driver/report/summary.h"
 
 #include "core/driver/report/account.h"
-#include "core/driver/report/groups.h"
 #include "core/driver/report/json_tree.h"
 #include "core/driver/report/model.h"
 #include "core/driver/times.h"
@@ -111,83 +110,7 @@ static void print_table(FILE *file, const struct cau_report *report, uint32_t co
     fputc('\n', file);
 }
 
-/* ---- the lines below it ---- */
-
-static void add_remarks(struct cau_groups *details, const struct cau_node_result *node)
-{
-    const struct {
-        bool applies;
-        const char *text;
-    } remarks[] = {{node->restart_pending, "a restart is still needed"},
-                   {node->left_suspended, "left out of service"},
-                   {node->roles_away, "failback incomplete"},
-                   {node->no_trial_boot, "no trial boot"}};
-    for (size_t i = 0; i < ARRAY_SIZE(remarks); i++) {
-        if (remarks[i].applies && !would_be_updated(node)) {
-            cau_groups_add(details, node->name, remarks[i].text);
-        }
-    }
-    JSON_FOR_EACH (error, node->transient_errors) {
-        const char *message = cau_report_remark(node, error);
-        if (message != NULL) {
-            cau_groups_add(details, node->name, message);
-        }
-    }
-}
-
-/* Adds the message of a failure without its hint, unless the lines above the table have it. */
-static void add_event(struct cau_groups *details, const struct cau_report *report,
-                      struct cau_failure_report failure)
-{
-    const struct cau_failure_report *cause = &report->first_cause;
-    if (!streq(failure.node, cause->node) || !streq(failure.id, cause->id) ||
-        !streq(failure.service, cause->service)) {
-        CAU_OWNED char *event =
-            xstrndup(failure.text, (size_t)cau_event_length(failure.id, failure.text));
-        cau_groups_add(details, failure.node, event);
-    }
-}
-
-/* Prints what the names of the errors in the table do not tell. */
-static void print_details(FILE *file, const struct cau_report *report)
-{
-    CAU_GROUPS details = {0};
-    STRV explained = {0};
-    strv_add(&explained, report->error.id);
-    strv_add(&explained, report->first_cause.id);
-    for (size_t i = 0; i < report->node_count; i++) {
-        const struct cau_node_result *node = &report->nodes[i];
-        const struct cau_failure_report *error = &node->error;
-        const char *detail = cau_node_detail(report, node);
-        bool names_roles = error->why == CAU_WHY_SUSPEND_NOT_BEGUN ||
-                           error->why == CAU_WHY_SUSPEND_FAILED ||
-                           cau_reason_has(error->why, CAU_REASON_NAMES_SERVICE);
-        add_remarks(&details, node);
-        if (would_be_updated(node) || is_bystander(node)) {
-            continue;
-        }
-        if (*node->service_failure.id != '\0') {
-            add_event(&details, report, node->service_failure);
-        }
-        if (detail != NULL) {
-            cau_groups_add(&details, node->name, detail);
-        } else if (names_roles && !(ended_with_run(report, node) &&
-                                    streq(error->service, report->error.service))) {
-            add_event(&details, report, *error);
-        } else if (!names_roles && error->why > 0 && !strv_contains(&explained, error->id)) {
-            const char *meaning = cau_sentence_reason((uint8_t)error->why);
-            CAU_OWNED char *event = xstrndup(meaning, (size_t)cau_event_length(error->id, meaning));
-            strv_add(&explained, error->id);
-            cau_groups_add(&details, error->id, event);
-        }
-    }
-    for (size_t i = 0; i < details.count; i++) {
-        CAU_OWNED char *subjects = strv_join(&details.list[i].names, ", ");
-        fprintf(file, "%s%s: %s\n", i == 0 ? "\n" : "", subjects, details.list[i].text);
-    }
-}
-
-/* ---- the lines above it ---- */
+/* ---- the lines around it ---- */
 
 /* A run that has drained or changed no node cannot have cost any data. */
 static bool has_touched_a_node(const struct cau_report *report)
@@ -237,7 +160,10 @@ static void print_report(FILE *file, const struct cau_report *report, const cJSO
     cau_account_print(file, &items, "Plan|Note");
     if (report->node_count > 0) {
         print_table(file, report, columns != UINT32_MAX ? columns : USUAL_WIDTH);
-        print_details(file, report);
+    }
+    STRV details = cau_account_lines(&items, CAU_NO_LABEL);
+    for (uint32_t i = 0; i < details.count; i++) {
+        fprintf(file, "%s%s\n", i == 0 ? "\n" : "", details.list[i]);
     }
     bool service_at_risk = false;
     JSON_FOR_EACH (risk, report->risks) {
@@ -268,33 +194,6 @@ int cau_summary_print_within(FILE *file, const char *text, const char *rollback,
         print_report(file, &undone, NULL, &all, columns);
     }
     return 0;
-}
-
-void cau_summary_short(FILE *file, const char *text)
-{
-    CAU_REPORT report;
-    CAU_TEXT(counts);
-    cau_report_parse(&report, text);
-    const char *const words[] = {"Succeeded", CAU_WOULD_BE_UPDATED, "PartiallyFailed", "Failed",
-                                 "Canceled"};
-    for (size_t k = 0; k < ARRAY_SIZE(words); k++) {
-        const char *word = words[k];
-        int count = 0;
-        for (size_t i = 0; i < report.node_count; i++) {
-            const struct cau_node_result *node = &report.nodes[i];
-            count += streq(would_be_updated(node) ? CAU_WOULD_BE_UPDATED : node->status, word);
-        }
-        if (count > 0) {
-            cau_text_item(&counts, ",", " %d %s", count, word);
-        }
-    }
-    const char *duration = cau_format_stored_duration(report.duration, (char[32]){0});
-    fprintf(file, "%s after %s. Nodes:%s", or_dash(report.status), duration, counts.data);
-    if (report.downtime.unexpected > 0) {
-        fprintf(file, ". WARNING: unexpected downtime of %zu service%s", report.downtime.unexpected,
-                report.downtime.unexpected == 1 ? "" : "s");
-    }
-    fputs(".\n", file);
 }
 
 /* ---- WhatIf ---- */

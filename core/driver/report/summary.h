@@ -18,9 +18,6 @@ int cau_summary_print(FILE *file, const char *text);
 int cau_summary_print_within(FILE *file, const char *text, const char *rollback,
                              const cJSON *context, uint32_t columns);
 
-/* The same in one line, for the end of a long table: how it ended, when, and for how many nodes. */
-void cau_summary_short(FILE *file, const char *text);
-
 /* Of a run that was only asked what it would do: the updates of each node, in the order in which
  * nodes would be taken, from its records (records.ndjson). */
 void cau_summary_what_if(FILE *file, const char *records);

@@ -19,6 +19,9 @@ struct run_request run_original_request(const struct run *run);
 
 struct cau_verdict run_verdict(const struct run *run);
 
+/* Returns what the summaries need beyond the report; see core/driver/report/context.h. */
+cJSON *run_context(const struct run *run);
+
 /* Folds the records and the coordinator's findings into run->report and report.json. Returns 0, or
  * an exit code after a message; run->report is current even if the file cannot be written. */
 int run_write_report(struct run *run);

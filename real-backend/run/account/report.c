@@ -65,11 +65,30 @@ static void list_locked_out(struct strv *ret, const cJSON *past, const struct sn
     }
 }
 
+cJSON *run_context(const struct run *run)
+{
+    const struct snapshot *snapshot = real_backend_snapshot(run->backend);
+    const struct marks *marks = real_backend_marks(run->backend);
+    CAU_TEXT(text);
+    struct json_writer json = {.out = &text, .layout = JSON_COMPACT};
+    json_begin_object(&json, NULL);
+    json_begin_object(&json, "Sites");
+    for (uint32_t i = 0; snapshot != NULL && i < snapshot->node_count; i++) {
+        json_put_string(&json, snapshot->nodes[i].name, snapshot->nodes[i].site);
+    }
+    json_end(&json);
+    marks_put(&json, marks);
+    json_put_string(&json, "Warnings", marks->unreadable ? MARKS_UNREADABLE : NULL);
+    json_end(&json);
+    return xcheck(cJSON_Parse(text.data));
+}
+
 static int fold_report(struct run *run, const struct cau_findings *findings, char **reterr_why)
 {
     cau_replace(&run->report, NULL);
     cau_replace(reterr_why, NULL);
-    return run_live_report(&run->live, findings, &run->report, reterr_why);
+    JSON_OWNED *context = run_context(run);
+    return run_live_report(&run->live, findings, context, &run->report, reterr_why);
 }
 
 /* The advice needs run->report, which has what this run installed on the other nodes. */

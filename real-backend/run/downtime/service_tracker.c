@@ -447,7 +447,7 @@ static void update_service(struct update *update)
     }
     if (tracked->state == CAU_SERVICE_DOWN &&
         ((!tracked->no_quorum && !update->snapshot->observer.quorate) ||
-         tracked->no_successor != has_no_successor(update))) {
+         (!tracked->no_successor && has_no_successor(update)))) {
         write_state(update, CAU_SERVICE_DOWN, UNKNOWN, NULL, tracked->failed);
     }
     servers_clear(&tracked->servers);

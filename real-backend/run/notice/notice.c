@@ -386,10 +386,11 @@ static void print_oldest_mark(FILE *file, const struct run *run)
 }
 
 /* Prints the line that is all that most receivers get. */
-static void print_headline(FILE *file, const struct run *run, const struct cau_report *report)
+static void print_headline(FILE *file, const struct run *run, const struct cau_report *report,
+                           const cJSON *context)
 {
     CAU_ITEMS items;
-    cau_items_of_run(&items, report, NULL, NULL);
+    cau_items_of_run(&items, report, NULL, context);
     CAU_OWNED char *broken = list_broken_nodes(run);
     CAU_OWNED char *account = cau_account_format_notice(&items, report, broken);
     fprintf(file, "the %s has ended as %s%s", kind_of(run), cau_word_status(status_of(run).status),
@@ -409,10 +410,11 @@ static char *say_end(struct run *run)
     if (report.downtime.unexpected > 0) {
         run->notices->unexpected = xstrdup(report.downtime.services->name);
     }
-    print_headline(file, run, &report);
+    JSON_OWNED *context = run_context(run);
+    print_headline(file, run, &report, context);
     if (run->report != NULL && run->live.path != NULL) {
         fputs("\n\n", file);
-        cau_summary_print(file, run->report);
+        cau_summary_print_within(file, run->report, NULL, context, UINT32_MAX);
         fputs(marks_of(run)->count > 0 ? "\n" : "", file);
         marks_show(file, marks_of(run));
         fprintf(file, "\nRun       %s", run->live.path);

@@ -349,8 +349,11 @@ static void print_end(const struct sim_outcome *outcome, const char *records,
             cau_summary_what_if(stdout, records);
         }
         if (isatty(STDOUT_FILENO) == 1) {
-            putchar('\n');
-            cau_summary_short(stdout, result->report);
+            CAU_REPORT report;
+            CAU_BRIEF brief;
+            cau_report_parse(&report, result->report);
+            cau_brief_of_report(&brief, &report, NULL, result->context);
+            printf("\n%s\n", brief.verdict); /* the status has scrolled away */
         }
     } else if (sim_ending_of(o).died) {
         cau_print_run_summary(result->report, result->rollback, result->context);

@@ -245,7 +245,7 @@ static void test_story(void)
          "<td>Its soft restart did not succeed.</td>"},
         {{.boot = "FullReboot", .soft = "Enabled", .left_suspended = true},
          "<td>A soft restart failed, so a full restart was done. It is still out of "
-         "service; return it to service when it is repaired.</td>"},
+         "service.</td>"},
         {{.boot = "FullReboot", .soft = "Bypassed"},
          "<td>A full restart was done: the soft restart was bypassed.</td>"},
         {{.boot = "FullReboot", .soft = "NotInstalled"},
@@ -263,7 +263,10 @@ static void test_story(void)
         node.name = "n1";
         node.status = "Succeeded";
         node.reason = node.reason != NULL ? node.reason : "";
-        node.why = node.why != NULL ? node.why : "";
+        node.event = node.why = node.why != NULL ? node.why : "";
+        for (size_t k = 0; k < node.error_count; k++) {
+            node.errors[k].event = node.errors[k].why;
+        }
         node.rebooted = node.rebooted != NULL ? node.rebooted : "Succeeded";
         node.boot = node.boot != NULL ? node.boot : "";
         node.soft = node.soft != NULL ? node.soft : "";

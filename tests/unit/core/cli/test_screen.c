@@ -471,7 +471,7 @@ static void test_only_retries_are_promised(void)
     static const struct {
         uint8_t why;
         const char *end;
-    } cases[] = {{CAU_WHY_SUSPEND_FAILED, "cannot move\n"},
+    } cases[] = {{CAU_WHY_SUSPEND_FAILED, "can take over\n"},
                  {CAU_WHY_KERNEL_FAILED, "; the run stops\n"},
                  {CAU_WHY_SERVICE_FAILED, "; the run stops\n"},
                  {CAU_WHY_DRAIN_LOST_SERVICE, "; the run stops\n"},

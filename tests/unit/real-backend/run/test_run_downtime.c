@@ -22,7 +22,7 @@ static struct cau_sink_memory lines;
 static struct service_tracker tracker;
 static enum kind kind;
 static cau_msec n2_ahead;
-static bool disabled;
+static bool disabled, no_quorum;
 static struct cau_options options;
 static const char *replication; /* as the primary's node reports it */
 
@@ -53,7 +53,7 @@ static void begin(enum kind of_db)
         .sink = &lines.sink, .clock_ahead = clock_ahead, .may_stop = may_stop};
     kind = of_db;
     n2_ahead = 0;
-    disabled = false;
+    disabled = no_quorum = false;
     options.min_instance_count = 0;
     replication = "";
 }
@@ -125,6 +125,7 @@ static void look(int at, struct on_node n1, struct on_node n2)
         .cib = cib.data, .mon = mon.data, .simulate = "<r><actions/></r>"};
     cau_msec ms = (T0 + (cau_msec)at) * 1000;
     CU_ASSERT_EQUAL_FATAL(snapshot_read_file(&snapshot, &cluster), 0);
+    snapshot.observer.quorate = !no_quorum;
     const struct guard_rules rules = {.options = &options, .replication = replication_at};
     struct guard guard;
     guard_init(&guard, &rules, &snapshot);
@@ -284,6 +285,21 @@ static void lost_node(void)
     expect("0.0 Up n1, 8.0 Down n1 failed by then, 21.5 Up n2");
 }
 
+static void why_it_stays_down(void)
+{
+    struct on_node behind = REPLICA, off = {.offline = true};
+    behind.no_score = true;
+    begin(PROMOTABLE);
+    look(0, PROMOTED, behind);
+    CU_ASSERT_PTR_NULL(strstr(lines.data, "NoSuccessor"));
+    look(10, off, behind);
+    CU_ASSERT(strstr(lines.data, "NoSuccessor") != NULL && strstr(lines.data, "NoQuorum") == NULL);
+    no_quorum = true;
+    look(20, off, behind);
+    CU_ASSERT_PTR_NOT_NULL(strstr(lines.data, "NoQuorum"));
+    expect("0.0 Up n1, 10.0 Down n1 failed by then, 10.0 Down - failed");
+}
+
 static void no_outages(void)
 {
     begin(PRIMITIVE);
@@ -372,6 +388,7 @@ int main(void)
         {"restarts in place", restarts_in_place},
         {"a failed start", failed_start},
         {"a lost node", lost_node},
+        {"a replica that is behind, and lost quorum", why_it_stays_down},
         {"what is no outage", no_outages},
         {"too few instances", below_minimum},
         {"a late answer neither begins nor ends an outage", late_answer_at_minimum},

@@ -18,7 +18,7 @@
 static int fold_report(struct run_live *live, char **reterr_why)
 {
     CAU_OWNED char *report = NULL;
-    return run_live_report(live, NULL, &report, reterr_why);
+    return run_live_report(live, NULL, NULL, &report, reterr_why);
 }
 
 static char *tmp;

@@ -162,6 +162,19 @@ static void test_advice(void)
     }
 }
 
+#define STEP(id) "{'Id':'" id "','Message':'stored " id "'}"
+
+/* A real run stores its steps for the marks. An earlier version stored only their text. */
+static void test_stored_steps(void)
+{
+    check(format_long(FAILED CRASHED ",'Notes':[{'Id':'LaggingPromoted'}],'MarkSteps':[" STEP(
+              "AfterRepair") "," STEP("RollBack") "]"),
+          "lost writes\nNext      find out why|stored RollBack\nNext      stored AfterRepair\n",
+          "what remains");
+    check(format_long(FAILED CRASHED ",'MarkAdvice':['first this','then that']"),
+          "Next      first this\nNext      then that\n", "what remains");
+}
+
 #define LOST_IN(state)                                                                             \
     FAILED NODE("NodeLost", "lost", "'TimingBreakdownUTC':[{'State':'" state "'}],") "]"
 
@@ -191,6 +204,7 @@ int main(void)
         {"only a mark with a cause blames an update", test_marks},
         {"a failed run gets a verdict on its updates", test_blame},
         {"the advice answers the cause", test_advice},
+        {"stored steps take their place in the order", test_stored_steps},
         {"another run is advised only if work remains", test_run_again_only_if_work_remains},
         {"planned outages do not count as unexpected", test_planned_downtime_is_separate},
         {"a full screen keeps every warning", test_overflow_keeps_warnings},

@@ -307,7 +307,6 @@ static void summary_stays_short(void)
     CAU_OWNED char *report = fold();
     FILE *file = open_memstream(&text, &size);
     CU_ASSERT_EQUAL(cau_summary_print(file, report), 0);
-    cau_summary_short(file, report);
     fclose(file);
     for (size_t i = 0; i < size; i++) {
         lines += text[i] == '\n';
@@ -316,7 +315,6 @@ static void summary_stays_short(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "\nWARNING   service s7 was down unexpectedly (1s"));
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "unknown, at most 3m30s  UNEXPECTED\n"));
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "and 492 more, down for at most 3s each\n"));
-    CU_ASSERT_PTR_NOT_NULL(strstr(text, "WARNING: unexpected downtime of 1 service.\n"));
     free(text);
 }
 
