@@ -54,7 +54,7 @@ static void add_lines(struct output *out, const struct cau_items *items, const c
     }
 }
 
-/* The steps follow from the automatic rollback too, if there was one. */
+/* The state and the steps are those after the automatic rollback, if there was one. */
 static void add_account(struct output *out, const struct run *run, const struct cau_report *report,
                         const char *dir)
 {
@@ -68,13 +68,14 @@ static void add_account(struct output *out, const struct run *run, const struct 
     output_lead(out, sheet_tone(run), "%s%s.", brief.verdict,
                 run->unexpected_count > 0 ? ", with unexpected downtime" : "");
     add_lines(out, &own, "Cause");
-    add_lines(out, &own, "Now");
+    const struct cau_item *undone = cau_items_find(&all, CAU_ITEM_ROLLBACK);
+    output_field(out, "Rollback", "%s", undone != NULL ? undone->detail : "");
+    add_lines(out, &all, "Now");
     add_lines(out, &all, "Next");
     output_field(out, "Warning", "%s", run->warning);
     add_lines(out, &own, "At risk");
-    for (size_t i = 0; i < run->note_count; i++) {
-        output_field(out, "Note", "%s", run->notes[i]);
-    }
+    add_lines(out, &own, "Note");
+    output_field(out, "Note", "%s", run->incomplete != NULL ? run->incomplete : "");
 }
 
 static void add_figures(struct output *out, const struct run *run)

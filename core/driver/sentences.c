@@ -134,7 +134,8 @@ const char *cau_sentence_node(const struct cau_names *names, uint32_t node, uint
 
 const char *cau_sentence_canceled(const char *status, const char *reason)
 {
-    bool verdict = streq(reason, cau_word_reason(CAU_WHY_STILL_BROKEN)) ||
+    bool verdict = streq(reason, cau_word_reason(CAU_WHY_SERVICE_FAILED)) ||
+                   streq(reason, cau_word_reason(CAU_WHY_STILL_BROKEN)) ||
                    streq(reason, cau_word_reason(CAU_WHY_REPAIR_UNPROVEN));
     return verdict && streq(status, "Canceled") ? "the run stopped at another node" : NULL;
 }

@@ -64,6 +64,26 @@ simulate "$tmp/three.json" --fault power_off:node=node3,at=0s --exclude node3
 has_item StartNodes '.Nodes == ["node3"]'
 expect_match "$tmp/summary" '^Next .*node3'
 
+echo "a failed stop is to be found before the next run, although its node is down"
+"$CAUCUS" scenario new --nodes 3 --database >"$tmp/new.json"
+simulate "$tmp/new.json" --fault failed_stop:service=web
+steps_are '["BringBack", "FixStop", "RunAgain"]'
+
+echo "an update that has crashed the cluster is to be rolled back"
+simulate "$tmp/new.json" --fault update_crashes
+has_item RollBackAndWait
+
+echo "one step confirms the fencing of several simulated nodes"
+jq '.nodes = 5 | .node_defaults.fence_needs = "node_power"' "$tmp/three.json" >"$tmp/five.json"
+simulate "$tmp/five.json" --fault crash:node=node1,node=node5,at=10s
+has_item ConfirmFencing '.Nodes == ["node1", "node5"]'
+
+echo "the text report has the automatic rollback, and blames no node that was not started"
+simulate scenarios/update-breaks-a-service.json --auto-rollback
+"$CAUCUS" report "$tmp/run" --format text >"$tmp/text"
+expect_match "$tmp/text" '^Rollback  *Succeeded'
+expect_no_match "$tmp/text" '^- node2.*ServiceFailed'
+
 echo "a plan's first line has the longest outage"
 "$CAUCUS" plan "$tmp/three.json" --jobs 1 --out "$tmp/plan" 2>"$tmp/err" | head -n 1 >"$tmp/verdict"
 expect_match "$tmp/verdict" 'erp (20m)'

@@ -16,14 +16,16 @@ static void advise_on_nodes(struct cau_items *items, const struct cau_standing *
     }
 }
 
-/* For a step whose command takes one node. */
+/* For a step whose command takes one node. Nobody types it on a simulated cluster, so there one
+ * step stands for all nodes. */
 static void advise_on_each_node(struct cau_items *items, const struct cau_standing *standing,
                                 uint32_t condition, enum cau_item_id step)
 {
     STRV nodes = cau_standing_nodes_with(standing, condition);
+    bool is_shared = nodes.count > 1 && cau_context_simulation(items->context) != NULL;
     for (uint32_t i = 0; i < nodes.count; i++) {
         CAU_TEXT(argument);
-        cau_text_word(&argument, nodes.list[i]);
+        cau_text_word(&argument, is_shared ? "NODE" : nodes.list[i]);
         CAU_ADD(items, step, .node = nodes.list[i], .extra = argument.data);
     }
 }
@@ -190,14 +192,14 @@ static bool add_simulated_mark_step(const struct item_sources *from)
     enum cau_item_id step = CAU_ADVICE_CHECK_AGAIN;
     if (refused) {
         step = CAU_ADVICE_ROLLBACK_FAILED;
-    } else if (marks & 1u << CAU_MARK_SUSPECT) {
+    } else if (marks & (1u << CAU_MARK_SUSPECT | 1u << CAU_MARK_UNKNOWN)) {
         step = items_are_innocent(from) ? step : CAU_ADVICE_ROLL_BACK_AND_WAIT;
     } else if (marks & 1u << CAU_MARK_UNDONE) {
         step = CAU_ADVICE_AFTER_ROLLBACK;
     }
     if (marks != 0) {
-        cau_items_set_commands(from->items, NULL, NULL,
-                               NULL); /* an update, also after a rollback */
+        /* The next run is an update, also after a rollback. */
+        cau_items_set_commands(from->items, NULL, NULL, NULL);
         CAU_ADD(from->items, step, 0);
     }
     return marks != 0;
@@ -241,8 +243,8 @@ void items_add_steps(const struct item_sources *from)
     if (report->disk_full) {
         CAU_ADD(items, CAU_ADVICE_FREE_SPACE, 0);
     }
-    if (report->standing.observed ||
-        report->changed_nothing) { /* an old state is no reason to act */
+    /* An old state is no reason to act. */
+    if (report->standing.observed || report->changed_nothing) {
         cau_items_add_repairs(items, &report->standing);
     }
     advise_on_absences(items, report);

@@ -57,8 +57,7 @@ struct cau_report {
     size_t note_count, node_count;
     bool has_nodes; /* it has their list, if only an empty one */
     bool rollback;
-    bool
-        changed_nothing; /* it was refused or only previewed, so it need not describe the cluster */
+    bool changed_nothing; /* it was refused or only previewed */
     struct cau_downtime downtime;
     struct cau_left_out left_out;
 };

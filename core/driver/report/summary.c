@@ -24,13 +24,6 @@ static bool would_be_updated(const struct cau_node_result *node)
     return node->error.why == CAU_WHY_WHAT_IF;
 }
 
-static bool is_bystander(const struct cau_node_result *node)
-{
-    bool failed_elsewhere = streq(node->status, cau_word_status(CAU_STATUS_CANCELED)) &&
-                            node->error.why == CAU_WHY_SERVICE_FAILED;
-    return failed_elsewhere || cau_sentence_canceled(node->status, node->error.id) != NULL;
-}
-
 /* ---- the table of nodes ---- */
 
 enum column { NAME, STATUS, ATTEMPTS, RESTARTS, INSTALLED, OUT, ERROR, COLUMNS };
@@ -45,7 +38,8 @@ static bool ended_with_run(const struct cau_report *report, const struct cau_nod
 static void add_row(struct strv *cells, const struct cau_report *report,
                     const struct cau_node_result *node)
 {
-    bool not_started = is_bystander(node) || (ended_with_run(report, node) && node->attempts == 0);
+    bool not_started = cau_sentence_canceled(node->status, node->error.id) != NULL ||
+                       (ended_with_run(report, node) && node->attempts == 0);
     bool down = (node->conditions & CAU_CONDITIONS_ABSENT) != 0;
     const char *error = !not_started ? node->error.id : down ? "(down)" : "(not started)";
     error = *error != '\0' ? error : node->service_failure.id;
