@@ -174,8 +174,8 @@ static const char *state_for_people(const struct shown *shown, const cJSON *past
 {
     const char *state = state_of(shown);
     const cJSON *patched = past_node(past, shown->node->name);
-    bool was_skipped =
-        streq(state, cau_word_node_state(CAU_NODE_EXCLUDED)) && !shown->node->updating_suspended;
+    bool was_skipped = *state == '\0' || (streq(state, cau_word_node_state(CAU_NODE_EXCLUDED)) &&
+                                          !shown->node->updating_suspended);
     if (run_lock_is_run(&shown->snapshot->lock) ||
         !(was_skipped || streq(state, cau_word_node_state(CAU_NODE_SUCCEEDED)))) {
         return state;

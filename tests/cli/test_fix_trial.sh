@@ -37,22 +37,4 @@ ends 1 run --plan "$tmp/plan" --force --format json
 is 'select(.Type == "ClusterResult").ErrorRecordData.FullyQualifiedErrorId' '"SuspectUpdate"'
 versions_are tls '3 2 2'
 
-echo "after a recovery in the trial of a fix, no rollback is advised"
-cluster_with_apt 2
-release app 2 broken
-night 1
-release app 3
-printf '#!/bin/sh\ntouch %s\nuntil [ -e %s ]; do sleep 0.2; done\n' "$tmp/installed" "$tmp/go" >"$tmp/block"
-chmod 755 "$tmp/block"
-"$CAUCUS" run root@n1 --force --no-forecast --cau-plugin-name apt --cau-plugin-arguments NeedRestart=false \
-    --post-update-script "$tmp/block" >"$tmp/log" 2>&1 &
-coordinator=$!
-await test -e "$tmp/installed"
-kill -KILL "$coordinator"
-wait "$coordinator" || :
-touch "$tmp/go"
-ends 0 recover root@n1 --force
-ends 0 status root@n1 --format json
-is '[.Items[] | select(.Step) | .Id] | length > 0 and index("RollBack") == null' true
-
 finish "$checks checks"

@@ -66,8 +66,9 @@ static void add_failure(const struct item_sources *from, const struct cau_report
     const struct cau_node_result *node = cau_report_node(report, failure.node);
     const struct cau_failure_report *cause = &report->first_cause;
     const char *detail = streq(node->error.id, failure.id) ? cau_node_detail(report, node) : NULL;
-    /* What a real cluster reports about a service has the event in it. */
-    bool has_event = detail != NULL && cau_reason_has(failure.why, CAU_REASON_NAMES_SERVICE);
+    /* What a real cluster reports about a service or about votes has the event in it. */
+    bool has_event = detail != NULL && (cau_reason_has(failure.why, CAU_REASON_NAMES_SERVICE) ||
+                                        failure.why == CAU_WHY_QUORUM_WOULD_BE_LOST);
     bool is_cause = streq(failure.node, cause->node) && streq(failure.id, cause->id);
     CAU_OWNED char *event = event_of(failure);
     CAU_ADD(from->items, is_back(from, failure) ? CAU_ITEM_PAST_FAILURE : CAU_ITEM_FAILURE,
@@ -148,7 +149,7 @@ static void add_node(const struct item_sources *from, const struct cau_report *r
         (why == CAU_WHY_DRAIN_UNCLEAN && report->error.why == CAU_WHY_DRAIN_FENCED);
     bool has_own_error =
         node->has_failed ||
-        (is_stop_reason ? cau_node_detail(report, node) != NULL
+        (is_stop_reason ? why == report->first_cause.why && cau_node_detail(report, node) != NULL
                         : why != CAU_WHY_EXCLUDED &&
                               cau_sentence_canceled(node->status, node->error.id) == NULL);
     bool is_stated =

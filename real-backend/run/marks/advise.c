@@ -19,8 +19,7 @@ static bool is_undone(const struct mark *mark)
     return mark_summarize(mark) == CAU_SUSPECTS_UNDONE;
 }
 
-/* The node has newer versions of all suspects. If one of those had failed, it would be a suspect.
- */
+/* The node has newer versions of all suspects. One that had failed would be a suspect too. */
 static bool is_replaced(const struct mark *mark)
 {
     return mark_summarize(mark) == CAU_SUSPECTS_REPLACED;
