@@ -216,12 +216,18 @@ void sim_role_reconsider(struct sim_world *w, uint32_t role);
 void sim_role_policy(struct sim_world *w, uint32_t role);
 void sim_role_flow_check(struct sim_world *w, uint32_t role); /* is its way cut, or no more? */
 void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok);
+void sim_role_set_state(struct sim_world *w, uint32_t role, enum sim_role_state state);
+void sim_role_end_action(struct sim_world *w, uint32_t role); /* whatever its result */
+void sim_role_take_off(struct sim_world *w, uint32_t role, enum sim_role_state state);
+void sim_role_migration_ended(struct sim_world *w, uint32_t role, bool ok);
+/* Leaves away what was drained from there, unless cau_failback_returns() it. */
+void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback, uint8_t policy);
+
+/* role_loss.c */
 void sim_roles_of_node_down(struct sim_world *w, uint32_t node);    /* power lost or hung */
 void sim_roles_of_node_missed(struct sim_world *w, uint32_t node);  /* its loss was noticed */
 void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* orderly shutdown */
 void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node);
-/* Leaves away what was drained from there, unless cau_failback_returns() it. */
-void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback, uint8_t policy);
 
 /* services.c */
 bool sim_service_up(const struct sim_world *w, uint32_t service);

@@ -60,7 +60,7 @@ static bool is_nowhere(uint8_t state)
     return state == SIM_ROLE_OFF || state == SIM_ROLE_LOST;
 }
 
-static void turn(struct sim_world *w, uint32_t role, enum sim_role_state state)
+void sim_role_set_state(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
     w->roles_nowhere += (uint32_t)is_nowhere(state) - (uint32_t)is_nowhere(roles(w)[role].state);
     w->failed_roles +=
@@ -134,7 +134,7 @@ static void place(struct sim_world *w, uint32_t role, uint32_t node)
     const struct scenario_service *service = &w->scenario->services[s->service];
 
     put_on(w, role, node);
-    turn(w, role, SIM_ROLE_RUNNING);
+    sim_role_set_state(w, role, SIM_ROLE_RUNNING);
     roles(w)[role].was_primary = roles(w)[role].replaced = false;
     roles(w)[role].outranks = s->outranks_primary;
     if (!s->promotable) { /* a primary is back when it is promoted */
@@ -262,7 +262,7 @@ static void start_on(struct sim_world *w, uint32_t role, uint32_t node)
 {
     roles(w)[role].bound_for = NONE;
     put_on(w, role, node);
-    turn(w, role, SIM_ROLE_STARTING);
+    sim_role_set_state(w, role, SIM_ROLE_STARTING);
     count(w, role, node, true);
     sim_role_begin(w, role, w->scenario->roles[role].start, FAULT_FAILED_START);
 }
@@ -287,7 +287,7 @@ static void stop_for(struct sim_world *w, uint32_t role, uint32_t target, sim_ns
 {
     struct role *r = &roles(w)[role];
 
-    turn(w, role, SIM_ROLE_STOPPING);
+    sim_role_set_state(w, role, SIM_ROLE_STOPPING);
     r->target = target;
     if (target != NONE) {
         sim_plan_role(w, target, 1);
@@ -306,7 +306,7 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
         stop_for(w, role, target, w->scenario->roles[role].stop);
         return;
     }
-    turn(w, role, SIM_ROLE_MIGRATING);
+    sim_role_set_state(w, role, SIM_ROLE_MIGRATING);
     r->target = target;
     nodes(w)[r->node].migrating++;
     nodes(w)[target].migrating++;
@@ -321,8 +321,7 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
     sim_role_flow_check(w, role);
 }
 
-/* The action of a role is over, whatever came of it. */
-static void release(struct sim_world *w, uint32_t role)
+void sim_role_end_action(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
 
@@ -342,7 +341,7 @@ static void release(struct sim_world *w, uint32_t role)
     r->target = NONE;
 }
 
-static void take_off(struct sim_world *w, uint32_t role, enum sim_role_state state)
+void sim_role_take_off(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
     struct role *r = &roles(w)[role];
 
@@ -351,7 +350,7 @@ static void take_off(struct sim_world *w, uint32_t role, enum sim_role_state sta
     if (r->phase != REPLICA_UNPROMOTED) {
         sim_promotion_set(w, role, REPLICA_UNPROMOTED);
     }
-    turn(w, role, state);
+    sim_role_set_state(w, role, state);
     r->broken_off = false;
     if (state == SIM_ROLE_OFF) {
         put_on(w, role, NONE);
@@ -443,7 +442,7 @@ static void look_at(struct sim_world *w, uint32_t role)
         if (n->maintenance) {
             sim_role_set_away(w, role, r->node);
         }
-        turn(w, role, SIM_ROLE_OFF);
+        sim_role_set_state(w, role, SIM_ROLE_OFF);
         put_on(w, role, NONE);
     }
     if (r->state == SIM_ROLE_OFF) {
@@ -563,7 +562,7 @@ void sim_role_fail(struct sim_world *w, uint32_t role, enum scenario_recovery re
     if (r->phase != REPLICA_UNPROMOTED) {
         sim_promotion_set(w, role, REPLICA_UNPROMOTED);
     }
-    turn(w, role, SIM_ROLE_FAILED);
+    sim_role_set_state(w, role, SIM_ROLE_FAILED);
     sim_role_reconsider(w, role);
     sim_touch(w, r->node);
     if (r->recovery == RECOVERY_FENCE) {
@@ -578,7 +577,7 @@ void sim_roles_unblock(struct sim_world *w, uint32_t node)
     for (uint32_t i = nodes(w)[node].first_role, next; i != NONE; i = next) {
         next = roles(w)[i].next;
         if (sim_role_is_blocked(w, i)) {
-            take_off(w, i, SIM_ROLE_OFF);
+            sim_role_take_off(w, i, SIM_ROLE_OFF);
         }
     }
 }
@@ -600,7 +599,7 @@ static void start_ended(struct sim_world *w, uint32_t role)
 
 static void stop_ended(struct sim_world *w, uint32_t role, uint32_t target)
 {
-    take_off(w, role, SIM_ROLE_OFF);
+    sim_role_take_off(w, role, SIM_ROLE_OFF);
     if (!may_begin_starts(w)) {
         roles(w)[role].bound_for = target;
     } else if (target != NONE && sim_role_fits(w, role, target) && sim_order_may_start(w, role)) {
@@ -608,13 +607,13 @@ static void stop_ended(struct sim_world *w, uint32_t role, uint32_t target)
     }
 }
 
-static void migration_ended(struct sim_world *w, uint32_t role, bool ok)
+void sim_role_migration_ended(struct sim_world *w, uint32_t role, bool ok)
 {
     struct role *r = &roles(w)[role];
     uint32_t from = r->node, target = r->target;
 
-    release(w, role);
-    turn(w, role, SIM_ROLE_RUNNING);
+    sim_role_end_action(w, role);
+    sim_role_set_state(w, role, SIM_ROLE_RUNNING);
     if (!nodes(w)[from].running) {
         return; /* it is lost with its node */
     }
@@ -644,10 +643,10 @@ void sim_role_note(struct sim_world *w, uint32_t role)
 
     r->note = NONE;
     if (r->state == SIM_ROLE_MIGRATING) { /* with a transfer under way: the transport's timeout */
-        migration_ended(w, role, r->work == 0 && sim_connected(w, r->node, target));
+        sim_role_migration_ended(w, role, r->work == 0 && sim_connected(w, r->node, target));
         return;
     }
-    release(w, role);
+    sim_role_end_action(w, role);
     if (w->scenario->roles[role].promotable) {
         sim_transition_abort(w); /* its agent has changed its promotion score */
     }
@@ -671,7 +670,7 @@ void sim_role_flow_ended(struct sim_world *w, uint32_t role, bool ok)
 
     r->work = 0;
     if (!ok || rest == 0) {
-        migration_ended(w, role, ok);
+        sim_role_migration_ended(w, role, ok);
         return;
     }
     sim_timer_drop(w, &r->note);
@@ -685,141 +684,6 @@ void sim_role_policy(struct sim_world *w, uint32_t role)
     sim_transition_abort(w);
     disturb(w, role);
     w->roles_dirty = true;
-}
-
-/* What a role was doing when the node went down that it is on, or on its way to. */
-static void break_off(struct sim_world *w, uint32_t role, uint32_t node)
-{
-    struct role *r = &roles(w)[role];
-
-    if (r->state == SIM_ROLE_MIGRATING && r->target == node && !nodes(w)[node].running) {
-        migration_ended(w, role, false);
-    } else if (r->state == SIM_ROLE_MIGRATING && (r->node == node || r->target == node)) {
-        release(w, role);
-        turn(w, role, SIM_ROLE_RUNNING); /* believed so, until the loss is noticed */
-    } else if (r->state == SIM_ROLE_STOPPING && r->target == node && r->node != node) {
-        sim_plan_role(w, node, UINT32_MAX);
-        nodes(w)[node].acting--;
-        r->target = NONE;
-    } else if (r->note != NONE && r->node == node) { /* a stop, start, promotion or demotion */
-        release(w, role);
-        r->broken_off = r->state != SIM_ROLE_RUNNING;
-        turn(w, role, SIM_ROLE_RUNNING);
-    }
-}
-
-static void break_off_all(struct sim_world *w, uint32_t node)
-{
-    if (nodes(w)[node].planned > 0) { /* some are on their way to it, from anywhere */
-        for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-            break_off(w, i, node);
-        }
-    } else {
-        for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
-            break_off(w, i, node);
-        }
-    }
-}
-
-void sim_roles_of_node_down(struct sim_world *w, uint32_t node)
-{
-    if (nodes(w)[node].timer_stopped != NONE) {
-        sim_timer_drop(w, &nodes(w)[node].timer_stopped);
-        sim_transition_release(w, node);
-    }
-    break_off_all(w, node);
-}
-
-/* Does the role end with its node's membership? A blocked one stays while the node runs. */
-static bool ends_with_membership(const struct sim_world *w, uint32_t role)
-{
-    const struct role *r = &roles(w)[role];
-
-    return r->state == SIM_ROLE_RUNNING ||
-           (r->state == SIM_ROLE_FAILED &&
-            (r->recovery == RECOVERY_RESTART || !nodes(w)[r->node].running));
-}
-
-void sim_roles_of_node_missed(struct sim_world *w, uint32_t node)
-{
-    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
-        if (ends_with_membership(w, i)) {
-            take_off(w, i, SIM_ROLE_LOST);
-        }
-    }
-    w->roles_dirty = true;
-}
-
-void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node)
-{
-    sim_roles_of_node_down(w, node);
-    for (uint32_t i = nodes(w)[node].first_role, next; i != NONE; i = next) {
-        next = roles(w)[i].next;
-        if (roles(w)[i].state != SIM_ROLE_RUNNING && roles(w)[i].state != SIM_ROLE_FAILED) {
-            continue;
-        }
-        if (nodes(w)[node].maintenance) {
-            sim_role_set_away(w, i, node);
-        }
-        take_off(w, i, SIM_ROLE_OFF);
-    }
-}
-
-static void demote_or_stop(struct sim_world *w, uint32_t role)
-{
-    const struct role *r = &roles(w)[role];
-    const struct scenario_role *s = &w->scenario->roles[role];
-
-    if (r->state != SIM_ROLE_RUNNING) {
-        return;
-    }
-    if (!s->promotable || r->broken_off) {
-        take_off(w, role, SIM_ROLE_LOST);
-    } else if (r->phase != REPLICA_UNPROMOTED) {
-        sim_promotion_set(w, role, REPLICA_UNPROMOTED);
-        sim_service_recount(w, role);
-    }
-}
-
-/* Returns how long the node needs to apply the no-quorum-policy to its roles. */
-static sim_nsec time_to_stop_all(const struct sim_world *w, uint32_t node, uint8_t policy)
-{
-    sim_nsec longest = 0, shared = 0;
-
-    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
-        const struct scenario_role *s = &w->scenario->roles[i];
-        sim_nsec takes = sim_later(roles(w)[i].phase != REPLICA_UNPROMOTED ? s->demote : 0,
-                                   s->promotable && policy == NO_QUORUM_DEMOTE ? 0 : s->stop);
-
-        if (roles(w)[i].state == SIM_ROLE_RUNNING) {
-            longest = takes > longest ? takes : longest;
-            shared = sim_later(shared, takes / SCENARIO_ROLE_ACTIONS);
-        }
-    }
-    return longest > shared ? longest : shared;
-}
-
-/* Applies the no-quorum-policy. To a partition that carries on without the node, its roles are lost
- * under any policy, and nobody may start them before the node is fenced. */
-void sim_roles_stop_inquorate(struct sim_world *w, uint32_t node)
-{
-    bool excluded = w->strongest != NONE && sim_part(w, node) != w->strongest;
-    uint8_t policy = excluded ? NO_QUORUM_STOP : w->scenario->no_quorum_policy;
-
-    if (nodes(w)[node].roles == 0 || policy == NO_QUORUM_FREEZE || policy == NO_QUORUM_IGNORE) {
-        return;
-    }
-    break_off_all(w, node);
-    if (!excluded) { /* if quorum returns soon, the next transition has to wait */
-        sim_transition_occupy(w, node, time_to_stop_all(w, node, policy));
-    }
-    if (policy != NO_QUORUM_DEMOTE) {
-        sim_roles_of_node_missed(w, node);
-        return;
-    }
-    for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
-        demote_or_stop(w, i);
-    }
 }
 
 void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback, uint8_t policy)

@@ -126,7 +126,7 @@ static int capture(struct plan *plan, struct strv *argv, cJSON **ret_answer)
     STRV messages = messages_of(&reply);
     for (uint32_t i = 0; i < messages.count; i++) {
         if ((plan->is_file && starts_with(messages.list[i], "assumed: ")) ||
-            starts_with(messages.list[i], "note: Microsoft.")) {
+            starts_with(messages.list[i], "note: ")) {
             cau_say(PLAN_COMMAND, "%s", messages.list[i]);
         }
     }
