@@ -310,6 +310,9 @@ static const struct scn_row update_rows[] = {
     SPAN(scenario_update, appears, SECONDS(0)),
     {"replaces", UNLESS("[]", 0), .type = SCN_UPDATES,
      ARRAY(scenario_update, replaces, replace_count)},
+    KEY(scenario_update, withdrawn, SPAN, UNLESS("\"never\"", SIM_NEVER), .max = SIM_NEVER),
+    {"used_by", UNLESS("[]", 0), .type = SCN_SERVICES,
+     ARRAY(scenario_update, used_by, used_by_count)},
     KEY(scenario_update, undo, WORD, UNLESS("\"works\"", UNDO_WORKS), .words = &undo_words),
     KEY(scenario_update, suspect, BOOL, NO),
 };

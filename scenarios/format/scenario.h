@@ -309,6 +309,9 @@ struct scenario_update {
     sim_nsec appears;          /* it is offered from then on, */
     uint32_t *replaces;        /* and these no longer are */
     uint32_t replace_count;
+    sim_nsec withdrawn; /* it is no longer offered from then on; may be SIM_NEVER */
+    uint32_t *used_by;  /* services whose agent, programs or libraries it changes */
+    uint32_t used_by_count;
     uint8_t undo;    /* enum scenario_undo */
     bool fails_gate; /* an outside gate stops the run for a node that has it */
     bool suspect;    /* of the marks that nodes have at the start */

@@ -30,7 +30,7 @@ void sim_updates_init(struct sim_world *w)
         const struct scenario_update *up = &s->updates[u];
 
         ids(w)[u] = scenario_update_id(up->id);
-        withdrawn_at(w)[u] = SIM_NEVER;
+        withdrawn_at(w)[u] = up->withdrawn;
         for (uint32_t i = 0; i < up->replace_count; i++) {
             sim_nsec *at = &withdrawn_at(w)[up->replaces[i]];
 

@@ -124,6 +124,7 @@ struct scenario_update *rig_update(struct rig *rig, char *id, uint64_t size, boo
     struct scenario_update *update = &rig->updates[rig->scenario.update_count++];
 
     *update = (struct scenario_update){.id = id,
+                                       .withdrawn = SIM_NEVER,
                                        .title = id,
                                        .description = id,
                                        .size = size,
