@@ -37,6 +37,7 @@ static const struct {
     [WIRE_RELEASE] = {node_release, local_nothing},
     [WIRE_MEASURE] = {node_measure, local_nothing},
     [WIRE_SCHEDULE] = {node_schedule, local_nothing},
+    [WIRE_USES] = {node_uses, local_nothing},
     [WIRE_DEMOTING] = {node_demoting, local_nothing},
     [WIRE_RESTART] = {node_restart, node_restart},
     [WIRE_ABLE] = {node_able, node_able},

@@ -45,6 +45,7 @@ static const char *const verbs[] = {
     [WIRE_RELEASE] = "Release",
     [WIRE_MEASURE] = "Measure",
     [WIRE_SCHEDULE] = "Schedule",
+    [WIRE_USES] = "Uses",
     [WIRE_DEDUPLICATE] = "Deduplicate",
 };
 _Static_assert(ARRAY_SIZE(verbs) == WIRE_VERBS, "a word for each verb");

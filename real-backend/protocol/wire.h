@@ -76,6 +76,7 @@ enum wire_verb {
     WIRE_RELEASE,     /* key, node, node_id: any node; releases */
     WIRE_MEASURE,     /* node (its own name), agents, limit_s: notes, see measure.h */
     WIRE_SCHEDULE,    /* arguments: CIBs; for each a note of its name, with crm_simulate's XML */
+    WIRE_USES,        /* agents, limit_s: note "packages", those that the agents use; see uses.c */
     WIRE_VERBS
 };
 

@@ -5,7 +5,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/apt_box.sh"
 . "$here/deb_box.sh"
 . "$here/cases.sh"
+. "$here/uses_cases.sh"
 make_deb_root "$here/test_cases_apt.sh"
 
 common_cases
+cases_of_uses
 [ "$failed" = 0 ]

@@ -5,6 +5,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 . "$here/apt_box.sh"
 . "$here/rpm_box.sh"
 . "$here/cases.sh"
+. "$here/uses_cases.sh"
 . "$here/rpm_cases.sh"
 manager=dnf
 make_rpm_root "$here/test_cases_dnf.sh" rhel
@@ -47,4 +48,6 @@ touch "$root/usr/bin/dnf5"
 ln -s dnf5 "$root/usr/bin/dnf"
 ask Scan
 fails "dnf 5 is refused" "dnf 4 only"
+
+cases_of_uses
 [ "$failed" = 0 ]

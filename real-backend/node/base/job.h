@@ -29,6 +29,7 @@ node_verb node_manage;                          /* MANAGE: manage.c */
 node_verb node_demoting;                        /* DEMOTING: senders.c */
 node_verb node_measure;                         /* MEASURE: measure.c */
 node_verb node_schedule;                        /* SCHEDULE: query.c */
+node_verb node_uses;                            /* USES: uses.c */
 node_verb node_check;                           /* CHECK: probe.c */
 node_verb node_history, node_keep;              /* save.c */
 
