@@ -15,6 +15,7 @@ mark_automatic() { inside apt-mark auto "$@" >/dev/null; }
 automatic() { inside apt-mark showauto; }
 pending() { given "$1" && build "$1" 2 && publish; }
 
+cases_of_partial_undo
 cases_of_selection
 cases_of_undo withdraw
 cases_of_approval

@@ -14,10 +14,11 @@ send() { # VERB RUN ARGUMENTS; by variable: packages
     [ "$1" != Scan ] || jq -sc '[.[].update // empty]' "$said" >"$BOX/offered"
 }
 forward() { send "$1" "$2" '"AllowRemove":"true"'; }
-backward() { send "$1" 99 "\"Undo\":\"$(run_id "$2")\"${3:+,$3}"; }
+backward() { send "$1" "${rollback_id-99}" "\"Undo\":\"$(run_id "$2")\"${3:+,$3}"; }
 stage() { forward Scan "$1" && forward Stage "$1"; }
 upgrade() { stage "$1" && forward Install "$1"; }
 rollback() { backward Scan "$@" && backward Install "$@"; }
+exactly() { if [ "$manager" = apt ]; then echo "$1 (= $2-1)"; else echo "$1 = $2"; fi; }
 absent() { [ ! -e "$root/usr/share/$1/version" ]; }
 refuses() { check "$1" "$result == \"unfit\" and (.[-1].text | test(\"$2\"))"; }
 
@@ -121,7 +122,6 @@ cases_of_undo() { # COMMAND: what happens to the old versions in the repository
 
 # Rollbacks of some packages. lib and tool must have the same version, and so must crypto and tls.
 cases_of_selection() {
-    exactly() { if [ "$manager" = apt ]; then echo "$1 (= $2-1)"; else echo "$1 = $2"; fi; }
     withdraw
     for each in 1 2; do
         for leaf in lone lib crypto; do build $leaf $each; done
@@ -157,6 +157,59 @@ cases_of_selection() {
     holds "one package is undone" eval 'is lone 1 && is lib 2 && is crypto 2'
     rollback 20 '"Exclude":"crypto,tls"'
     holds "and then all but the excluded ones" eval 'is tool 1 && is consumer 1 && is crypto 2 && is tls 2'
+    withdraw
+}
+
+# A month's updates, of which only bad, libbad and plain can go back. The database needs its library in the same version.
+cases_of_partial_undo() {
+    partly='"UndoPartly":"true"'
+    withdraw
+    for each in 1 2; do
+        for leaf in libbad libsql plain lost changed kernel-tools; do build $leaf $each; done
+        needs=$(exactly libbad $each) build bad $each
+        needs=$(exactly libsql $each) build mysql-server $each
+        [ $each = 2 ] || by_hand libbad 1 libsql 1 plain 1 lost 1 changed 1 kernel-tools 1 bad 1 mysql-server 1
+    done
+    if [ "$manager" = apt ]; then
+        running=linux-image-2
+        place=boot/vmlinuz-$(uname -r) build $running 2
+    else
+        running=kernel-default
+        header='Provides: installonlypkg(kernel), multiversion(kernel)' place="usr/lib/modules/$(uname -r)" own_folder=1 build $running 2
+    fi
+    needs=$running build plain 2
+    publish
+    upgrade 40
+    rm "$(store 40)"/lost*
+    build changed 3
+    by_hand changed 3
+
+    backward Scan 40
+    refuses "a refusal names the selection that works" "cau-plugin-arguments 'Exclude="
+    backward Scan 40 "\"Exclude\":\"$(jq -rs '.[-1].text' "$said" | sed "s/.*'Exclude=//; s/'$//")\""
+    offers "and it does" "bad=1 libbad=1 plain=1"
+    backward Scan 40 '"Query":"mysql-server,bad"'
+    refuses "a query is narrowed instead" "'Query=(lib)?bad$suffix,(lib)?bad$suffix'$"
+    backward Scan 40 '"Query":"mysql-server"'
+    refuses "unless nothing of it can be undone" "overrides this.$"
+
+    while_failing "$(echo "$manager" | sed s/apt/apt-get/)" '*' backward Scan 40 "$partly"
+    fails "a failed dry run is no reason to keep a package" "exit code 2"
+    backward Scan 40 "$partly"
+    offers "UndoPartly offers what can be undone" "bad=1 libbad=1 plain=1"
+    for kept in "$running$suffix 2-1 is the running" "same kernel: kernel-tools$suffix$" "UndoAnyway=mysql-server" \
+        "lost.* is missing" "changed$suffix has changed" "dependencies.*: libsql$suffix$"; do
+        notes "and names the rest: $kept" no-undo "$kept"
+    done
+    backward Install 40 "$partly"
+    succeeds "it is installed"
+    holds "and the rest stays" eval 'is bad 1 && is plain 1 && is libsql 2 && is kernel-tools 2 && is $running 2'
+    backward Scan 40 "$partly"
+    offers "the same rollback then has nothing left to do" ""
+    rollback_id=98 backward Scan 40 "$partly"
+    refuses "whereas another one is refused" "cannot be undone"
+
+    if [ "$manager" = apt ]; then inside dpkg -P $running >/dev/null; else inside rpm -e $running 2>/dev/null; fi
     withdraw
 }
 

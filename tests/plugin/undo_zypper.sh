@@ -12,6 +12,7 @@ make_rpm_root "$here/undo_zypper.sh" suse
 mark_automatic() { printf '%s\n' "$@" >"$root/var/lib/zypp/AutoInstalled"; }
 automatic() { grep -v '^#' "$root/var/lib/zypp/AutoInstalled"; }
 
+cases_of_partial_undo
 cases_of_selection
 cases_of_undo true
 cases_of_approval

@@ -15,6 +15,7 @@ static const struct plugin_argument arguments[] = {
     {"NeedRestart", "true", "true: restart the node if services still run replaced files", false},
     {PLUGIN_UNDO, "", UNDO_HELP, false},
     {"UndoAnyway", "", UNDO_ANYWAY_HELP, false},
+    {UNDO_PARTLY, "false", UNDO_PARTLY_HELP, false},
 };
 
 static const char *const verbs[] = {"Capabilities", "Scan", "Stage", "Install", "Probe"};

@@ -12,7 +12,9 @@ struct rollback {
     const struct pkg_options *options;
     struct undo_plan plan;
     struct undo_list installed;
+    struct strv names; /* of all packages in the record */
     struct strv ids;   /* of plan.restore, then of plan.remove */
+    char *alternative; /* after a refusal, arguments that select what can be undone; or NULL */
     bool query_failed; /* the error is not a refusal, and `ids` may be incomplete */
 };
 
@@ -68,24 +70,21 @@ static bool is_recorded(const struct undo_record *record, const char *name, cons
            undo_find(&record->after, name, version) != NULL;
 }
 
-static char *check_unchanged(const struct rollback *rollback)
+static char *check_unchanged(const struct rollback *rollback, const char *name)
 {
     const struct undo_record *record = &rollback->plan.record;
     for (uint32_t i = 0; i < rollback->installed.count; i++) {
         const struct undo_package *now = &rollback->installed.items[i];
-        if (!now->coexists && is_selected(rollback, now->name) &&
-            is_recorded(record, now->name, NULL) && !is_recorded(record, now->name, now->version)) {
-            return xasprintf("%s has changed since, to version %s", now->name, now->version);
+        if (!now->coexists && streq(now->name, name) && !is_recorded(record, name, now->version)) {
+            return xasprintf("%s has changed since, to version %s", name, now->version);
         }
     }
     /* an interrupted transaction may have removed a package in order to install it again */
-    bool interrupted = undo_phase_began(rollback->plan.run, UNDO_RESTORING) != 0;
-    for (uint32_t i = 0; !interrupted && i < record->before.count; i++) {
-        const char *name = record->before.items[i].name;
-        if (is_selected(rollback, name) && undo_find(&record->after, name, NULL) != NULL &&
-            undo_find(&rollback->installed, name, NULL) == NULL) {
-            return xasprintf("%s has been removed since", name);
-        }
+    if (undo_find(&record->before, name, NULL) != NULL &&
+        undo_find(&record->after, name, NULL) != NULL &&
+        undo_find(&rollback->installed, name, NULL) == NULL &&
+        undo_phase_began(rollback->plan.run, UNDO_RESTORING) == 0) {
+        return xasprintf("%s has been removed since", name);
     }
     return NULL;
 }
@@ -166,18 +165,32 @@ static char *check_removable(struct rollback *rollback, const struct undo_packag
     return NULL;
 }
 
+/* Returns why a selected package cannot be undone, whatever its dependencies. */
+static char *check_package(struct rollback *rollback, const char *name)
+{
+    const struct undo_plan *plan = &rollback->plan;
+    char *why = check_unchanged(rollback, name);
+    for (uint32_t i = 0; why == NULL && i < plan->restore.count; i++) {
+        if (streq(plan->restore.items[i].name, name)) {
+            why = check_restorable(rollback, &plan->restore.items[i]);
+        }
+    }
+    for (uint32_t i = 0; why == NULL && i < plan->remove.count; i++) {
+        if (streq(plan->remove.items[i].name, name)) {
+            why = check_removable(rollback, &plan->remove.items[i]);
+        }
+    }
+    return why;
+}
+
 /* Plans the selected packages. Sets *ret_rejected if it is the package manager that objects. */
 static char *try_selection(struct rollback *rollback, bool *ret_rejected)
 {
-    const struct undo_plan *plan = &rollback->plan;
     *ret_rejected = false;
     char *why = find_difference(rollback);
-    why = why != NULL ? why : check_unchanged(rollback);
-    for (uint32_t i = 0; why == NULL && i < plan->restore.count; i++) {
-        why = check_restorable(rollback, &plan->restore.items[i]);
-    }
-    for (uint32_t i = 0; why == NULL && i < plan->remove.count; i++) {
-        why = check_removable(rollback, &plan->remove.items[i]);
+    for (uint32_t i = 0; why == NULL && i < rollback->names.count; i++) {
+        const char *name = rollback->names.list[i];
+        why = is_selected(rollback, name) ? check_package(rollback, name) : NULL;
     }
     if (why != NULL || rollback->ids.count == 0) {
         return why;
@@ -216,23 +229,30 @@ static char *drop_unforced(struct rollback *rollback, struct strv *forced)
 }
 
 /* Adds skipped packages to the selection for as long as the package manager complains of them. */
-static char *complete_selection(struct rollback *rollback)
+static char *add_forced(struct rollback *rollback, const struct pkg_options *options,
+                        struct strv *ret_forced)
 {
-    STRV forced = {0};
     bool rejected;
     char *why = try_selection(rollback, &rejected);
     while (rejected) {
         STRV more = {0};
-        undo_find_obstacles(rollback->undo, rollback->options, &rollback->plan, why, &more);
+        undo_find_obstacles(rollback->undo, options, &rollback->plan, why, &more);
         if (more.count == 0) {
             return why;
         }
         for (uint32_t i = 0; i < more.count; i++) {
             remove_name(&rollback->plan.skipped, more.list[i]);
         }
-        strv_add_all(&forced, &more);
+        strv_add_all(ret_forced, &more);
         cau_replace(&why, try_selection(rollback, &rejected));
     }
+    return why;
+}
+
+static char *complete_selection(struct rollback *rollback)
+{
+    STRV forced = {0};
+    char *why = add_forced(rollback, rollback->options, &forced);
     if (why == NULL && forced.count > 1) {
         why = drop_unforced(rollback, &forced);
     }
@@ -254,6 +274,204 @@ static char *complete_kernels(struct rollback *rollback)
     char *why = parts.count > 0 ? complete_selection(rollback) : NULL;
     if (why == NULL && rollback->undo->request->verb == PLUGIN_SCAN) {
         pkg_say_names("undo", "also undone, as parts of the same kernel", &parts);
+    }
+    return why;
+}
+
+/* ---- undoing a part ---- */
+
+/* What stays as it is when a rollback undoes only what it can. */
+struct remainder {
+    struct strv blocked, reasons; /* packages that cannot be undone, and a message for each */
+    struct strv kernel_parts;     /* other packages of the kernels among them */
+    struct strv tied;             /* packages that the package manager does not undo without them */
+};
+
+static void remainder_clear(struct remainder *remainder)
+{
+    strv_clear(&remainder->blocked);
+    strv_clear(&remainder->reasons);
+    strv_clear(&remainder->kernel_parts);
+    strv_clear(&remainder->tied);
+}
+
+static void set_skipped(struct rollback *rollback, const struct strv *names)
+{
+    strv_clear(&rollback->plan.skipped);
+    strv_add_all(&rollback->plan.skipped, names);
+}
+
+static bool is_planned(const struct rollback *rollback, const char *name)
+{
+    return undo_find(&rollback->plan.restore, name, NULL) != NULL ||
+           undo_find(&rollback->plan.remove, name, NULL) != NULL;
+}
+
+/* Selects the whole record, and checks each package. Fails only if a query does. */
+static char *find_blocked(struct rollback *rollback, struct remainder *ret)
+{
+    set_skipped(rollback, NULL);
+    char *error = find_difference(rollback);
+    for (uint32_t i = 0; error == NULL && i < rollback->names.count; i++) {
+        CAU_OWNED char *why = check_package(rollback, rollback->names.list[i]);
+        if (rollback->query_failed) {
+            return xstrdup(why);
+        }
+        if (why != NULL) {
+            strv_add(&ret->blocked, rollback->names.list[i]);
+            strv_add(&ret->reasons, why);
+        }
+    }
+    undo_find_whole_kernels(rollback->undo, &rollback->plan.record, &ret->blocked,
+                            &ret->kernel_parts);
+    return error;
+}
+
+/* Selects as many of `names` as the package manager accepts. Its complaints name the packages that
+ * would break, but not their dependencies, so a rejected group is tried in halves. Fails only if a
+ * query does. */
+static char *select_accepted(struct rollback *rollback, const struct pkg_options *options,
+                             const struct strv *names)
+{
+    STRV skipped = {0}, forced = {0};
+    strv_add_all(&skipped, &rollback->plan.skipped);
+    for (uint32_t i = 0; i < names->count; i++) {
+        remove_name(&rollback->plan.skipped, names->list[i]);
+    }
+    if (rollback->plan.skipped.count == skipped.count) {
+        return NULL;
+    }
+    char *why = add_forced(rollback, options, &forced);
+    if (why == NULL || rollback->query_failed) {
+        return why;
+    }
+    free(why);
+    set_skipped(rollback, &skipped);
+    if (names->count == 1) {
+        return NULL;
+    }
+    uint32_t half = names->count / 2;
+    const struct strv first = {names->list, half}, rest = {names->list + half, names->count - half};
+    why = select_accepted(rollback, options, &first);
+    return why != NULL ? why : select_accepted(rollback, options, &rest);
+}
+
+/* Plans as much as possible of the packages that are not `unwanted`. Fails only if a query does. */
+static char *plan_part(struct rollback *rollback, const struct strv *unwanted,
+                       struct remainder *ret)
+{
+    STRV exclude = {0}, candidates = {0}, skipped = {0};
+    char *error = find_blocked(rollback, ret);
+    if (error != NULL) {
+        return error;
+    }
+    strv_add_all(&exclude, &rollback->options->exclude);
+    strv_add_all(&exclude, &ret->blocked);
+    strv_add_all(&exclude, &ret->kernel_parts);
+    for (uint32_t i = 0; i < rollback->names.count; i++) {
+        const char *name = rollback->names.list[i];
+        if (strv_contains(&exclude, name) || is_planned(rollback, name)) {
+            strv_add(&skipped, name);
+        }
+        if (!strv_contains(&exclude, name) && is_planned(rollback, name) &&
+            !strv_contains(unwanted, name)) {
+            strv_add(&candidates, name);
+        }
+    }
+    set_skipped(rollback, &skipped);
+    error = select_accepted(rollback, &(struct pkg_options){.exclude = exclude}, &candidates);
+    for (uint32_t i = 0; i < candidates.count; i++) {
+        if (!is_selected(rollback, candidates.list[i])) {
+            strv_add(&ret->tied, candidates.list[i]);
+        }
+    }
+    return error != NULL ? error : find_difference(rollback);
+}
+
+/* Returns the name of the phase in which this rollback, and no earlier one, restores packages. */
+static char *own_phase(const struct rollback *rollback)
+{
+    return xasprintf(UNDO_RESTORING "-%s", rollback->undo->request->run);
+}
+
+/* Plans what can be undone despite a refusal, and reports the rest. The refusal stands if that is
+ * nothing, except in the scan that follows this rollback's own installation. */
+static char *keep_remainder(struct rollback *rollback, const struct strv *unwanted,
+                            const char *refusal)
+{
+    CAU_AT_END(remainder_clear) struct remainder remainder = {0};
+    CAU_OWNED char *phase = own_phase(rollback);
+    char *error = plan_part(rollback, unwanted, &remainder);
+    if (error != NULL) {
+        return error;
+    }
+    if (rollback->ids.count == 0 && undo_phase_began(rollback->plan.run, phase) == 0) {
+        return xstrdup(refusal);
+    }
+    for (uint32_t i = 0; i < remainder.reasons.count; i++) {
+        plugin_say_note("no-undo", "not undone: %s", remainder.reasons.list[i]);
+    }
+    pkg_say_names("no-undo", "not undone, as parts of the same kernel", &remainder.kernel_parts);
+    pkg_say_names("no-undo", "not undone, because of dependencies or holds", &remainder.tied);
+    return NULL;
+}
+
+/* Selects only what the scan has offered, so that the later steps need not search for it again. */
+static void select_requested(struct rollback *rollback)
+{
+    const struct plugin_request *request = rollback->undo->request;
+    set_skipped(rollback, &rollback->names);
+    for (uint32_t i = 0; i < request->update_count; i++) {
+        const char *id = request->updates[i].id;
+        CAU_OWNED char *name = xstrndup(id, strcspn(id, "="));
+        remove_name(&rollback->plan.skipped, name);
+    }
+}
+
+/* Sets rollback->alternative to the arguments with which a part of a refused selection works. */
+static void find_alternative(struct rollback *rollback, const struct strv *unwanted)
+{
+    CAU_AT_END(remainder_clear) struct remainder remainder = {0};
+    CAU_OWNED char *error = plan_part(rollback, unwanted, &remainder);
+    rollback->query_failed = false; /* the refusal stands */
+    if (error != NULL || rollback->ids.count == 0) {
+        return;
+    }
+    bool queries = rollback->options->query.count > 0;
+    STRV names = {0};
+    for (uint32_t i = 0; i < rollback->names.count; i++) {
+        const char *name = rollback->names.list[i];
+        if (queries ? is_planned(rollback, name) : !is_selected(rollback, name)) {
+            strv_add(&names, name);
+        }
+    }
+    const char *anyway = plugin_argument(rollback->undo->request, "UndoAnyway", "");
+    CAU_OWNED char *list = strv_join(&names, ",");
+    rollback->alternative = xasprintf("%s=%s%s%s", queries ? "Query" : "Exclude", list,
+                                      *anyway != '\0' ? ";UndoAnyway=" : "", anyway);
+}
+
+/* ---- the verbs ---- */
+
+static char *plan_selection(struct rollback *rollback)
+{
+    const struct plugin_request *request = rollback->undo->request;
+    bool partly = streq(plugin_argument(request, UNDO_PARTLY, ""), "true");
+    STRV unwanted = {0};
+    if (partly && request->verb != PLUGIN_SCAN) {
+        select_requested(rollback);
+        return complete_selection(rollback);
+    }
+    strv_add_all(&unwanted, &rollback->plan.skipped);
+    char *why = complete_selection(rollback);
+    why = why != NULL ? why : complete_kernels(rollback);
+    if (why == NULL || rollback->query_failed || request->verb != PLUGIN_SCAN) {
+        return why;
+    }
+    if (partly) {
+        cau_replace(&why, keep_remainder(rollback, &unwanted, why));
+    } else {
+        find_alternative(rollback, &unwanted);
     }
     return why;
 }
@@ -300,9 +518,9 @@ static char *make_plan(struct rollback *rollback)
     if (plan->record.obstacle != NULL) {
         return xstrdup(plan->record.obstacle);
     }
+    undo_list_names(&plan->record, &rollback->names);
     why = undo_select(rollback->undo, rollback->options, plan);
-    why = why != NULL ? why : complete_selection(rollback);
-    return why != NULL ? why : complete_kernels(rollback);
+    return why != NULL ? why : plan_selection(rollback);
 }
 
 static void offer_change(const char *id, const char *name, const char *previous,
@@ -353,7 +571,9 @@ static char *apply_plan(struct rollback *rollback, bool *ret_restart)
         return why;
     }
     pkg_be_patient();
+    CAU_OWNED char *phase = own_phase(rollback);
     undo_begin_phase(rollback->plan.run, UNDO_RESTORING);
+    undo_begin_phase(rollback->plan.run, phase);
     int rc = undo_remember_selection(rollback->plan.run, rollback->options, &rollback->plan);
     if (rc < 0 && rollback->options->query.count > 0) { /* a repetition could miss a package */
         return xasprintf("the selection cannot be saved in " UNDO_ROOT ": %s", strerror(-rc));
@@ -366,6 +586,23 @@ static char *apply_plan(struct rollback *rollback, bool *ret_restart)
         undo_remember_selection(rollback->plan.run, rollback->options, NULL);
     }
     return why;
+}
+
+/* A refusal is not retried. The coordinator shortens a long message, but not a note. */
+static void refuse(const char *message, const char *alternative)
+{
+    if (alternative == NULL) {
+        plugin_say_unfit(message);
+        return;
+    }
+    CAU_OWNED char *advice =
+        xasprintf("to undo the rest, use --cau-plugin-arguments '%s'", alternative);
+    CAU_OWNED char *both = xasprintf("%s; %s", message, advice);
+    bool fits = strlen(both) < PLUGIN_CAUSE_MAX;
+    if (!fits) {
+        plugin_say_note("no-undo", "%s", advice);
+    }
+    plugin_say_unfit(fits ? both : message);
 }
 
 bool undo_is_requested(const struct plugin_request *request)
@@ -402,11 +639,13 @@ void undo_answer(const struct undo *undo, const struct pkg_options *options)
     if (why == NULL) {
         plugin_say_ok();
     } else if (request->verb == PLUGIN_SCAN && !rollback.query_failed) {
-        plugin_say_unfit(message); /* a refusal, which is not retried */
+        refuse(message, rollback.alternative);
     } else {
         plugin_say_failed(1, "%s", message);
     }
     clear_difference(&rollback);
+    free(rollback.alternative);
+    strv_clear(&rollback.names);
     strv_clear(&rollback.plan.skipped);
     undo_record_clear(&rollback.plan.record);
 }

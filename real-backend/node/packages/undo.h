@@ -2,8 +2,9 @@
  *
  * With the argument Undo=RUN, a scan offers the difference between the node and that run's record,
  * and an installation applies it in one transaction. Both start from what is installed, so they can
- * be repeated. Query and Exclude narrow the difference. Functions that return a string return NULL
- * or a malloc'd message. */
+ * be repeated. Query and Exclude narrow the difference. With UndoPartly=true, the node keeps what
+ * it cannot undo instead of refusing. Functions that return a string return NULL or a malloc'd
+ * message. */
 #ifndef NODE_UNDO_H
 #define NODE_UNDO_H
 
@@ -12,6 +13,8 @@
 #define UNDO_HELP "the id of a run: restore the packages that it changed"
 #define UNDO_ANYWAY_HELP                                                                           \
     "patterns, separated by commas: downgrade these against their vendor's advice"
+#define UNDO_PARTLY      "UndoPartly"
+#define UNDO_PARTLY_HELP "true: keep the packages that cannot be restored, and restore the rest"
 
 /* The transaction that undoes a run. */
 struct undo_plan {
@@ -102,6 +105,13 @@ void undo_find_obstacles(const struct undo *undo, const struct pkg_options *opti
 /* Adds the skipped packages of a kernel that is selected in part, except excluded ones. */
 void undo_find_kernel_parts(const struct undo *undo, const struct pkg_options *options,
                             const struct undo_plan *plan, struct strv *ret);
+
+/* Adds the other packages of the kernels among `names`, including their headers. */
+void undo_find_whole_kernels(const struct undo *undo, const struct undo_record *record,
+                             const struct strv *names, struct strv *ret);
+
+/* Adds the names of all packages in a record. */
+void undo_list_names(const struct undo_record *record, struct strv *ret);
 
 /* Remembers the packages of a transaction until it has succeeded; NULL forgets them. Returns 0
  * or -errno. */

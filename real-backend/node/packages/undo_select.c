@@ -52,6 +52,12 @@ static void add_names(struct strv *names, const struct undo_list *packages)
     }
 }
 
+void undo_list_names(const struct undo_record *record, struct strv *ret)
+{
+    add_names(ret, &record->before);
+    add_names(ret, &record->after);
+}
+
 static void note_unmatched(const struct undo *undo, const struct undo_record *record,
                            const struct strv *patterns, const char *message)
 {
@@ -88,8 +94,7 @@ char *undo_select(const struct undo *undo, const struct pkg_options *options,
     }
     CAU_OWNED char *text = node_read(SELECTION, plan->run), *query = print_query(options);
     strv_split(&begun, wire_text(skip_prefix(wire_text(text), query)), "\n");
-    add_names(&names, &record->before);
-    add_names(&names, &record->after);
+    undo_list_names(record, &names);
     for (uint32_t i = 0; i < names.count; i++) {
         const char *name = names.list[i];
         bool wanted = options->query.count == 0 || strv_contains(&begun, name) ||
@@ -119,11 +124,15 @@ int undo_remember_selection(const char *run, const struct pkg_options *options,
 
 /* ---- the packages of one kernel ---- */
 
+static bool has_kernel_name(const char *name)
+{
+    return starts_with(name, "linux-") || strstr(name, "kernel") != NULL;
+}
+
 /* This includes meta-packages and the kernel's modules. */
 static bool is_kernel_part(const struct undo *undo, const char *name)
 {
-    return (starts_with(name, "linux-") || strstr(name, "kernel") != NULL) &&
-           undo->manager->wants_restart(undo->context, name);
+    return has_kernel_name(name) && undo->manager->wants_restart(undo->context, name);
 }
 
 static bool is_same_kernel(const char *a, const char *b)
@@ -154,6 +163,25 @@ void undo_find_kernel_parts(const struct undo *undo, const struct pkg_options *o
             if (strv_contains(&plan->skipped, other->name) && is_kernel_part(undo, other->name) &&
                 is_same_kernel(selected->version, other->version) &&
                 !matches(&options->exclude, undo, &plan->record, other->name)) {
+                strv_add_once(ret, other->name);
+            }
+        }
+    }
+}
+
+void undo_find_whole_kernels(const struct undo *undo, const struct undo_record *record,
+                             const struct strv *names, struct strv *ret)
+{
+    const struct undo_list *after = &record->after;
+    for (uint32_t i = 0; i < after->count; i++) {
+        const struct undo_package *part = &after->items[i];
+        if (!strv_contains(names, part->name) || !is_kernel_part(undo, part->name)) {
+            continue;
+        }
+        for (uint32_t k = 0; k < after->count; k++) {
+            const struct undo_package *other = &after->items[k];
+            if (!strv_contains(names, other->name) && has_kernel_name(other->name) &&
+                is_same_kernel(part->version, other->version)) {
                 strv_add_once(ret, other->name);
             }
         }

@@ -31,6 +31,7 @@ const struct plugin_argument rpm_arguments[] = {
     {"NeedRestart", "true", "true: ask the package manager whether the node must restart", false},
     {PLUGIN_UNDO, "", UNDO_HELP, false},
     {"UndoAnyway", "", UNDO_ANYWAY_HELP, false},
+    {UNDO_PARTLY, "false", UNDO_PARTLY_HELP, false},
     {"AgreeToLicenses", "false", "true: agree to the licences that updates ask for", false},
 };
 

@@ -1,5 +1,6 @@
 /* `caucus rollback` is a run whose plug-in has the argument Undo=RUNID. This file chooses that run,
  * the nodes and the plug-in, and writes them into the options. */
+#include "core/auto_rollback.h"
 #include "core/driver/exit.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
@@ -7,7 +8,8 @@
 
 #include <strings.h>
 
-#define UNDO "Undo"
+#define UNDO        "Undo"
+#define UNDO_PARTLY "UndoPartly"
 
 struct rollback {
     struct run *run;
@@ -16,7 +18,8 @@ struct rollback {
     struct history history;
     const char *target; /* a RunId */
     struct strv nodes;
-    bool continues; /* an unfinished one */
+    struct cau_table inherited; /* the arguments of the unfinished rollback that it continues */
+    bool continues;
 };
 
 static void rollback_clear(struct rollback *rollback)
@@ -24,15 +27,17 @@ static void rollback_clear(struct rollback *rollback)
     marks_clear(&rollback->marks);
     history_done(&rollback->history);
     strv_clear(&rollback->nodes);
+    cau_table_done(&rollback->inherited);
 }
 
-const char *rollback_target(const struct cau_options *options)
+/* Returns the value of an argument for a plug-in that can undo, or NULL. */
+static const char *find_argument(const struct cau_options *options, const char *name)
 {
     for (uint32_t i = 0; i < options->plugin_argument_count; i++) {
         const struct cau_table *table = &options->plugin_arguments[i];
         bool is_ours = i >= options->plugin_name_count || plugin_can_undo(options->plugin_names[i]);
         for (uint32_t k = 0; is_ours && k < table->count; k++) {
-            if (strcasecmp(table->pairs[k].name, UNDO) == 0) {
+            if (strcasecmp(table->pairs[k].name, name) == 0) {
                 return table->pairs[k].value;
             }
         }
@@ -40,16 +45,31 @@ const char *rollback_target(const struct cau_options *options)
     return NULL;
 }
 
+const char *rollback_target(const struct cau_options *options)
+{
+    return find_argument(options, UNDO);
+}
+
+/* The arguments that only this file may set. */
+static const char *const reserved[] = {UNDO, UNDO_PARTLY};
+
 static bool is_selection(const char *argument)
 {
     return strcasecmp(argument, "Query") == 0 || strcasecmp(argument, "Exclude") == 0;
 }
 
-static char *print_selection(const struct cau_table *table)
+/* Does a successor need the argument, besides Undo, to continue the same rollback? */
+static bool is_inherited(const char *argument)
+{
+    return is_selection(argument) || streq(argument, UNDO_PARTLY);
+}
+
+/* Returns the arguments that `filter` accepts as one text, malloc'd; NULL if there are none. */
+static char *print_arguments(const struct cau_table *table, bool (*filter)(const char *))
 {
     CAU_TEXT(text);
     for (uint32_t i = 0; i < table->count; i++) {
-        if (is_selection(table->pairs[i].name) && *table->pairs[i].value != '\0') {
+        if (filter(table->pairs[i].name) && *table->pairs[i].value != '\0') {
             cau_text_item(&text, ";", "%s=%s", table->pairs[i].name, table->pairs[i].value);
         }
     }
@@ -58,7 +78,9 @@ static char *print_selection(const struct cau_table *table)
 
 char *rollback_selection(const struct cau_options *options)
 {
-    return rollback_target(options) != NULL ? print_selection(options->plugin_arguments) : NULL;
+    return rollback_target(options) != NULL
+               ? print_arguments(options->plugin_arguments, is_inherited)
+               : NULL;
 }
 
 /* The options of an update that finds an unfinished rollback were not meant for that. */
@@ -297,6 +319,10 @@ static int choose_unfinished(struct rollback *rollback)
     rollback->target = id;
     rollback->continues = true;
     strv_split(&rollback->nodes, wire_text(words), " ");
+    for (char *rest = rollback->marks.selection, *value; (value = strsep(&rest, ";")) != NULL;) {
+        const char *name = strsep(&value, "=");
+        cau_table_add(&rollback->inherited, name, wire_text(value));
+    }
     rollback->run->request->options.policy.rollback = true;
     return set_names(rollback->run, "nodes", &rollback->nodes);
 }
@@ -354,9 +380,9 @@ static int filter_arguments(const struct rollback *rollback, const struct cau_ta
 {
     const struct run_request *request = rollback->run->request;
     bool typed = is_on_command_line(rollback, "cau_plugin_arguments");
-    CAU_OWNED char *selection = print_selection(given);
-    if (rollback->continues && typed && selection != NULL &&
-        !streq(selection, rollback->marks.selection)) {
+    CAU_OWNED char *selection = print_arguments(given, is_selection);
+    CAU_OWNED char *inherited = print_arguments(&rollback->inherited, is_selection);
+    if (rollback->continues && typed && selection != NULL && !streq(selection, inherited)) {
         run_say(request, "%s: the unfinished rollback has another selection; remove this one",
                 selection);
         return CAU_EXIT_USAGE;
@@ -396,10 +422,12 @@ static int set_plugin(struct rollback *rollback, const struct strv *plugin)
             return code;
         }
     }
-    char *rest = rollback->continues ? rollback->marks.selection : NULL;
-    for (char *value; (value = strsep(&rest, ";")) != NULL;) {
-        const char *name = strsep(&value, "=");
-        cau_table_add(&table, name, wire_text(value));
+    for (uint32_t i = 0; i < rollback->inherited.count; i++) {
+        cau_table_add(&table, rollback->inherited.pairs[i].name,
+                      rollback->inherited.pairs[i].value);
+    }
+    if (!rollback->continues && cau_auto_rollback_is(&options->policy)) {
+        cau_table_add(&table, UNDO_PARTLY, "true");
     }
     cau_table_add(&table, UNDO, rollback->target);
     const struct cau_value arguments = {.kind = CAU_VALUE_TABLES, .tables = &table, .count = 1};
@@ -470,10 +498,13 @@ int run_apply_marks(struct run *run, const struct real_answer *answer)
         run_say(request, "--keep-suspects: %s is no suspect; `caucus status` lists them", unknown);
         return CAU_EXIT_USAGE;
     }
-    if (rollback_target(&run->request->options) != NULL) {
-        run_say(request,
-                "the plug-in argument " UNDO " is reserved; use `caucus rollback CLUSTER RUN`");
-        return CAU_EXIT_USAGE;
+    for (size_t i = 0; i < ARRAY_SIZE(reserved); i++) {
+        if (find_argument(&request->options, reserved[i]) != NULL) {
+            run_say(request,
+                    "the plug-in argument %s is reserved; use `caucus rollback CLUSTER RUN`",
+                    reserved[i]);
+            return CAU_EXIT_USAGE;
+        }
     }
     bool continues = request->take_over || request->when_expired ||
                      (policy->rollback && run_rests(&answer->snapshot, NULL));
