@@ -13,6 +13,13 @@ groups:
         expr: caucus_service_unexpected_downtime == 1 and ignoring (service) caucus_run:latest
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.service }} went down by surprise in the update of {{ $labels.cluster }}."}
+      # Runs write this, and so do the role and `caucus status --notify metrics=DIRECTORY` between runs.
+      - record: caucus_services:latest
+        expr: topk by (cluster) (1, caucus_services_seen_timestamp_seconds)
+      - alert: CaucusServiceFailingSinceUpdate
+        expr: caucus_service_failing_since_update == 1 and ignoring (service, node, run) caucus_services:latest
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.service }} has been failing on {{ $labels.node }} of {{ $labels.cluster }} since run {{ $labels.run }}; caucus status shows how to undo it."}
       # Holds and exclusions are somebody's decision, and so only for information.
       - alert: CaucusUpdatesLeftOut
         expr: caucus_run_nodes_left_out{kind!~"held|excluded"} > 0 and ignoring (kind) caucus_run:latest

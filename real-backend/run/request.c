@@ -118,6 +118,8 @@ static const struct {
     {"--skip-update-checks", NULL, "do not check packages and disk space", RUN_SCAN},
     {"--stop-on-plugin-failure", NULL, "skip a node's other plug-ins once one has failed",
      RUN_SCAN},
+    {"--notify", "metrics=DIRECTORY", "also write which services have been failing since an update",
+     RUN_STATUS},
     {"--credential", "USER[:KEYFILE]", "the account to log in with [yours]", RUN_ANY},
     {"--cluster-name", "NAME", CAU_CLUSTER_NAME_HELP, RUN_ANY},
 };

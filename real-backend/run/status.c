@@ -1,4 +1,5 @@
 /* `caucus status`: what the cluster itself knows about a run, from any machine. */
+#include "core/cli/hooks.h"
 #include "core/cli/wrap.h"
 #include "core/driver/exit.h"
 #include "core/driver/times.h"
@@ -10,6 +11,7 @@
 #include "real-backend/run/left_out.h"
 #include "real-backend/run/marks/marks.h"
 #include "real-backend/run/nodes.h"
+#include "real-backend/run/notice/notice.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -445,12 +447,19 @@ int run_cmd_status(struct run_request *request)
 {
     RUN_CLUSTER cluster = {0};
     RUN_ANSWER answer = {0};
+    const struct cau_options *options = &request->options;
+    for (uint32_t i = 0; i < options->receiver_count; i++) {
+        if (cau_hook_of(options->receivers[i]).kind != CAU_HOOK_METRICS) {
+            run_say(request, "--notify: only metrics=DIRECTORY works with this command");
+            return CAU_EXIT_USAGE;
+        }
+    }
     int code = run_reach(request, &cluster, &answer);
     if (code != 0) {
         return code;
     }
     int waited = request->wait_ms > 0 ? run_wait(request, &cluster, &answer) : 0;
-    if (!request->quiet && waited != CAU_EXIT_UNREACHABLE) {
+    if ((!request->quiet || options->receiver_count > 0) && waited != CAU_EXIT_UNREACHABLE) {
         struct run_told *told = run_nodes_fetch(&cluster, &answer.snapshot, RUN_LEFT_OUT_FILE,
                                                 RUN_RESULT_FILE, NODES_MS);
         RUN_HOLDER holder = run_holder_read(&answer.snapshot);
@@ -460,9 +469,12 @@ int run_cmd_status(struct run_request *request)
         JSON_OWNED *past = past_gather(request, &cluster, &answer, told);
         CAU_ITEMS items;
         run_items_of_cluster(&items, request, &answer, told, &marks, last, past);
-        (request->json ? print_json : print_text)(
-            &(struct known){&answer, &holder, told, &marks, &items, last, past});
+        if (!request->quiet) {
+            (request->json ? print_json : print_text)(
+                &(struct known){&answer, &holder, told, &marks, &items, last, past});
+        }
+        code = notice_write_failing(request, options, capture_name(&answer), past);
         run_nodes_done(told, &answer.snapshot);
     }
-    return waited;
+    return waited != 0 ? waited : code;
 }

@@ -30,12 +30,17 @@ echo "a signal stops the rollback in order, and the exit code stays"
 cluster_with_apt 3
 release app 2 broken
 rm "$tmp/held" "$tmp/go"
-coordinate root@n1 --force --no-forecast --post-update-script "$tmp/script" "$@"
+coordinate root@n1 --force --no-forecast --post-update-script "$tmp/script" --notify "metrics=$tmp" "$@"
 await [ -e "$tmp/held" ] # the failed update has no post-update script
 has_logged 'starting automatically'
+gauges_are() { # ACTIVE NODES-FAILED UNSUCCESSFUL
+    [ "$(grep -E '^caucus_run_(active|nodes_failed|unsuccessful)\{' "$tmp/caucus-paper.prom" | sort | cut -d' ' -f2 | xargs)" = "$*" ]
+}
+await gauges_are 1 1 1 # if the coordinator died now, CaucusCoordinatorSilent would fire
 kill -TERM "$coordinator"
 await logged stopping
 touch "$tmp/go"
+await gauges_are 0 1 1
 exits 1
 has_logged 'Status  *Canceled'
 

@@ -34,6 +34,10 @@ char *run_result_text(const struct run *run);
 /* Adds the services that are configured to have a spare copy. */
 void run_list_replicated(struct strv *ret, const struct snapshot *snapshot);
 
+/* Has the service worked for so long since its failure on the node that this no longer counts? */
+bool run_has_recovered(const struct snapshot *snapshot, const struct cau_options *options,
+                       const struct service *service, const char *node);
+
 /* Adds the fail counts on marked nodes that keep their marks from being cleared. */
 void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *snapshot,
                          const struct marks *marks, const struct cau_options *options);

@@ -15,22 +15,25 @@ void run_list_replicated(struct strv *ret, const struct snapshot *snapshot)
     }
 }
 
-/* Has the service run on the node for so long since its failure that it counts as working? */
+bool run_has_recovered(const struct snapshot *snapshot, const struct cau_options *options,
+                       const struct service *service, const char *node)
+{
+    const struct service_instance *own = service_instance_on(service, node);
+    RUN_GUARD guard;
+    run_guard_init(&guard, snapshot, NULL, options);
+    const struct cau_failures failures = guard_failures(service, node);
+    uint8_t state = own != NULL ? guard_describe_instance(&guard.guard, service, own) : 0;
+    return cau_evidence_failure(&guard.guard.rows[service - snapshot->services.list], state,
+                                &failures, run_now()) == CAU_FAILURE_NONE;
+}
+
+/* A marked node must also run the service again. */
 static bool has_recovered(const struct snapshot *snapshot, const struct cau_options *options,
                           const char *name, const char *node)
 {
     const struct service *service = services_find(&snapshot->services, name);
-    const struct service_instance *own =
-        service != NULL ? service_instance_on(service, node) : NULL;
-    if (own == NULL) {
-        return false;
-    }
-    RUN_GUARD guard;
-    run_guard_init(&guard, snapshot, NULL, options);
-    const struct cau_failures failures = guard_failures(service, node);
-    return cau_evidence_failure(&guard.guard.rows[service - snapshot->services.list],
-                                guard_describe_instance(&guard.guard, service, own), &failures,
-                                run_now()) == CAU_FAILURE_NONE;
+    return service != NULL && service_instance_on(service, node) != NULL &&
+           run_has_recovered(snapshot, options, service, node);
 }
 
 void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *snapshot,
@@ -171,7 +174,9 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     JSON_FOR_EACH (line, json_get_array(last_result, "Cause")) {
         CAU_ADD(ret, CAU_ITEM_LAST_CAUSE, .detail = cJSON_GetStringValue(line));
     }
-    CAU_STANDING standing = {.observed = true,
+    failing_add_items(ret, running ? NULL : past);
+    bool seems_well = cau_items_find(ret, CAU_ITEM_FAILING_SINCE_UPDATE) == NULL;
+    CAU_STANDING standing = {.observed = seems_well, /* else the item Healthy would be added */
                              .no_quorum = !snapshot->observer.quorate,
                              .no_witness = snapshot->has_qdevice && snapshot->votes.witness == 0};
     /* A run marks each node in its turn. */
@@ -197,6 +202,7 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
         return; /* a new run would be refused, or would continue the waiting one */
     }
     marks_advise(ret, marks, request, past);
+    failing_advise(ret, past, marks);
     STRV owing =
         cau_standing_nodes_with(&standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
     if (marks->count == 0 && owing.count > 0) {

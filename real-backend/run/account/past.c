@@ -1,12 +1,12 @@
 /* Fetches the stored reports, and folds them, oldest first. See past.h. */
 #include "real-backend/run/account/past.h"
 
-#include "core/cli/hooks.h"
 #include "core/driver/exit.h"
 #include "core/driver/report/json_tree.h"
 #include "real-backend/run/account/commands.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
+#include "real-backend/run/notice/notice.h"
 
 #include <sys/param.h>
 
@@ -119,6 +119,33 @@ static void fetch_options(cJSON *past, struct history_source *source)
     const struct wire_request request = {.verb = WIRE_FETCH, .name = OPTIONS_FILE};
     history_ask(source, &request, on_options, &newest);
     copy_options(past, newest);
+    failing_blame(past, newest);
+}
+
+/* Sets "Plugin" in those entries of "Failing" whose update can be undone. */
+static void fetch_plugins(cJSON *past, struct history_source *source)
+{
+    CAU_AT_END(history_done) struct history details = {0};
+    JSON_FOR_EACH (entry, json_get_array(past, "Failing")) {
+        const char *id = json_get_string(entry, "RunId", "");
+        if (*id != '\0' && (details.count == 0 || !streq(details.runs->id, id))) {
+            history_done(&details);
+            details = (struct history){0};
+            history_gather(source, id, &details);
+        }
+        if (*id == '\0' || details.count == 0) {
+            continue;
+        }
+        const struct cau_node_result *node =
+            cau_report_node(&details.runs->result, json_get_string(entry, "Node", ""));
+        JSON_FOR_EACH (install, json_get_array(node->json, "InstallResults")) {
+            const char *name = json_get_string(install, "Plugin", ""); /* "apt (2)" */
+            CAU_OWNED char *plugin = xstrndup(name, strcspn(name, " "));
+            if (plugin_can_undo(plugin)) {
+                json_set_string((cJSON *)entry, "Plugin", plugin);
+            }
+        }
+    }
 }
 
 cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
@@ -149,8 +176,11 @@ cJSON *past_gather(const struct run_request *request, const struct real_cluster 
         const struct history_run *run = details.count > 0 ? details.runs : &history.runs[i];
         patched_add_report(past, &run->result, run->start);
         copies_add_report(past, &run->result, &marks);
+        failing_add_report(past, &run->result, run->start);
     }
+    failing_find(past, snapshot, &marks, &request->options);
     fetch_options(past, &source);
+    fetch_plugins(past, &source);
     run_pairs_done(&source.silent);
     return past;
 }
@@ -161,10 +191,8 @@ static bool needs_reports(const struct cau_options *options, const struct snapsh
 {
     MARKS marks = {0};
     marks_parse(&marks, snapshot->marks);
-    bool needed = options->policy.rollback || marks.count > 0;
-    for (uint32_t i = 0; i < options->receiver_count; i++) {
-        needed |= cau_hook_of(options->receivers[i]).kind == CAU_HOOK_METRICS;
-    }
+    bool needed = options->policy.rollback || marks.count > 0 || notice_has_metrics(options) ||
+                  failing_exists(snapshot, options);
     for (uint32_t i = 0; i < snapshot->node_count; i++) { /* it may be locked out */
         const struct cau_node_facts *facts = &snapshot->nodes[i].facts;
         needed |= facts->kind == CAU_KIND_MEMBER && !facts->member;
@@ -240,6 +268,9 @@ void run_upload_options(struct run *run)
     JSON_OWNED *file = xcheck(cJSON_CreateObject());
     json_set_string(file, "Timestamp", cau_word_time(run_now(), (char[32]){0}));
     copy_options(file, run->past);
+    if (json_get(run->past, "Failing") != NULL) {
+        json_set(file, "Failing", cJSON_Duplicate(json_get(run->past, "Failing"), true));
+    }
     CAU_OWNED char *text = json_print(file);
     real_backend_save(run->backend, OPTIONS_FILE, text);
 }

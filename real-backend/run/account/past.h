@@ -3,13 +3,18 @@
  *     {"Options": see commands.h, "TakeOverOptions": " ...", "RunId": of those options,
  *      "Command": "caucus run ...",
  *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
- *                       LockedOut, RollbackFailed, Before, Involved}},
+ *                       LockedOut, RollbackFailed, Before, Involved, LastUpdate}},
+ *      "Failing": [{Node, Service, Last, RunId, Plugin}],
  *      "Copies": [{Node, RunId, UpdateId, Package, Installed}]}
  *
  * Only a run has "Command", which repeats it. "Before" has a LastComplete for each run that
  * installed something, to which a rollback returns. "Copies" are the suspects that nodes without a
  * failure have; "Installed" counts all that their run installed there. "Involved" has the updates
  * that a marked node got in the run of its mark.
+ *
+ * "Failing" has the services that keep failing on unmarked nodes, with the time of the last
+ * failure. Its "RunId" is the update after which that began, or ""; "Plugin" is set if it can be
+ * undone.
  *
  * A run keeps this in its directory, for `--resume` and for the process that writes the metrics. */
 #ifndef RUN_PAST_H
@@ -60,6 +65,29 @@ bool patched_is_complete(const cJSON *node);
 /* Adds the items "Updated" of `caucus status`, and a node's member "Update" to its JSON. */
 void patched_add_items(struct cau_items *items, const cJSON *past);
 void patched_put(struct json_writer *json, const cJSON *node);
+
+/* ---- failing.c ---- */
+
+/* Sets "Failing", still without "RunId". */
+void failing_find(cJSON *past, const struct snapshot *snapshot, const struct marks *marks,
+                  const struct cau_options *options);
+
+/* Is any service failing, on whatever node? */
+bool failing_exists(const struct snapshot *snapshot, const struct cau_options *options);
+
+/* Updates each node's "LastUpdate" with the next report. `started` is a timestamp. */
+void failing_add_report(cJSON *past, const struct cau_report *report, const char *started);
+
+/* Sets each "RunId". Pacemaker records only a service's last failure, so `earlier` has the
+ * "Failing" that the last run found when it began: that run did not cause those. It may be NULL. */
+void failing_blame(cJSON *past, const cJSON *earlier);
+
+/* Did this entry of "Failing" begin after an update, and has it outlasted all later ones? */
+bool failing_follows_update(const cJSON *past, const cJSON *entry);
+
+/* Add the facts about such entries, and the steps. */
+void failing_add_items(struct cau_items *items, const cJSON *past);
+void failing_advise(struct cau_items *items, const cJSON *past, const struct marks *marks);
 
 /* ---- copies.c ---- */
 

@@ -9,6 +9,8 @@
 
 #include <inttypes.h>
 
+#define FILE_MAX ((size_t)64 << 20)
+
 enum service_gauge { DOWN, NO_SPARE, UNEXPECTED, SERVICE_GAUGES };
 
 /* `kind` is "service" or "node", and `name` that of one. */
@@ -61,8 +63,20 @@ static void append_omissions(struct cau_text *text, const char *cluster,
 }
 
 /* The run's directory has what the earlier reports say, to which this run's results are added. */
-static void append_nodes(struct cau_text *text, const struct notice *notice,
-                         const struct cau_report *report)
+static cJSON *read_past(const struct notice *notice, const struct cau_report *report)
+{
+    const char *slash = strrchr(notice->report, '/');
+    int size = slash != NULL ? (int)(slash - notice->report) : 0;
+    CAU_OWNED char *path = xasprintf("%.*s/" RUN_PAST_FILE, size, notice->report), *why = NULL;
+    CAU_OWNED char *json = slash != NULL ? cau_read_file(path, NULL, &why) : NULL;
+    cJSON *past = cJSON_Parse(json);
+    char began[32];
+    patched_add_report(past, report, cau_word_time(notice->run.began, began));
+    failing_add_report(past, report, began);
+    return past;
+}
+
+static void append_nodes(struct cau_text *text, const struct notice *notice, const cJSON *past)
 {
     static const struct {
         const char *name, *help;
@@ -70,12 +84,6 @@ static void append_nodes(struct cau_text *text, const struct notice *notice,
         {"updated_timestamp_seconds", "When the node's last complete update began; 0 if unknown."},
         {"behind", "1 unless the last run that included the node is known to have completed it."},
     };
-    const char *slash = strrchr(notice->report, '/');
-    int size = slash != NULL ? (int)(slash - notice->report) : 0;
-    CAU_OWNED char *path = xasprintf("%.*s/" RUN_PAST_FILE, size, notice->report), *why = NULL;
-    CAU_OWNED char *json = slash != NULL ? cau_read_file(path, NULL, &why) : NULL;
-    JSON_OWNED *past = cJSON_Parse(json);
-    patched_add_report(past, report, cau_word_time(notice->run.began, (char[32]){0}));
     for (size_t k = 0; past != NULL && k < ARRAY_SIZE(gauges); k++) {
         cau_text_printf(text, "# HELP caucus_node_%s %s\n# TYPE caucus_node_%s gauge\n",
                         gauges[k].name, gauges[k].help, gauges[k].name);
@@ -84,6 +92,85 @@ static void append_nodes(struct cau_text *text, const struct notice *notice,
                                        patched_is_complete(node) ? 0 : 1000};
             append_sample(text, "node", gauges[k].name, notice->cluster, node->string, values[k]);
         }
+    }
+}
+
+/* ---- files ---- */
+
+static char *format_path(const char *folder, const char *prefix, const char *cluster)
+{
+    char *path = xasprintf("%s/%s-%s.prom", folder, prefix, cluster);
+    for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {
+        *at = '_';
+    }
+    return path;
+}
+
+static char *write_file(const char *path, const struct cau_text *text)
+{
+    char *refusal = cau_output_check_file(path, "# HELP caucus_*");
+    if (refusal != NULL) {
+        return refusal;
+    }
+    int rc = cau_file_replace(path, 0644, text->data, text->size);
+    return rc == 0 ? NULL : xasprintf("%s: %s", path, strerror(-rc));
+}
+
+/* It is a file of its own, because `caucus status` and the role also write it, at any time. */
+char *receiver_write_failing(const char *folder, const char *cluster, const cJSON *past)
+{
+    CAU_TEXT(text);
+    cau_text_say(&text,
+                 "# HELP caucus_services_seen_timestamp_seconds When this file was written.\n"
+                 "# TYPE caucus_services_seen_timestamp_seconds gauge\n"
+                 "caucus_services_seen_timestamp_seconds{cluster=");
+    cau_text_quote(&text, cluster);
+    cau_text_printf(&text, "} %" PRId64 "\n", run_now() / 1000);
+    cau_text_say(&text, "# HELP caucus_service_failing_since_update 1 if the service has been "
+                        "failing on the node since that run updated it.\n"
+                        "# TYPE caucus_service_failing_since_update gauge\n");
+    JSON_FOR_EACH (entry, json_get_array(past, "Failing")) {
+        static const struct wire_pair labels[] = {
+            {"service", "Service"}, {"node", "Node"}, {"run", "RunId"}};
+        if (!failing_follows_update(past, entry)) {
+            continue;
+        }
+        cau_text_say(&text, "caucus_service_failing_since_update{cluster=");
+        cau_text_quote(&text, cluster);
+        for (size_t i = 0; i < ARRAY_SIZE(labels); i++) {
+            CAU_OWNED char *value = xstrdup(json_get_string(entry, labels[i].value, ""));
+            cau_text_printf(&text, ",%s=", labels[i].name);
+            cau_text_quote(&text, cau_plain_line(value));
+        }
+        cau_text_say(&text, "} 1\n");
+    }
+    CAU_OWNED char *path = format_path(folder, "caucus_services", cluster);
+    return write_file(path, &text);
+}
+
+/* An automatic rollback must not hide its update. So it changes only the lines that say whether a
+ * coordinator is at work, or somebody is needed, and keeps the others of `earlier`. */
+static void keep_update(struct cau_text *text, const char *earlier)
+{
+    static const char *const live[] = {"active",
+                                       "resting",
+                                       "unsuccessful",
+                                       "needs_attention",
+                                       "nodes_marked",
+                                       "mark_timestamp_seconds",
+                                       "seen_timestamp_seconds"};
+    CAU_OWNED char *own = xstrdup(text->data);
+    cau_text_clear(text);
+    const char *line;
+    for (size_t size; next_line(&earlier, &line, &size);) {
+        for (size_t i = 0; i < ARRAY_SIZE(live); i++) {
+            CAU_OWNED char *start = xasprintf("\ncaucus_run_%s{", live[i]);
+            if (starts_with(line, start + 1)) {
+                line = strstr(own, start) + 1;
+                size = strcspn(line, "\n");
+            }
+        }
+        cau_text_printf(text, "%.*s\n", (int)size, line);
     }
 }
 
@@ -104,7 +191,8 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
          !ended && run->rests_until != 0},
         {"unsuccessful",
          "1 if the run ended with a status other than Succeeded, or with unexpected downtime.",
-         ended && (run->status != CAU_STATUS_SUCCEEDED || notice->unexpected_downtime)},
+         notice->auto_rollback ||
+             (ended && (run->status != CAU_STATUS_SUCCEEDED || notice->unexpected_downtime))},
         {"services_unexpected", "Services that had unexpected downtime.",
          (int64_t)report.downtime.unexpected},
         {"needs_attention", "1 while the run waits for an administrator.", notice->needs_somebody},
@@ -129,16 +217,16 @@ char *receiver_metrics(const char *folder, const struct notice *notice)
         cau_text_printf(&text, "} %" PRId64 "\n", gauges[i].value);
     }
     append_omissions(&text, notice->cluster, &report.left_out);
-    append_nodes(&text, notice, &report);
+    JSON_OWNED *past = read_past(notice, &report);
+    append_nodes(&text, notice, past);
     append_services(&text, notice->cluster, &report.downtime);
-    CAU_OWNED char *path = xasprintf("%s/caucus-%s.prom", folder, notice->cluster);
-    for (char *at = path + strlen(folder) + 1; (at = strchr(at, '/')) != NULL;) {
-        *at = '_';
+    CAU_OWNED char *path = format_path(folder, "caucus", notice->cluster);
+    CAU_OWNED char *earlier = notice->auto_rollback ? cau_read_path(path, FILE_MAX, NULL) : NULL;
+    if (*wire_text(earlier) != '\0') {
+        keep_update(&text, earlier);
     }
-    char *refusal = cau_output_check_file(path, "# HELP caucus_*");
-    if (refusal != NULL) {
-        return refusal;
-    }
-    int rc = cau_file_replace(path, 0644, text.data, text.size);
-    return rc == 0 ? NULL : xasprintf("%s: %s", path, strerror(-rc));
+    char *error = write_file(path, &text);
+    return error == NULL && ended && past != NULL
+               ? receiver_write_failing(folder, notice->cluster, past)
+               : error;
 }

@@ -169,8 +169,8 @@ static const struct marks *marks_of(const struct run *run)
     return run->backend != NULL ? real_backend_marks(run->backend) : &none;
 }
 
-/* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another,
- * and so would an automatic rollback hide its failed update. */
+/* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another.
+ */
 static void post(struct run *run, enum notice_event event, uint32_t node, uint8_t why, char *text)
 {
     struct notices *all = run->notices;
@@ -183,6 +183,7 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
                             .oldest_mark = marks->count > 0 ? marks->list->since : 0,
                             .why = why,
                             .needs_somebody = all->needs_somebody,
+                            .auto_rollback = cau_auto_rollback_is(&run->plan.policy),
                             .unexpected_downtime = all->unexpected != NULL,
                             .omissions = all->omissions};
     snprintf(notice.cluster, sizeof notice.cluster, "%s",
@@ -200,8 +201,7 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
     for (uint32_t i = 0; i < all->count; i++) {
         const struct receiver *receiver = &all->receivers[i];
         bool wanted = receiver->hook.kind == CAU_HOOK_METRICS
-                          ? notice.run.touched && why != CAU_WHY_CONTINUED_ELSEWHERE &&
-                                !cau_auto_rollback_is(&run->plan.policy)
+                          ? notice.run.touched && why != CAU_WHY_CONTINUED_ELSEWHERE
                           : event != NOTICE_PROGRESS;
         if (wanted &&
             send(receiver->child.socket, &notice, size, MSG_NOSIGNAL | MSG_DONTWAIT) < 0) {
@@ -499,4 +499,28 @@ void notice_attention(const struct run_request *request, const struct cau_option
         post(&run, NOTICE_ATTENTION, CAU_NO_NODE, CAU_WHY_NONE, xstrdup(text));
         let_go(&run);
     }
+}
+
+bool notice_has_metrics(const struct cau_options *options)
+{
+    for (uint32_t i = 0; i < options->receiver_count; i++) {
+        if (cau_hook_of(options->receivers[i]).kind == CAU_HOOK_METRICS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+int notice_write_failing(const struct run_request *request, const struct cau_options *options,
+                         const char *cluster, const cJSON *past)
+{
+    CAU_OWNED char *name = cau_plain_line(xstrdup(cluster));
+    int code = 0;
+    for (uint32_t i = 0; i < options->receiver_count; i++) {
+        const struct cau_hook hook = cau_hook_of(options->receivers[i]);
+        char *why =
+            hook.kind == CAU_HOOK_METRICS ? receiver_write_failing(hook.value, name, past) : NULL;
+        code = why != NULL ? run_say_why(request, why, CAU_EXIT_INPUT) : code;
+    }
+    return code;
 }

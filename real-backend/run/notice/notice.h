@@ -11,6 +11,7 @@
 struct run;
 struct run_request;
 struct notices;
+struct cJSON;
 
 /* Can this machine serve the gates and receivers that the options name? NULL, or why not
  * (malloc'd). */
@@ -27,5 +28,13 @@ void notice_close(struct run *run, int exit_code);
 /* Somebody is needed, and there is no coordinator to say so. */
 void notice_attention(const struct run_request *request, const struct cau_options *options,
                       const char *cluster, const char *text);
+
+/* Outside a run: do the options name a directory for metrics? */
+bool notice_has_metrics(const struct cau_options *options);
+
+/* Writes there which services have been failing since an update, by `past` (account/past.h).
+ * Returns 0, or an exit code after a message. */
+int notice_write_failing(const struct run_request *request, const struct cau_options *options,
+                         const char *cluster, const struct cJSON *past);
 
 #endif

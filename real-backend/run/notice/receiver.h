@@ -27,6 +27,7 @@ struct notice {
     cau_msec oldest_mark; /* or 0 */
     uint8_t why;          /* enum cau_reason */
     bool needs_somebody;
+    bool auto_rollback;       /* the run is the one that follows a failed update */
     bool unexpected_downtime; /* at the end, of `service` and perhaps others */
     bool omissions;           /* at the end: something was left out */
     char cluster[256], node[256], service[256];
@@ -39,5 +40,10 @@ char *receiver_deliver(struct cau_hook receiver, const struct notice *notice);
 
 /* metrics.c */
 char *receiver_metrics(const char *folder, const struct notice *notice);
+
+/* Writes the file about the services that have been failing since an update. `past` is described in
+ * account/past.h. Returns as receiver_deliver does. */
+struct cJSON;
+char *receiver_write_failing(const char *folder, const char *cluster, const struct cJSON *past);
 
 #endif

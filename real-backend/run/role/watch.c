@@ -4,6 +4,7 @@
 #include "core/driver/exit.h"
 #include "core/util/trust.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/notice/notice.h"
 #include "real-backend/run/role/role.h"
@@ -19,6 +20,7 @@
 #define RETRY_MAX_S 3600
 #define AGAIN       (-2)    /* no exit code: the coordinator was ended to get new options */
 #define LATE_MS     3600000 /* a run that cannot begin within this is skipped */
+#define METRICS_MS  300000  /* how often the services are checked between runs */
 #define TRIES       3 /* of a coordinator that dies, or reaches nobody, before its run has begun */
 
 /* How this node reaches the others. */
@@ -190,6 +192,7 @@ static bool is_too_late(const struct role *role, const struct role_place *place)
 /* What has come of the run on this node. */
 struct effort {
     unsigned tries;
+    cau_msec metrics_due;
     char *stuck_with; /* the options with which it can go on elsewhere only, or NULL */
 };
 
@@ -263,6 +266,26 @@ static cau_msec pursue(const struct role *role, const struct role_place *place,
     return try_run(role, place, standing, effort);
 }
 
+/* An update's fault may show only after its run. The nodes' reports are fetched only if some
+ * service is failing. */
+static void refresh_metrics(const struct role *role, const struct role_place *place)
+{
+    CAU_AT_END(cau_options_done) struct cau_options options = {0};
+    RUN_CLUSTER cluster = {0};
+    RUN_ANSWER answer = {0};
+    CAU_OWNED char *why = NULL;
+    cau_options_init(&options);
+    if (role_options(role, NULL, &options) != 0 || !notice_has_metrics(&options) ||
+        real_cluster_init(&cluster, cluster_here(), NULL, false, &why) != 0 ||
+        !run_try_refresh(&cluster, &answer)) {
+        return;
+    }
+    JSON_OWNED *past = failing_exists(&answer.snapshot, &options)
+                           ? past_gather(place->request, &cluster, &answer, NULL)
+                           : NULL;
+    notice_write_failing(place->request, &options, capture_name(&answer), past);
+}
+
 static cau_msec look(const struct role_place *place, struct effort *effort)
 {
     CAU_AT_END(role_done) struct role role = {0};
@@ -279,6 +302,10 @@ static cau_msec look(const struct role_place *place, struct effort *effort)
         next = role_next(role.schedule, role.rule_count, role.since);
     }
     if (next > now) {
+        if (now >= effort->metrics_due) {
+            effort->metrics_due = now + METRICS_MS;
+            refresh_metrics(&role, place);
+        }
         return cau_msec_min(LOOK_S, (next - now) / 1000 + 1);
     }
     CAU_OWNED char *due = xasprintf("%" PRId64, next / 1000);
