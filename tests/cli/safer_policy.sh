@@ -53,6 +53,11 @@ is '.BrokenService.Safer | [.Flags, .Nodes, .LongerSeconds < 60]' '["--canary au
 cluster five . --nodes 5 --database
 ends 0 plan ./metro.json --runs 10
 expect_wording out '^Bad update .* 10 .* 12 .*`--canary auto --canary-soak 0`'
+expect_match out '^Advice .*`--canary auto --canary-soak 6m`'
+for watch in --soak=1m --canary=1; do
+    ends 0 plan ./five.json --runs 10 "$watch"
+    expect_no_match out '^Advice'
+done
 ends 0 plan ./five.json --runs 10 --canary auto --canary-soak 0 --format json
 expect_json out '.BrokenService | .Nodes <= 2 and .Safer == null'
 expect_json_wording .Forecast.Text '^Order'

@@ -24,8 +24,14 @@ role_is_refused 4 'caucus role add' show
 role_is_refused 64 n7 add --schedule 'Sun 03:00 UTC' --node-order n7
 role_is_refused 4 "n1 .*$tmp/missing" add --schedule 'Sun 03:00 UTC' --pre-update-script "$tmp/missing"
 
-echo "add"
+echo "add offers a canary, unless the runs are watched already"
+for watch in --soak=1m --canary=1; do
+    role add --schedule "$year-01-01 03:00 UTC" "$watch"
+    expect_no_match "$tmp/err" -e --canary-soak
+    role remove
+done
 role add --schedule "$year-01-01 03:00 UTC" --max-retries-per-node 1
+expect_match "$tmp/err" -e 'role set root@n1 --canary auto --canary-soak 6m'
 want "add must show the role: $(cat "$tmp/out")" [ "$(cat "$tmp/out")" = "Role      enabled, on $(role_placed)
 Schedule  $year-01-01 03:00 UTC
 Next run  $(date -u -d "$year-01-01" '+%a %F') 03:00 UTC

@@ -310,7 +310,15 @@ static int add(struct task *task)
                                  : "the role needs a second node to move to");
         return CAU_EXIT_REFUSED;
     }
-    return set(task);
+    const struct cau_policy *policy = &task->request->options.policy;
+    int code = set(task);
+    if (code == 0 && policy->canary == 0 && policy->soak_ms == 0) {
+        run_say(task->request,
+                "note: `caucus role set %s --canary auto --canary-soak 6m` catches a service that "
+                "fails minutes after its update, before all nodes have that update",
+                task->request->cluster);
+    }
+    return code;
 }
 
 /* ---- the others ---- */

@@ -262,6 +262,7 @@ static void output_summary(struct output *out, const struct plan *plan)
     forecast_output_data_risk(out, &plan->answer);
     output_no_spare(out, plan);
     plan_output_reach(out, plan);
+    plan_output_canary_advice(out, plan);
     forecast_output_singles(out, scenario, &plan->worst.cases);
     output_worst_case_basis(out, plan);
     forecast_output_fencing(out, scenario);
@@ -496,13 +497,17 @@ static char *render_summary(const struct plan *plan, const struct strv *omitted,
 
 char *plan_render_screen(const struct plan *plan)
 {
-    static const char *const minor[] = {"Waits",      "Order", "Duration",   "Starts",  "Windows",
-                                        "Bad update", "Risk",  "Redundancy", "Failback"};
+    static const char *const minor[] = {"Waits",      "Order",      "Duration", "Starts",
+                                        "Windows",    "Bad update", "Advice",   "Risk",
+                                        "Redundancy", "Failback"};
     STRV omitted = {0}, named = {0};
     char *screen = render_summary(plan, &omitted, &named);
     for (size_t i = 0; i < ARRAY_SIZE(minor) && count_lines(screen) > SCREEN_LINES; i++) {
         if (streq(minor[i], "Order") && plan->captured == NULL && plan->check != NULL) {
             continue; /* it is the main thing that a saved configuration can tell */
+        }
+        if (streq(minor[i], "Advice") && plan->captured != NULL) {
+            continue; /* this plan can be run, without protection from late failures */
         }
         strv_add(&omitted, minor[i]);
         CAU_OWNED char *shorter = render_summary(plan, &omitted, &named);

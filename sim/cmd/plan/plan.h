@@ -84,6 +84,7 @@ void plan_output_coverage(struct output *out, const struct plan *plan);
 /* reach.c: how far an update gets that breaks a service. */
 void plan_measure_reach(struct plan *plan);
 void plan_output_reach(struct output *out, const struct plan *plan);
+void plan_output_canary_advice(struct output *out, const struct plan *plan);
 cJSON *plan_reach_to_json(const struct plan *plan);
 
 /* failback.c: what a run without failback would save. The JSON needs a `count` above 0. */

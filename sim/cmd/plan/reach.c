@@ -106,6 +106,17 @@ void plan_output_reach(struct output *out, const struct plan *plan)
     output_field(out, "Bad update", "%s", text.data);
 }
 
+void plan_output_canary_advice(struct output *out, const struct plan *plan)
+{
+    const struct scenario *scenario = plan->question.scenario;
+    const struct cau_policy *policy = &scenario->options.policy;
+    if (plan->reach.known && scenario->node_count > 1 && policy->canary == 0 &&
+        policy->soak_ms == 0) {
+        output_field(out, "Advice",
+                     "`--canary auto --canary-soak 6m` catches a service that fails late");
+    }
+}
+
 static cJSON *spread_to_json(const struct plan *plan, const struct plan_spread *spread)
 {
     cJSON *object = xcheck(cJSON_CreateObject());

@@ -26,7 +26,7 @@ static const struct {
     {"Quorum", INTERRUPTED},  {"Redundancy", INTERRUPTED}, {"Worst case", WORST_CASE},
     {"Searched", WORST_CASE}, {"Risk", WORST_CASE},        {"Going back", WAY_BACK},
     {"Before", WORST_CASE},   {"Bad update", WORST_CASE},  {"Order", DETAILS},
-    {"Waits", DETAILS},       {"Fencing", WORST_CASE},
+    {"Waits", DETAILS},       {"Fencing", WORST_CASE},     {"Advice", WORST_CASE},
 };
 
 static bool passed_all_checks(const struct plan *plan)
