@@ -248,7 +248,7 @@ struct cau_node_mark {
 };
 
 /* What this coordinator has seen happen to the node's services [SPEC 9.17, 9.18]. */
-struct cau_node_incidents {
+struct cau_node_events {
     cau_msec failed_at;           /* as in the facts */
     uint32_t failed_service;      /* the last one that has failed its monitor once, or 0 */
     uint32_t earlier_service;     /* the one before that, or 0 */
@@ -283,7 +283,7 @@ struct cau_node {
     struct cau_node_step step;
     struct cau_node_attempt attempt;
     struct cau_node_epoch epoch;
-    struct cau_node_incidents incidents;
+    struct cau_node_events events;
     struct cau_node_mark mark;
     struct cau_node_stored stored;
     struct cau_node_local local;
@@ -563,7 +563,7 @@ static inline uint32_t cau_failed_service(const struct cau_node *node)
     if (node->facts.service_failed != 0) {
         return node->facts.service_failed;
     }
-    return node->incidents.repeated ? node->incidents.failed_service : 0;
+    return node->events.repeated ? node->events.failed_service : 0;
 }
 static inline bool cau_lock_held(const struct cau_core *core)
 {

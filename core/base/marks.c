@@ -39,9 +39,9 @@ static bool is_doubtful(const struct cau_core *core, const struct cau_node *node
     }
     for (uint32_t i = 0; service != 0 && i < core->plan.node_count; i++) {
         const struct cau_node *other = cau_node_at(core, i);
-        was_unstable |= other->incidents.unstable_service == service;
+        was_unstable |= other->events.unstable_service == service;
         failed_once |=
-            other->incidents.failed_service == service ||
+            other->events.failed_service == service ||
             (!other->stored.begun && other->facts.monitor_failed == service &&
              other->facts.monitor_failed_at >= core->start && node->facts.instance_lost == 0);
         /* A crash may have erased the record since that node was marked. */

@@ -190,7 +190,7 @@ static void advance_state(struct cau_core *core, struct cau_node *node, struct c
 void cau_node_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     cau_down_report_fencing(core, node, ret);
-    cau_incidents_advance(core, node, ret);
+    cau_service_events_advance(core, node, ret);
     cau_watch_advance(core, node, ret); /* first, since the turn would retry a crash */
     if (!cau_final(node->state) && core->lock.step == CAU_LOCKS_LOST) {
         cau_node_abandon(core, node, ret);

@@ -52,7 +52,7 @@ static void abort_moves(struct cau_core *core, struct cau_node *node, struct cau
 
 void cau_migration_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    struct cau_node_incidents *seen = &node->incidents;
+    struct cau_node_events *seen = &node->events;
     cau_migration_check(core, node);
     if (core->failed_migration != 0 && !seen->migration_handled) {
         seen->migration_handled = true;

@@ -114,9 +114,10 @@ void cau_migration_check(struct cau_core *core, const struct cau_node *node);
 void cau_migration_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 bool cau_migration_forbids_failback(const struct cau_core *core);
 
-/* ---- incidents.c ---- */
+/* ---- service_events.c ---- */
 /* Whenever a node is looked at: counts failed monitors, and reports an administrator's changes. */
-void cau_incidents_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
+void cau_service_events_advance(struct cau_core *core, struct cau_node *node,
+                                struct cau_actions *ret);
 
 /* ---- service_return.c ---- */
 /* A view shows the node back in service. */

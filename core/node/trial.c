@@ -126,7 +126,7 @@ static void fail_trial(struct cau_core *core, struct cau_node *node)
  * erased the record, so a later run must see that the failures have ended. */
 static bool has_only_lost_record(const struct cau_node *node)
 {
-    return node->incidents.was_broken && !cau_trial_has_fix(node);
+    return node->events.was_broken && !cau_trial_has_fix(node);
 }
 
 static bool has_passed_with_mark(const struct cau_core *core, const struct cau_node *node)

@@ -107,7 +107,7 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
     }
     bool not_repaired =
         facts->still_down || (lost && facts->instance_lost == facts->monitor_failed);
-    if (node->incidents.observing && not_repaired) {
+    if (node->events.observing && not_repaired) {
         enum cau_reason obstacle = cau_recovery_obstacle(core, node); /* [SPEC 9.21] */
         return obstacle != CAU_WHY_NONE ? obstacle : CAU_WHY_SERVICE_FAILED;
     }
@@ -116,7 +116,7 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
 
 static bool is_observed(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->incidents.observing && !node->epoch.failure_reported && !node->local.unrecovered &&
+    return node->events.observing && !node->epoch.failure_reported && !node->local.unrecovered &&
            !cau_stopping(core);
 }
 
@@ -230,7 +230,7 @@ static void report_doubt(struct cau_core *core, struct cau_node *node, struct ca
         why = may_recover ? CAU_WHY_SERVICE_RECOVERING : why;
     } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING && lasts) {
         why = CAU_WHY_OBSERVING;
-        node->service = node->incidents.failed_service;
+        node->service = node->events.failed_service;
     }
     if (why != CAU_WHY_NONE && why != node->epoch.doubt_reported) {
         cau_emit_status(core, ret, node, node->state, (uint8_t)why, false);
@@ -271,7 +271,7 @@ void cau_watch_advance(struct cau_core *core, struct cau_node *node, struct cau_
         } else if (node->epoch.doubt == CAU_DOUBT_RETURN) {
             count_as_lost(core, node);
         } else if (node->epoch.doubt == CAU_DOUBT_OBSERVING) {
-            node->incidents.observing = false;
+            node->events.observing = false;
         } else {
             fail_for_services(core, node, ret);
         }

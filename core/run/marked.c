@@ -155,7 +155,7 @@ static bool is_blamed_for_repeated_failure(const struct cau_node *node)
     const struct cau_node_mark *mark = &node->mark;
     return mark->changed && mark->why == CAU_WHY_SERVICE_FAILED && !mark->doubtful &&
            node->epoch.failure_reported &&
-           (node->incidents.failed_service == mark->service || node->facts.mark_by_monitor);
+           (node->events.failed_service == mark->service || node->facts.mark_by_monitor);
 }
 
 /* Has the node only just got the same updates as one on which a service keeps failing? With other

@@ -385,7 +385,7 @@ void check_shut_out(struct sim_checker *c, const struct sim_world *world,
                     const struct sim_event *event);
 void check_stack_started(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 
-/* incidents.c */
+/* service_events.c */
 void failover_sample(struct sim_checker *c, sim_nsec now);
 void check_failover_awaited(struct sim_checker *c, const struct cau_record *result);
 void check_none_observed(struct sim_checker *c, const struct sim_event *event);

@@ -37,7 +37,7 @@ static void rewrite_node(struct cau_node *node, const struct cau_core *core, cau
                            &node->epoch.deferred_until,
                            &node->epoch.doubt_since,
                            &node->facts.monitor_failed_at,
-                           &node->incidents.failed_at};
+                           &node->events.failed_at};
     struct sim_times fencing;
     cau_msec start = core->start, *past[PAST_TIMES];
     for (size_t i = 0; i < ARRAY_SIZE(running); i++) {

@@ -17,7 +17,7 @@ static void report(struct cau_core *core, struct cau_node *node, enum cau_reason
 /* A node that is changed without a drain has no note, so its facts show old failures too. */
 static bool is_new_failure(const struct cau_core *core, struct cau_node *node)
 {
-    struct cau_node_incidents *seen = &node->incidents;
+    struct cau_node_events *seen = &node->events;
     cau_msec at = node->facts.monitor_failed_at;
     /* A successor has not seen what was on record before the node's turn. */
     bool is_old = core->lock.took_over && at != 0 && at < core->start - CLOCK_TOLERANCE_MS;
@@ -54,14 +54,14 @@ static bool is_new_failure(const struct cau_core *core, struct cau_node *node)
 /* Two updated nodes on which the same service has failed are both broken. */
 static void compare_with_others(struct cau_core *core, struct cau_node *node)
 {
-    uint32_t service = node->incidents.failed_service;
+    uint32_t service = node->events.failed_service;
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *other = cau_node_at(core, i);
-        struct cau_node_incidents *seen = &other->incidents;
+        struct cau_node_events *seen = &other->events;
         if (other != node && cau_node_was_updated(core, other) &&
             (seen->failed_service == service || seen->earlier_service == service)) {
             seen->failed_service = service;
-            node->incidents.repeated = seen->repeated = true;
+            node->events.repeated = seen->repeated = true;
             cau_touch(core, other);
         }
     }
@@ -76,7 +76,7 @@ static bool was_observed_before(const struct cau_core *core, cau_msec failed_at)
 
 static void count_failure(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
-    struct cau_node_incidents *seen = &node->incidents;
+    struct cau_node_events *seen = &node->events;
     uint32_t service = node->facts.monitor_failed;
     bool is_marked_for_it = node->facts.mark_by_monitor && node->facts.mark_service == service &&
                             node->facts.suspects != CAU_SUSPECTS_UNDONE &&
@@ -108,8 +108,8 @@ static void count_failure(struct cau_core *core, struct cau_node *node, struct c
 
 static bool was_reported(const struct cau_node *node, const struct cau_node_facts *facts)
 {
-    return node->incidents.change == facts->change &&
-           node->incidents.changed_service == facts->changed_service;
+    return node->events.change == facts->change &&
+           node->events.changed_service == facts->changed_service;
 }
 
 /* A ban concerns one node. Other changes are reported by the first node that shows them. */
@@ -121,16 +121,17 @@ static void report_change(struct cau_core *core, struct cau_node *node, struct c
          i++) {
         known |= was_reported(cau_node_at(core, i), facts);
     }
-    node->incidents.change = facts->change;
-    node->incidents.changed_service = facts->changed_service;
+    node->events.change = facts->change;
+    node->events.changed_service = facts->changed_service;
     if (!known) {
         report(core, node, (enum cau_reason)facts->change, facts->changed_service, ret);
     }
 }
 
-void cau_incidents_advance(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+void cau_service_events_advance(struct cau_core *core, struct cau_node *node,
+                                struct cau_actions *ret)
 {
-    node->incidents.was_broken |=
+    node->events.was_broken |=
         node->facts.mark_by_monitor && node->facts.evidence == CAU_EVIDENCE_FAILED;
     if ((node->facts.monitor_failed == 0 && node->facts.change == CAU_WHY_NONE) ||
         !cau_service_judges_failures(core, node)) {
