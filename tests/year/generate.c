@@ -11,17 +11,34 @@
 #include <string.h>
 
 #define MONTHS 12u
-#define DAY    86400u /* seconds */
-#define MONTH  (30 * DAY)
+#define HOUR   3600u /* seconds */
+#define DAY    (24 * HOUR)
+/* A service that fails every minute for months takes most of the time to simulate, so the idle
+ * weeks are left out. Six days are enough for every timeout of the cluster and of Caucus to pass.
+ */
+#define MONTH  (6 * DAY)
 
 const char *const year_series_names[YEAR_SERIES] = {"noise", "bad", "rollback", "typical",
                                                     "spread"};
 
-enum package { KERNEL, APP, TLS, LIBRARY, PACKAGES };
-static const struct {
-    const char *name;
-    unsigned percent; /* of the months in which it has a new version */
-} packages[PACKAGES] = {{"kernel", 50}, {"app", 40}, {"tls", 70}, {"library", 20}};
+/* The pool of packages: the kernel, the shared libraries, one for each service, and the rest. */
+#define KERNEL         0u
+#define FIRST_LIBRARY  1u
+#define LIBRARIES      8u
+#define FIRST_OWN      (FIRST_LIBRARY + LIBRARIES)
+#define SERVICES       5u
+#define FIRST_OTHER    (FIRST_OWN + SERVICES)
+#define PACKAGES       160u
+#define LIBRARIES_USED 3u /* by each service */
+
+/* What becomes of a package in one month. */
+struct version {
+    bool released;
+    bool frozen; /* a bad version waits for its fix */
+    enum year_defect defect;
+    unsigned service;   /* that the defect harms */
+    unsigned withdrawn; /* the month, or 0 */
+};
 
 /* In `text`, ' stands for ". */
 struct draft {
@@ -29,10 +46,11 @@ struct draft {
     struct dice dice;
     enum year_series series;
     unsigned nodes, months;
-    const char *services[5];
+    const char *services[SERVICES];
     unsigned service_count;
-    bool released[MONTHS][PACKAGES];
-    enum year_defect defects[MONTHS][PACKAGES];
+    unsigned first_library[SERVICES];
+    bool has_used_by;
+    struct version versions[MONTHS][PACKAGES];
 };
 
 #define PUT(...) cau_text_printf(&d->text, __VA_ARGS__)
@@ -129,16 +147,58 @@ static void put_roles(struct draft *d)
 
 /* ---- updates ---- */
 
-/* The version is replaced in one of the next two months, and not before. */
+static unsigned library_of(const struct draft *d, unsigned service, unsigned index)
+{
+    return FIRST_LIBRARY + (d->first_library[service] + index) % LIBRARIES;
+}
+
+static bool uses_package(const struct draft *d, unsigned service, unsigned package)
+{
+    for (unsigned i = 0; i < LIBRARIES_USED; i++) {
+        if (package == library_of(d, service, i)) {
+            return true;
+        }
+    }
+    return package == FIRST_OWN + service;
+}
+
+static unsigned draw_culprit(struct draft *d, enum year_defect defect, unsigned service)
+{
+    if (defect == YEAR_FALLS_BACK || defect == YEAR_KILLS) {
+        return KERNEL;
+    }
+    if (defect != YEAR_BREAKS && defect != YEAR_DESTABILIZES) {
+        return between(&d->dice, FIRST_LIBRARY, PACKAGES - 1);
+    }
+    unsigned share = between(&d->dice, 0, 99);
+
+    return share < 50   ? FIRST_OWN + service
+           : share < 85 ? library_of(d, service, between(&d->dice, 0, LIBRARIES_USED - 1))
+           : share < 97 ? between(&d->dice, FIRST_OTHER, PACKAGES - 1)
+                        : KERNEL;
+}
+
+/* Releases a bad version, unless its package still has one. The package gets no other version until
+ * the vendor replaces or withdraws that one. */
 static void add_defect(struct draft *d, unsigned month, enum year_defect defect)
 {
-    enum package package = defect == YEAR_FALLS_BACK || defect == YEAR_KILLS ? KERNEL : APP;
-    unsigned fixed = month + between(&d->dice, 1, 2);
+    unsigned service = between(&d->dice, 0, d->service_count - 1);
+    unsigned package = draw_culprit(d, defect, service);
+    unsigned share = between(&d->dice, 0, 99), end = month + between(&d->dice, 1, 6);
+    bool replaced = share < 70, withdrawn = !replaced && share < 85;
 
-    for (unsigned i = month; i <= fixed && i < MONTHS; i++) {
-        d->released[i][package] = i == month || i == fixed;
+    if (d->versions[month][package].frozen) {
+        return;
     }
-    d->defects[month][package] = defect;
+    end = replaced || withdrawn ? end : MONTHS;
+    d->versions[month][package] = (struct version){
+        .released = true, .defect = defect, .service = service, .withdrawn = withdrawn ? end : 0};
+    for (unsigned i = month + 1; i < end && i < MONTHS; i++) {
+        d->versions[i][package].frozen = true;
+    }
+    if (replaced && end < MONTHS) {
+        d->versions[end][package].released = true;
+    }
 }
 
 /* The shares of --assume typical; half as many as break a service destabilize one. */
@@ -179,55 +239,134 @@ static void draw_defects(struct draft *d)
     }
 }
 
-static void put_defect(struct draft *d, enum year_defect defect)
+/* Adds good versions to the month's bad ones and fixes, until it has 20 to 60. */
+static void draw_month(struct draft *d, unsigned month)
 {
-    if (defect == YEAR_BREAKS) {
-        PUT(",'breaks':['%s']", draw_service(d));
-    } else if (defect == YEAR_DESTABILIZES) {
-        PUT(",'destabilizes':['%s']", draw_service(d));
-        PUT(",'failure_interval':'%us'", between(&d->dice, 15, 240));
-    } else if (defect != YEAR_GOOD) {
-        PUT(",'fate':'%s'", year_defect_names[defect]);
+    struct version *versions = d->versions[month];
+    unsigned wanted = between(&d->dice, 20, 60), count = 0;
+
+    versions[KERNEL].released |= chance(&d->dice, 75) && !versions[KERNEL].frozen;
+    for (unsigned package = 0; package < PACKAGES; package++) {
+        count += versions[package].released;
+    }
+    while (count < wanted) {
+        struct version *version = &versions[between(&d->dice, FIRST_LIBRARY, PACKAGES - 1)];
+
+        if (!version->released && !version->frozen) {
+            version->released = true;
+            count++;
+        }
     }
 }
 
-static void put_update(struct draft *d, unsigned month, enum package package)
+static void put_id(struct draft *d, unsigned month, unsigned package)
 {
-    separate(d);
-    PUT("{'id':'%s-%u','appears':'%ud','restart':%s,'replaces':[", packages[package].name,
-        month + 1, month * MONTH / DAY, truth(package == KERNEL));
+    if (package == KERNEL) {
+        PUT("'kernel-%u'", month + 1);
+    } else if (package >= FIRST_OWN && package < FIRST_OWN + d->service_count) {
+        PUT("'%s-%u'", d->services[package - FIRST_OWN], month + 1);
+    } else {
+        PUT("'%s%u-%u'", package < FIRST_OWN ? "lib" : "package", package, month + 1);
+    }
+}
+
+static void put_defect(struct draft *d, const struct version *version)
+{
+    if (version->defect == YEAR_BREAKS) {
+        PUT(",'breaks':['%s']", d->services[version->service]);
+    } else if (version->defect == YEAR_DESTABILIZES) {
+        PUT(",'destabilizes':['%s']", d->services[version->service]);
+        PUT(",'failure_interval':'%us'", between(&d->dice, 15, 240));
+    } else if (version->defect != YEAR_GOOD) {
+        PUT(",'fate':'%s'", year_defect_names[version->defect]);
+    }
+    if (version->withdrawn != 0 && d->series != YEAR_SPREAD) {
+        PUT(",'withdrawn':'%ud'", version->withdrawn * MONTH / DAY);
+    }
+}
+
+static void put_replaces(struct draft *d, unsigned month, unsigned package)
+{
+    unsigned count = 0;
+
     for (unsigned earlier = 0; earlier < month; earlier++) {
-        if (d->released[earlier][package]) {
-            separate(d);
-            PUT("'%s-%u'", packages[package].name, earlier + 1);
+        if (d->versions[earlier][package].released) {
+            PUT("%s", count++ == 0 ? ",'replaces':[" : ",");
+            put_id(d, earlier, package);
         }
     }
-    PUT("]");
-    if (d->series == YEAR_TYPICAL) {
-        PUT(",'failure':0.005"); /* 1 % for the two updates of an average month */
+    PUT("%s", count > 0 ? "]" : "");
+}
+
+static void put_used_by(struct draft *d, unsigned package)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; d->has_used_by && i < d->service_count; i++) {
+        if (uses_package(d, i, package)) {
+            PUT("%s'%s'", count++ == 0 ? ",'used_by':[" : ",", d->services[i]);
+        }
     }
-    put_defect(d, d->defects[month][package]);
+    PUT("%s", count > 0 ? "]" : "");
+}
+
+/* `required` is a package of the same month, or PACKAGES for none. */
+static void put_update(struct draft *d, unsigned month, unsigned package, unsigned required)
+{
+    const struct version *version = &d->versions[month][package];
+
+    separate(d);
+    PUT("{'id':");
+    put_id(d, month, package);
+    PUT(",'appears':'%ud','install':'%us'", month * MONTH / DAY, package == KERNEL ? 20 : 1);
+    if (package == KERNEL) {
+        PUT(",'restart':true%s", version->defect != YEAR_FALLS_BACK ? ",'undo':'unavailable'" : "");
+    }
+    if (required != PACKAGES) {
+        PUT(",'requires':[");
+        put_id(d, month, required);
+        PUT("]");
+    }
+    put_replaces(d, month, package);
+    put_used_by(d, package);
+    if (d->series == YEAR_TYPICAL) {
+        PUT(",'failure':0.00025"); /* 1 % for the 40 updates of an average month */
+    }
+    put_defect(d, version);
     PUT("}");
+}
+
+/* An update requires only an earlier one in the pool, so the libraries are required most often. */
+static void put_month(struct draft *d, unsigned month)
+{
+    unsigned independent[PACKAGES], count = 0;
+
+    for (unsigned package = 0; package < PACKAGES; package++) {
+        if (!d->versions[month][package].released) {
+            continue;
+        }
+        if (count > 0 && chance(&d->dice, 20)) {
+            put_update(d, month, package, independent[between(&d->dice, 0, count - 1)]);
+            continue;
+        }
+        put_update(d, month, package, PACKAGES);
+        if (package != KERNEL) {
+            independent[count++] = package;
+        }
+    }
 }
 
 static void put_updates(struct draft *d)
 {
-    for (unsigned month = 0; month < MONTHS; month++) {
-        for (enum package package = 0; package < PACKAGES; package++) {
-            d->released[month][package] = chance(&d->dice, packages[package].percent);
-        }
+    d->has_used_by = chance(&d->dice, 90) && d->series != YEAR_SPREAD;
+    for (unsigned i = 0; i < d->service_count; i++) {
+        d->first_library[i] = between(&d->dice, 0, LIBRARIES - 1);
     }
     draw_defects(d);
     PUT(",'updates':[");
     for (unsigned month = 0; month < d->months; month++) {
-        bool *released = d->released[month];
-
-        released[TLS] |= !released[KERNEL] && !released[APP] && !released[LIBRARY];
-        for (enum package package = 0; package < PACKAGES; package++) {
-            if (released[package]) {
-                put_update(d, month, package);
-            }
-        }
+        draw_month(d, month);
+        put_month(d, month);
     }
     PUT("]");
 }
@@ -243,8 +382,10 @@ static void put_fault(struct draft *d, unsigned at)
     if (share < 55) {
         PUT("'kind':'failed_monitor','services':['%s']}", draw_service(d));
     } else if (share < 75) {
+        unsigned unit = chance(&d->dice, 60) ? 60 : MONTH / 30; /* a minute or a "day" */
+
         PUT("'kind':'ban','services':['%s'],", draw_service(d));
-        PUT("'lasts':'%u%c'}", between(&d->dice, 5, 45), chance(&d->dice, 60) ? 'm' : 'd');
+        PUT("'lasts':'%us'}", between(&d->dice, 5, 45) * unit);
     } else if (share < 90) {
         PUT("'kind':'crash','repair':'%um'}", between(&d->dice, 1, 120));
     } else {
@@ -256,7 +397,7 @@ static void put_fault(struct draft *d, unsigned at)
 static unsigned draw_time(struct draft *d, unsigned month, bool in_run)
 {
     return run_start(month) +
-           (in_run ? between(&d->dice, 0, 150 * d->nodes) : between(&d->dice, 5 * DAY, 25 * DAY));
+           (in_run ? between(&d->dice, 0, 150 * d->nodes) : between(&d->dice, 49 * HOUR, 4 * DAY));
 }
 
 static void put_resource_change(struct draft *d, const char *kind, unsigned first, unsigned last)
@@ -312,7 +453,7 @@ static char *assume_typical(const char *text)
 
 char *year_generate(enum year_series series, uint64_t number)
 {
-    static const unsigned sizes[] = {2, 2, 2, 3, 3, 3, 3, 4, 5, 5, 6, 8};
+    static const unsigned sizes[] = {2, 2, 2, 2, 2, 2, 3, 3, 3, 4, 5, 8};
     struct draft draft = {.dice = {.state = number * 0xD1342543DE82EF95u + 1},
                           .series = series,
                           .months = series == YEAR_SPREAD ? 1 : MONTHS};

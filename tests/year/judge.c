@@ -11,44 +11,68 @@
 #define DAY    (86400 * SECOND)
 #define LAG    (10 * SECOND) /* a run need not notice what happens this shortly before its end */
 
-const char *const year_finding_names[YEAR_FINDINGS] = {"fine", "needs a person", "BEHIND",
-                                                       "MISSED a repeated failure", "ENDLESS"};
+#define STUCK_RUNS  3 /* the run that meets a bad update, and one for each try of its suspects */
+#define BROKEN_RUNS 2 /* a failure after the end of a run is left to the next one */
+#define TRIES       2
+#define NONE        CAU_NO_NODE
+
+const char *const year_finding_names[YEAR_FINDINGS] = {
+    [YEAR_FINE] = "fine",
+    [YEAR_BANNED] = "a service is banned",
+    [YEAR_DEAD_NODE] = "a node is dead",
+    [YEAR_IRREVERSIBLE] = "a bad update cannot be undone",
+    [YEAR_TRIES_USED] = "the tries are used up",
+    [YEAR_STUCK] = "the cluster is stuck",
+    [YEAR_BROKEN] = "a node stays broken",
+    [YEAR_TOO_OFTEN] = "an update broke a service TOO OFTEN",
+    [YEAR_MISSED] = "MISSED a repeated failure",
+    [YEAR_ENDLESS] = "ENDLESS"};
 const char *const year_defect_names[YEAR_DEFECTS] = {
     "good", "fails", "breaks", "destabilizes", "falls_back", "kills", "crashes"};
 
-/* What is known of the present month's run. */
+/* What is known of the present month's run. Sets of nodes and services have a bit for each. */
 struct month {
     uint32_t coordinator;
-    uint32_t faults_before, down_before;
+    uint32_t faults_before, down_before, blamed_before;
     const struct scenario_fault *added; /* a resource that was added during the run */
     uint32_t failures;                  /* that the run's updates have caused */
-    uint32_t failed_once, failed_twice; /* a bit for each service whose monitor failed by chance */
     sim_nsec repeated_at;               /* the second of `failures` */
-    uint8_t status, why, cause;
+    uint8_t status, cause;
     uint8_t blame; /* the reason of a new mark */
     bool running, ended;
-    bool awaited_switchover, had_excluded_service; /* at its start */
-    bool had_fault, blame_is_right, lost_first, missed, needs_person;
+    bool had_ban, had_fault, blame_is_right, lost_first, missed;
+    bool has_new_breaker; /* an update has broken a service for the first time */
+};
+
+/* What has become of one update. */
+struct history {
+    uint32_t tried_on;  /* nodes on which this month's run has begun to install it */
+    uint32_t failed_on; /* nodes on which it has made a service fail, and which it still harms */
+    uint32_t runs;      /* since it appeared */
+    uint32_t breaks;    /* runs in which it broke a service */
+    bool broke;         /* in this month */
+    bool was_suspect;   /* when this month's run started, and a node was blamed */
+    bool seen;          /* an earlier run has tried it */
 };
 
 struct year {
     const struct scenario *scenario;
     struct year_verdict *verdict;
     struct month month;
-    uint8_t *marks;            /* per node, when the run started */
-    bool *tried;               /* per (update, node): the run has begun to install it */
-    bool *seen;                /* per update: an earlier run has tried it */
-    uint32_t failed_unwatched; /* a bit for each service with a failed start that no run judged */
-    uint32_t blamed_late; /* a bit for each node whose mark is about the update of an unfinished
-                             earlier run */
-    uint32_t quiet_in_a_row;
-    uint8_t last_obstacle; /* why the run before needed a person, if it did */
-    bool blamed_by_chance; /* faults have imitated a bad update, and marks have remained since */
+    struct history *updates;
+    uint32_t *bad, bad_count; /* the indexes of the bad updates */
+    uint32_t *drained_from;   /* per role: the node of its last drain in this month, or NONE */
+    uint32_t broken_services; /* that an update has made fail */
+    uint32_t behind_runs, broken_runs; /* in a row */
+    uint8_t obstacles[STUCK_RUNS];     /* enum year_finding, of the latest runs */
+    uint32_t failed_tries;             /* in the present incident */
+    bool has_incident;
+    uint8_t incident; /* enum year_finding: its gravest so far */
 };
 
-static bool *tried_on(const struct year *year, uint32_t update)
+static bool was_tried(const struct year *year, uint32_t update, uint32_t node)
 {
-    return year->tried + (size_t)update * year->scenario->node_count;
+    return year->updates[update].tried_on >> node & 1;
 }
 
 static struct sim_node_truth node_of(const struct sim_world *world, uint32_t node)
@@ -69,29 +93,6 @@ static uint32_t count_faults(const struct sim_world *world)
     return count;
 }
 
-/* Does a ban, or a fail count at its threshold, keep a service off a node? A failed start counts
- * only if no run could judge it: a run clears the failures of the nodes that it has marked. */
-static bool has_excluded_service(const struct year *year, const struct sim_world *world)
-{
-    const struct scenario *scenario = sim_world_scenario(world);
-
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        uint32_t threshold = scenario->roles[scenario->services[i].roles[0]].migration_threshold;
-
-        for (uint32_t node = 0; node < scenario->node_count; node++) {
-            uint32_t count = sim_world_fail_count(world, i, node);
-
-            if (sim_world_is_banned(world, i, node) ||
-                (count >= SCENARIO_INFINITY && (year->failed_unwatched >> i & 1) &&
-                 node_of(world, node).mark == CAU_WHY_NONE) ||
-                (threshold > 0 && count >= threshold && count < SCENARIO_INFINITY)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 static uint32_t count_down(const struct sim_world *world)
 {
     uint32_t count = 0;
@@ -102,122 +103,59 @@ static uint32_t count_down(const struct sim_world *world)
     return count;
 }
 
-static bool may_host(const struct scenario *scenario, uint32_t service, uint32_t node)
+/* Returns the nodes that have a mark other than Unchecked, which only makes the next run finish
+ * that node first. */
+static uint32_t blamed_nodes(const struct sim_world *world)
 {
-    for (uint32_t i = 0; i < scenario->services[service].role_count; i++) {
-        const struct scenario_role *role = &scenario->roles[scenario->services[service].roles[i]];
+    uint32_t nodes = 0;
 
-        if (!role->promotable || role->node == node) {
+    for (uint32_t i = 0; i < sim_world_scenario(world)->node_count; i++) {
+        uint8_t mark = node_of(world, i).mark;
+
+        nodes |= (uint32_t)(mark != CAU_WHY_NONE && mark != CAU_WHY_UNCHECKED) << i;
+    }
+    return nodes;
+}
+
+/* Does `holds` return true for the update on some node? */
+static bool on_any_node(const struct sim_world *world, uint32_t update,
+                        bool (*holds)(const struct sim_world *, uint32_t node, uint32_t update))
+{
+    for (uint32_t node = 0; node < sim_world_scenario(world)->node_count; node++) {
+        if (holds(world, node, update)) {
             return true;
         }
     }
     return false;
 }
 
-/* Has a bad update left a service no place to go in a drain? Either it harms all of the service's
- * nodes, or all but one, and no run has marked those. */
-static bool is_broken_everywhere(const struct sim_world *world)
+/* Is a service banned from a node? Pacemaker also bans it at its migration threshold, which counts
+ * here unless an update has made that service fail. */
+static bool has_ban(const struct year *year, const struct sim_world *world)
 {
-    const struct scenario *scenario = sim_world_scenario(world);
-
-    for (uint32_t i = 0; i < scenario->update_count; i++) {
-        const struct scenario_update *update = &scenario->updates[i];
-        uint32_t hosts = 0, healthy = 0, marked = 0;
-
-        if (update->break_count + update->destabilize_count == 0) {
-            continue;
-        }
-        uint32_t service = update->break_count > 0 ? update->breaks[0] : update->destabilizes[0];
-
-        for (uint32_t node = 0; node < scenario->node_count; node++) {
-            if (may_host(scenario, service, node)) {
-                bool harmed = sim_world_update_harms(world, node, i);
-
-                hosts++;
-                healthy += !harmed;
-                marked += harmed && node_of(world, node).mark != CAU_WHY_NONE;
-            }
-        }
-        if (healthy == 0 || (healthy == 1 && hosts > 1 && marked == 0)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Does a mark wait for a resource that is tied to a primary elsewhere? No run chooses the place of
- * a primary [SPEC 10.8]. */
-static bool awaits_switchover(const struct sim_world *world)
-{
-    const struct scenario *scenario = sim_world_scenario(world);
-
-    for (uint32_t i = 0; i < scenario->role_count; i++) {
-        const struct scenario_role *role = &scenario->roles[i];
-        struct sim_role_truth actual;
-
-        sim_world_role(world, i, &actual);
-        for (uint32_t node = 0; role->with_promoted && node < scenario->node_count; node++) {
-            if (node != actual.node &&
-                node_of(world, node).mark_service == scenario->services[role->service].id) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* Is a node marked for a service that the administrator has banned from it? */
-static bool is_trial_banned(const struct sim_world *world)
-{
-    const struct scenario *scenario = sim_world_scenario(world);
+    const struct scenario *scenario = year->scenario;
 
     for (uint32_t i = 0; i < scenario->service_count; i++) {
+        uint32_t threshold = scenario->roles[scenario->services[i].roles[0]].migration_threshold;
+        bool by_chance = threshold > 0 && !(year->broken_services >> i & 1);
+
         for (uint32_t node = 0; node < scenario->node_count; node++) {
-            if (node_of(world, node).mark_service == scenario->services[i].id &&
-                sim_world_is_banned(world, i, node)) {
+            if (sim_world_is_banned(world, i, node) ||
+                (by_chance && sim_world_fail_count(world, i, node) >= threshold)) {
                 return true;
             }
         }
     }
     return false;
-}
-
-/* Is the reported reason true of the cluster, and beyond what a run may change? */
-static bool needs_person(const struct year *year, const struct sim_world *world, uint8_t reason)
-{
-    switch (reason) {
-    case CAU_WHY_SERVICE_WOULD_STOP:
-    case CAU_WHY_NOTHING_TO_PROMOTE:
-    case CAU_WHY_TOO_FEW_INSTANCES:
-        return year->month.had_excluded_service || has_excluded_service(year, world) ||
-               count_down(world) > 0;
-    case CAU_WHY_SUSPECT_UPDATE:
-        return year->month.awaited_switchover || awaits_switchover(world) ||
-               is_trial_banned(world) || year->blamed_late != 0 || year->blamed_by_chance;
-    case CAU_WHY_REPAIR_UNPROVEN:
-    case CAU_WHY_STILL_BROKEN:
-        return year->blamed_late != 0 || year->blamed_by_chance;
-    case CAU_WHY_DRAIN_LOST_SERVICE:
-    case CAU_WHY_SERVICE_NEEDS_NODE:
-    case CAU_WHY_NOT_IDLE:
-        return is_broken_everywhere(world);
-    case CAU_WHY_OFFLINE_AT_START:
-    case CAU_WHY_QUORUM_WOULD_BE_LOST:
-    case CAU_WHY_NOT_QUORATE:
-    case CAU_WHY_CLUSTER_UNREACHABLE:
-        return count_down(world) > 0;
-    default:
-        return false;
-    }
 }
 
 /* ---- during a run ---- */
 
 static bool has_bad_update(const struct year *year, const struct sim_world *world, uint32_t node)
 {
-    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
-        if (scenario_update_is_bad(&year->scenario->updates[i]) &&
-            (tried_on(year, i)[node] || sim_world_update_harms(world, node, i))) {
+    for (uint32_t i = 0; i < year->bad_count; i++) {
+        if (was_tried(year, year->bad[i], node) ||
+            sim_world_update_harms(world, node, year->bad[i])) {
             return true;
         }
     }
@@ -237,38 +175,49 @@ static bool was_added_in_run(const struct year *year, uint32_t role)
     return false;
 }
 
+static bool causes_failure(const struct scenario_update *update, enum sim_event_kind kind,
+                           uint32_t service)
+{
+    return kind == SIM_START_FAILED
+               ? update->break_count > 0 && update->breaks[0] == service
+               : update->destabilize_count > 0 && update->destabilizes[0] == service;
+}
+
+/* Charges a failed start or monitor to the run if that has installed its cause on the node, or has
+ * drained the service from another node. */
 static void note_failure(struct year *year, const struct sim_world *world,
                          const struct sim_event *event)
 {
-    const struct scenario *scenario = year->scenario;
-    bool by_chance = true;
+    struct month *month = &year->month;
+    uint32_t service = year->scenario->roles[event->value].service;
+    uint32_t from = year->drained_from[event->value];
 
-    if (was_added_in_run(year, event->value)) {
-        return;
-    }
-    for (uint32_t i = 0; i < scenario->update_count; i++) {
-        const struct scenario_update *update = &scenario->updates[i];
+    for (uint32_t i = 0; i < year->bad_count; i++) {
+        uint32_t update = year->bad[i];
+        bool installed = was_tried(year, update, event->node);
 
-        if (update->destabilize_count == 0 ||
-            update->destabilizes[0] != scenario->roles[event->value].service ||
-            !sim_world_update_harms(world, event->node, i)) {
+        if (!causes_failure(&year->scenario->updates[update], event->kind, service) ||
+            !sim_world_update_harms(world, event->node, update)) {
             continue;
         }
-        by_chance = false;
-        if (tried_on(year, i)[event->node] && ++year->month.failures == 2) {
-            year->month.repeated_at = event->at;
+        year->broken_services |= 1u << service;
+        year->updates[update].failed_on |= 1u << event->node;
+        year->updates[update].broke |= installed || (from != NONE && from != event->node);
+        if (installed && month->running && event->kind == SIM_MONITOR_FAILED &&
+            !was_added_in_run(year, event->value) && ++month->failures == 2) {
+            month->repeated_at = event->at;
         }
     }
-    uint32_t service = (uint32_t)by_chance << scenario->roles[event->value].service;
-
-    year->month.failed_twice |= year->month.failed_once & service;
-    year->month.failed_once |= service;
 }
 
-/* The mark Unchecked only makes the next run finish that node first. */
-static bool is_blame(uint8_t mark)
+static void note_drain(struct year *year, const struct sim_world *world, uint32_t node)
 {
-    return mark != CAU_WHY_NONE && mark != CAU_WHY_UNCHECKED;
+    struct sim_role_truth role;
+
+    for (uint32_t i = node_of(world, node).first_role; i != NONE; i = role.next) {
+        sim_world_role(world, i, &role);
+        year->drained_from[i] = node;
+    }
 }
 
 /* Has the run tried an update on this node, and on none that is still running? */
@@ -278,64 +227,10 @@ static bool was_first(const struct year *year, const struct sim_world *world, ui
         bool survived = false;
 
         for (uint32_t other = 0; other < year->scenario->node_count; other++) {
-            survived |= tried_on(year, i)[other] && node_of(world, other).running;
+            survived |= was_tried(year, i, other) && node_of(world, other).running;
         }
-        if (tried_on(year, i)[node] && !survived) {
+        if (was_tried(year, i, node) && !survived) {
             return true;
-        }
-    }
-    return false;
-}
-
-/* Is the node harmed by an update that an earlier run has left on only some nodes, unnoticed? */
-static bool has_earlier_cause(const struct year *year, const struct sim_world *world, uint32_t node)
-{
-    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
-        bool is_new_elsewhere = false, is_suspect = false;
-
-        for (uint32_t other = 0; other < year->scenario->node_count; other++) {
-            is_new_elsewhere |=
-                tried_on(year, i)[other] || sim_world_update_offered(world, other, i);
-            is_suspect |= sim_world_is_suspect(world, other, i) && !tried_on(year, i)[other];
-        }
-        if (scenario_update_is_bad(&year->scenario->updates[i]) &&
-            sim_world_update_harms(world, node, i) && !tried_on(year, i)[node] &&
-            is_new_elsewhere && !is_suspect) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Has the run made the good successor of a bad update suspect on this node? */
-static bool has_blamed_fix(const struct year *year, const struct sim_world *world, uint32_t node)
-{
-    const struct scenario_update *updates = year->scenario->updates;
-
-    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
-        for (uint32_t k = 0; k < updates[i].replace_count; k++) {
-            if (tried_on(year, i)[node] && sim_world_is_suspect(world, node, i) &&
-                !scenario_update_is_bad(&updates[i]) &&
-                scenario_update_is_bad(&updates[updates[i].replaces[k]]) &&
-                is_blame(year->marks[node])) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* Is the node marked for two failures that no update has caused? After the rollback, no run can see
- * that its updates were good. */
-static bool is_rolled_back_by_chance(const struct year *year, const struct sim_world *world,
-                                     uint32_t node)
-{
-    const struct scenario *scenario = year->scenario;
-
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        if ((year->month.failed_twice >> i & 1) &&
-            node_of(world, node).mark_service == scenario->services[i].id) {
-            return scenario->coordinators[year->month.coordinator].options.policy.auto_rollback;
         }
     }
     return false;
@@ -343,42 +238,36 @@ static bool is_rolled_back_by_chance(const struct year *year, const struct sim_w
 
 static void begin_run(struct year *year, const struct sim_world *world)
 {
-    year->month.running = true;
-    year->month.had_excluded_service = has_excluded_service(year, world);
-    year->month.awaited_switchover = awaits_switchover(world);
-    year->month.down_before = count_down(world);
-    for (uint32_t i = 0; i < year->scenario->node_count; i++) {
-        year->marks[i] = node_of(world, i).mark;
+    struct month *month = &year->month;
+
+    month->running = true;
+    month->had_ban = has_ban(year, world);
+    month->down_before = count_down(world);
+    month->blamed_before = blamed_nodes(world);
+    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
+        year->updates[i].was_suspect =
+            month->blamed_before != 0 && on_any_node(world, i, sim_world_is_suspect);
     }
 }
 
 static void end_run(struct year *year, const struct sim_world *world)
 {
     struct month *month = &year->month;
-    bool any_marked = false;
+    uint32_t newly_blamed = blamed_nodes(world) & ~month->blamed_before;
 
     month->running = false;
     month->ended = true;
-    month->needs_person = needs_person(year, world, month->cause);
+    month->had_ban |= has_ban(year, world);
     month->had_fault |= count_faults(world) != month->faults_before;
     month->missed = month->status == CAU_STATUS_SUCCEEDED && month->failures >= 2 &&
                     month->repeated_at + LAG < sim_world_now(world);
     for (uint32_t i = 0; i < year->scenario->node_count; i++) {
-        uint8_t mark = node_of(world, i).mark;
-
-        any_marked |= mark != CAU_WHY_NONE;
-        year->blamed_by_chance |= (month->failed_once != 0 && has_blamed_fix(year, world, i)) ||
-                                  is_rolled_back_by_chance(year, world, i);
-        if (is_blame(mark) && !is_blame(year->marks[i])) {
-            month->blame = mark;
+        if (newly_blamed >> i & 1) {
+            month->blame = node_of(world, i).mark;
             month->lost_first |= !node_of(world, i).running && was_first(year, world, i);
             month->blame_is_right |= has_bad_update(year, world, i);
-            year->blamed_late |= (uint32_t)has_earlier_cause(year, world, i) << i;
-        } else if (mark == CAU_WHY_NONE) {
-            year->blamed_late &= ~(1u << i);
         }
     }
-    year->blamed_by_chance &= any_marked;
 }
 
 static void on_event(void *ctx, const struct sim_world *world, const struct sim_event *event)
@@ -389,17 +278,16 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
 
     if (event->kind == SIM_COORDINATOR_STARTED && of_run) {
         begin_run(year, world);
-    } else if (event->kind == SIM_START_FAILED &&
-               (!month->running || was_added_in_run(year, event->value))) {
-        year->failed_unwatched |= 1u << year->scenario->roles[event->value].service;
+    } else if (event->kind == SIM_START_FAILED || event->kind == SIM_MONITOR_FAILED) {
+        note_failure(year, world, event);
+    } else if (event->kind == SIM_SUSPENDED) {
+        note_drain(year, world, event->node);
     } else if (!month->running) {
         return;
     } else if (event->kind == SIM_COORDINATOR_ENDED && of_run) {
         end_run(year, world);
     } else if (event->kind == SIM_INSTALLING) {
-        tried_on(year, event->value)[event->node] = true;
-    } else if (event->kind == SIM_MONITOR_FAILED) {
-        note_failure(year, world, event);
+        year->updates[event->value].tried_on |= 1u << event->node;
     } else if (event->kind == SIM_RESOURCE_ADDED) {
         month->added = &year->scenario->faults[event->value];
     } else if (event->kind == SIM_UNBANNED) {
@@ -413,23 +301,23 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 
     if (coordinator == month->coordinator && record->type == CAU_REC_CLUSTER_RESULT) {
         month->status = record->status;
-        month->why = record->why;
         month->cause = record->cause != CAU_WHY_NONE ? record->cause : record->why;
     }
 }
 
 /* ---- after it ---- */
 
-static bool lacks_good_update(const struct sim_world *world)
+/* Is a node offered a good update that is a suspect, or one that is none? An update that needs a
+ * withheld one is not offered. */
+static bool lacks_good_update(const struct sim_world *world, bool suspect)
 {
     const struct scenario *scenario = sim_world_scenario(world);
 
     for (uint32_t i = 0; i < scenario->update_count; i++) {
-        for (uint32_t node = 0; node < scenario->node_count; node++) {
-            if (!scenario_update_is_bad(&scenario->updates[i]) &&
-                sim_world_update_offered(world, node, i)) {
-                return true;
-            }
+        if (on_any_node(world, i, sim_world_update_offered) &&
+            !scenario_update_is_bad(&scenario->updates[i]) &&
+            on_any_node(world, i, sim_world_is_suspect) == suspect) {
+            return true;
         }
     }
     return false;
@@ -442,7 +330,45 @@ static bool is_behind(const struct sim_world *world)
             return true;
         }
     }
-    return lacks_good_update(world);
+    return lacks_good_update(world, false);
+}
+
+static bool has_version_or_later(const struct sim_world *world, uint32_t node, uint32_t update)
+{
+    const struct scenario *scenario = sim_world_scenario(world);
+
+    if (sim_world_update_installed(world, node, update)) {
+        return true;
+    }
+    for (uint32_t i = update + 1; i < scenario->update_count; i++) {
+        for (uint32_t k = 0; k < scenario->updates[i].replace_count; k++) {
+            if (scenario->updates[i].replaces[k] == update &&
+                sim_world_update_installed(world, node, i)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Counts the good updates for which this was the second run. */
+static void count_timely(struct year *year, const struct sim_world *world)
+{
+    const struct scenario *scenario = year->scenario;
+
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        uint32_t node = 0;
+
+        if (scenario->updates[i].appears > scenario->coordinators[year->month.coordinator].start ||
+            ++year->updates[i].runs != 2 || scenario_update_is_bad(&scenario->updates[i])) {
+            continue;
+        }
+        while (node < scenario->node_count && has_version_or_later(world, node, i)) {
+            node++;
+        }
+        year->verdict->counts.good++;
+        year->verdict->counts.timely += node == scenario->node_count;
+    }
 }
 
 static enum year_defect defect_of(const struct scenario_update *update)
@@ -457,94 +383,204 @@ static enum year_defect defect_of(const struct scenario_update *update)
                                            : by_fate[update->fate];
 }
 
-static void count_spread(struct year *year)
+static void count_spread(struct year *year, uint32_t update)
 {
-    const struct scenario *scenario = year->scenario;
+    struct history *history = &year->updates[update];
+    uint32_t reached = (uint32_t)__builtin_popcount(history->tried_on);
 
-    for (uint32_t i = 0; i < scenario->update_count; i++) {
-        uint32_t reached = 0;
+    if (reached > 0 && !history->seen) {
+        struct year_spread *spread =
+            &year->verdict->counts.spread[defect_of(&year->scenario->updates[update])];
 
-        for (uint32_t node = 0; node < scenario->node_count; node++) {
-            reached += tried_on(year, i)[node];
-        }
-        if (reached > 0 && !year->seen[i] && scenario_update_is_bad(&scenario->updates[i])) {
-            struct year_spread *spread =
-                &year->verdict->counts.spread[defect_of(&scenario->updates[i])];
-
-            spread->updates++;
-            spread->reached += reached;
-            spread->nodes += scenario->node_count;
-            spread->everywhere += reached == scenario->node_count;
-        }
-        year->seen[i] |= reached > 0;
+        spread->updates++;
+        spread->reached += reached;
+        spread->nodes += year->scenario->node_count;
+        spread->everywhere += reached == year->scenario->node_count;
+        history->seen = true;
     }
 }
 
-static void report(struct year *year, enum year_finding finding, uint8_t reason)
+static void count_break(struct year *year, struct history *history)
+{
+    struct year_counts *counts = &year->verdict->counts;
+
+    if (!history->broke) {
+        return;
+    }
+    counts->breaks++;
+    if (history->breaks++ == 0) {
+        counts->breakers++;
+        year->month.has_new_breaker = true;
+    }
+    if (history->breaks > counts->most_breaks) {
+        counts->most_breaks = history->breaks;
+    }
+}
+
+/* Has the run tried a suspect again, which was then undone and is still a suspect? */
+static bool has_failed_try(const struct year *year, const struct sim_world *world)
+{
+    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
+        for (uint32_t node = 0; year->updates[i].was_suspect && node < year->scenario->node_count;
+             node++) {
+            if (was_tried(year, i, node) && !sim_world_update_installed(world, node, i) &&
+                on_any_node(world, i, sim_world_is_suspect)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Forgets the failures on nodes that are cured. Returns whether any node is still broken. */
+static bool update_broken_nodes(struct year *year, const struct sim_world *world)
+{
+    bool broken = false;
+
+    for (uint32_t i = 0; i < year->bad_count; i++) {
+        struct history *history = &year->updates[year->bad[i]];
+
+        for (uint32_t node = 0; node < year->scenario->node_count; node++) {
+            if (!sim_world_update_harms(world, node, year->bad[i])) {
+                history->failed_on &= ~(1u << node);
+            }
+        }
+        broken |= history->failed_on != 0;
+    }
+    return broken;
+}
+
+/* Returns what has hindered the run and is beyond its power, or YEAR_FINE. */
+static enum year_finding find_obstacle(const struct year *year, const struct sim_world *world)
+{
+    if (count_down(world) > 0) {
+        return YEAR_DEAD_NODE;
+    }
+    for (uint32_t i = 0; i < year->bad_count; i++) {
+        if (year->scenario->updates[year->bad[i]].undo != UNDO_WORKS &&
+            on_any_node(world, year->bad[i], sim_world_update_harms)) {
+            return YEAR_IRREVERSIBLE;
+        }
+    }
+    return year->month.had_ban && cau_reason_has(year->month.cause, CAU_REASON_DRAIN_REFUSED)
+               ? YEAR_BANNED
+               : YEAR_FINE;
+}
+
+/* Returns the latest obstacle of the last `runs` runs, or `finding` if they had none. */
+static enum year_finding explain(const struct year *year, uint32_t runs, enum year_finding finding)
+{
+    for (uint32_t i = 0; i < runs; i++) {
+        if (year->obstacles[i] != YEAR_FINE) {
+            return year->obstacles[i];
+        }
+    }
+    return finding;
+}
+
+static enum year_finding graver(enum year_finding a, enum year_finding b)
+{
+    return a > b ? a : b;
+}
+
+/* Returns why the cluster needs a person after this month, or YEAR_FINE. */
+static enum year_finding find_need(struct year *year, const struct sim_world *world)
+{
+    const struct month *month = &year->month;
+    bool had_fault = month->had_fault || count_down(world) < month->down_before;
+    enum year_finding need = YEAR_FINE;
+
+    year->behind_runs = is_behind(world) ? year->behind_runs + !had_fault : 0;
+    year->broken_runs = update_broken_nodes(year, world) ? year->broken_runs + 1 : 0;
+    memmove(year->obstacles + 1, year->obstacles, sizeof year->obstacles - 1);
+    year->obstacles[0] = (uint8_t)find_obstacle(year, world);
+    if (has_failed_try(year, world) && ++year->failed_tries >= TRIES &&
+        lacks_good_update(world, true)) {
+        need = YEAR_TRIES_USED;
+    }
+    if (year->behind_runs >= STUCK_RUNS && !had_fault) {
+        need = graver(need, explain(year, STUCK_RUNS, YEAR_STUCK));
+    }
+    if (year->broken_runs >= BROKEN_RUNS) {
+        need = graver(need, explain(year, BROKEN_RUNS, YEAR_BROKEN));
+    }
+    return need;
+}
+
+static void close_incident(struct year *year)
+{
+    year->verdict->counts.incidents[year->incident] += year->has_incident;
+    year->has_incident = false;
+    year->failed_tries = 0;
+    year->incident = YEAR_FINE;
+}
+
+/* An incident lasts while a node is blamed or broken, or the cluster is stuck. An update that
+ * breaks a service for the first time begins a new one. */
+static void track_incident(struct year *year, const struct sim_world *world, enum year_finding need)
+{
+    bool lasts = blamed_nodes(world) != 0 || year->broken_runs > 0 ||
+                 year->behind_runs >= STUCK_RUNS || need != YEAR_FINE;
+
+    if (!lasts || year->month.has_new_breaker) {
+        close_incident(year);
+    }
+    year->has_incident = lasts || year->month.has_new_breaker;
+    year->incident = (uint8_t)graver(year->incident, need);
+}
+
+static void report(struct year *year, enum year_finding finding)
 {
     struct year_verdict *verdict = year->verdict;
 
     if (finding > verdict->finding) {
         verdict->finding = (uint8_t)finding;
         verdict->month = year->month.coordinator + 1;
-        verdict->reason = reason;
+        verdict->reason = year->month.cause;
     }
 }
 
-static void judge_month(struct year *year, const struct sim_world *world, bool bad_on_offer)
+static void judge_month(struct year *year, const struct sim_world *world)
 {
     const struct month *month = &year->month;
     struct year_counts *counts = &year->verdict->counts;
-    bool had_fault = month->had_fault || count_down(world) < month->down_before;
-    bool quiet = !had_fault && !bad_on_offer, behind = is_behind(world);
     bool false_blame = month->blame != CAU_WHY_NONE && !month->blame_is_right;
 
     counts->runs++;
-    counts->quiet_runs += quiet;
-    counts->behind += quiet && behind;
     counts->blames += month->blame != CAU_WHY_NONE;
     counts->false_blames += false_blame;
     counts->lost_first += false_blame && month->lost_first;
-    counts->withheld += month->why == CAU_WHY_SUSPECT_UPDATE && lacks_good_update(world);
     counts->repeats += month->failures >= 2;
-    count_spread(year);
+    counts->missed += month->missed;
     if (false_blame && year->verdict->false_blame == CAU_WHY_NONE) {
         year->verdict->false_blame = month->blame;
     }
-    year->quiet_in_a_row = quiet ? year->quiet_in_a_row + 1 : 0;
-    if (year->quiet_in_a_row >= 2 && behind) {
-        uint8_t obstacle = month->needs_person ? month->cause : year->last_obstacle;
-        bool blocked = obstacle != CAU_WHY_NONE;
-
-        report(year, blocked ? YEAR_NEEDS_PERSON : YEAR_BEHIND, blocked ? obstacle : month->cause);
+    count_timely(year, world);
+    for (uint32_t i = 0; i < year->bad_count; i++) {
+        count_spread(year, year->bad[i]);
+        count_break(year, &year->updates[year->bad[i]]);
     }
-    year->last_obstacle = month->needs_person ? month->cause : CAU_WHY_NONE;
-    report(year,
-           !month->ended   ? YEAR_ENDLESS
-           : month->missed ? YEAR_MISSED
-                           : YEAR_FINE,
-           month->cause);
+    enum year_finding need = find_need(year, world);
+
+    track_incident(year, world, need);
+    report(year, need);
+    if (counts->most_breaks > YEAR_BREAKS_MOST &&
+        year->scenario->coordinators[month->coordinator].options.policy.auto_rollback) {
+        report(year, YEAR_TOO_OFTEN);
+    }
+    report(year, !month->ended ? YEAR_ENDLESS : month->missed ? YEAR_MISSED : YEAR_FINE);
 }
 
-/* Is the latest version of a package bad? */
-static bool is_bad_on_offer(const struct scenario *scenario, sim_nsec now)
+static void begin_month(struct year *year, const struct sim_world *world, uint32_t coordinator)
 {
-    CAU_OWNED bool *replaced = xcalloc(scenario->update_count, sizeof *replaced);
-
-    for (uint32_t i = scenario->update_count; i-- > 0;) {
-        const struct scenario_update *update = &scenario->updates[i];
-
-        if (update->appears > now) {
-            continue;
-        }
-        if (!replaced[i] && scenario_update_is_bad(update)) {
-            return true;
-        }
-        for (uint32_t k = 0; k < update->replace_count; k++) {
-            replaced[update->replaces[k]] = true;
-        }
+    year->month = (struct month){.coordinator = coordinator, .faults_before = count_faults(world)};
+    for (uint32_t i = 0; i < year->scenario->update_count; i++) {
+        year->updates[i].tried_on = 0;
+        year->updates[i].broke = false;
     }
-    return false;
+    for (uint32_t i = 0; i < year->scenario->role_count; i++) {
+        year->drained_from[i] = NONE;
+    }
 }
 
 static void simulate_months(struct year *year, struct sim_play *simulation)
@@ -552,16 +588,21 @@ static void simulate_months(struct year *year, struct sim_play *simulation)
     const struct scenario *scenario = year->scenario;
     const struct sim_world *world = sim_play_world(simulation);
 
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        if (scenario_update_is_bad(&scenario->updates[i])) {
+            year->bad[year->bad_count++] = i;
+        }
+    }
     for (uint32_t i = 0;
          i < scenario->coordinator_count && scenario->coordinators[i].start != SIM_NEVER; i++) {
         sim_nsec start = scenario->coordinators[i].start;
 
         sim_play_until(simulation, start - 1);
-        year->month = (struct month){.coordinator = i, .faults_before = count_faults(world)};
-        memset(year->tried, 0, (size_t)scenario->update_count * scenario->node_count);
+        begin_month(year, world, i);
         sim_play_until(simulation, start + 2 * DAY);
-        judge_month(year, world, is_bad_on_offer(scenario, start));
+        judge_month(year, world);
     }
+    close_incident(year);
 }
 
 bool year_judge(const char *text, struct year_verdict *ret, char **reterr_why)
@@ -572,12 +613,14 @@ bool year_judge(const char *text, struct year_verdict *ret, char **reterr_why)
     if (scenario == NULL) {
         return false;
     }
-    CAU_OWNED uint8_t *marks = xcalloc(scenario->node_count, sizeof *marks);
-    CAU_OWNED bool *tried =
-        xcalloc((size_t)scenario->update_count * scenario->node_count, sizeof *tried);
-    CAU_OWNED bool *seen = xcalloc(scenario->update_count, sizeof *seen);
-    struct year year = {
-        .scenario = scenario, .verdict = ret, .marks = marks, .tried = tried, .seen = seen};
+    CAU_OWNED struct history *updates = xcalloc(scenario->update_count, sizeof *updates);
+    CAU_OWNED uint32_t *bad = xcalloc(scenario->update_count, sizeof *bad);
+    CAU_OWNED uint32_t *drained_from = xcalloc(scenario->role_count, sizeof *drained_from);
+    struct year year = {.scenario = scenario,
+                        .verdict = ret,
+                        .updates = updates,
+                        .bad = bad,
+                        .drained_from = drained_from};
     const struct sim_watch watch = {.ctx = &year, .event = on_event, .record = on_record};
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = scenario->seed,
@@ -610,18 +653,58 @@ static bool keeps_finding(const cJSON *root, const struct year_verdict *wanted)
                : verdict.false_blame == wanted->false_blame;
 }
 
-/* Removes the update's id from the list `replaces` of all others. */
-static void remove_references(const cJSON *updates, const char *id)
+/* Removes `name` from the list `key` of all updates, and the key with its last name. */
+static void remove_references(const cJSON *root, const char *key, const char *name)
 {
-    JSON_FOR_EACH (update, updates) {
-        cJSON *replaces = cJSON_GetObjectItem(update, "replaces");
+    for (cJSON *update = json_get(root, "updates")->child; name != NULL && update != NULL;
+         update = update->next) {
+        cJSON *list = cJSON_GetObjectItemCaseSensitive(update, key);
 
-        for (int i = cJSON_GetArraySize(replaces); i-- > 0;) {
-            if (streq(cJSON_GetArrayItem(replaces, i)->valuestring, id)) {
-                cJSON_DeleteItemFromArray(replaces, i);
+        for (int i = cJSON_GetArraySize(list); i-- > 0;) {
+            if (streq(cJSON_GetArrayItem(list, i)->valuestring, name)) {
+                cJSON_DeleteItemFromArray(list, i);
             }
         }
+        if (list != NULL && list->child == NULL) {
+            cJSON_DeleteItemFromObjectCaseSensitive(update, key);
+        }
     }
+}
+
+/* Returns a copy of the scenario without the items `first` to `end` - 1 of the list `key`. */
+static cJSON *copy_without(const cJSON *root, const char *key, int first, int end)
+{
+    cJSON *copy = xcheck(cJSON_Duplicate(root, true));
+
+    for (int i = first; i < end; i++) {
+        JSON_OWNED *removed = cJSON_DetachItemFromArray(cJSON_GetObjectItem(copy, key), first);
+        const char *id = json_get_string(removed, "id", NULL);
+
+        remove_references(copy, "replaces", id);
+        remove_references(copy, "requires", id);
+        remove_references(
+            copy, "used_by",
+            json_get_string(removed, "service", json_get_string(removed, "name", NULL)));
+    }
+    return copy;
+}
+
+/* Tries to remove the whole list, then each half, and so on down to single items. Returns whether
+ * it has become shorter. */
+static bool shrink_list(cJSON **root, const char *key, const struct year_verdict *wanted)
+{
+    int before = cJSON_GetArraySize(json_get(*root, key));
+
+    for (int chunk = before; chunk > 0; chunk /= 2) {
+        for (int end = cJSON_GetArraySize(json_get(*root, key)); end > 0; end -= chunk) {
+            cJSON *smaller = copy_without(*root, key, end > chunk ? end - chunk : 0, end);
+            bool keeps = keeps_finding(smaller, wanted);
+
+            cJSON_Delete(keeps ? *root : smaller);
+            *root = keeps ? smaller : *root;
+        }
+    }
+    return cJSON_GetArraySize(json_get(*root, key)) < before;
 }
 
 char *year_shrink(const char *text)
@@ -636,17 +719,10 @@ char *year_shrink(const char *text)
         (wanted.finding == YEAR_FINE && wanted.false_blame == CAU_WHY_NONE)) {
         return json_print(root);
     }
-    for (size_t k = 0; k < ARRAY_SIZE(lists); k++) {
-        for (int i = cJSON_GetArraySize(json_get(root, lists[k])); i-- > 0;) {
-            cJSON *smaller = xcheck(cJSON_Duplicate(root, true));
-            cJSON *list = cJSON_GetObjectItem(smaller, lists[k]);
-            JSON_OWNED *removed = cJSON_DetachItemFromArray(list, i);
-
-            remove_references(list, json_get_string(removed, "id", ""));
-            bool keeps = keeps_finding(smaller, &wanted);
-
-            cJSON_Delete(keeps ? root : smaller);
-            root = keeps ? smaller : root;
+    for (bool shrunk = true; shrunk;) {
+        shrunk = false;
+        for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+            shrunk |= shrink_list(&root, lists[i], &wanted);
         }
     }
     return json_print(root);

@@ -4,12 +4,23 @@
 
 #include "scenarios/format/scenario.h"
 
+#define YEAR_BREAKS_MOST 3 /* runs in which one bad update may break a service */
+
+/* From the mildest to the gravest. */
 enum year_finding {
     YEAR_FINE,
-    YEAR_NEEDS_PERSON, /* behind, for a cause that is real and that the report gives */
-    YEAR_BEHIND,       /* after two runs in a row without a fault or an unreplaced bad update */
-    YEAR_MISSED,       /* exit code 0, although an update's failures repeated during the run */
-    YEAR_ENDLESS,      /* a run did not end within two days */
+    /* An incident needs a person, because of an obstacle that no run can remove: */
+    YEAR_BANNED,
+    YEAR_DEAD_NODE,
+    YEAR_IRREVERSIBLE,
+    /* An incident needs a person for another reason: */
+    YEAR_TRIES_USED, /* two tries of suspects have failed, and a good update is still withheld */
+    YEAR_STUCK,  /* three runs without a fault have left a node behind, and none has caught up */
+    YEAR_BROKEN, /* after two runs in a row, a node has an update that made a service fail there */
+    /* Never acceptable: */
+    YEAR_TOO_OFTEN, /* with auto_rollback, an update broke a service in too many runs */
+    YEAR_MISSED,    /* exit code 0, although an update's failures repeated during the run */
+    YEAR_ENDLESS,   /* a run did not end within two days */
     YEAR_FINDINGS
 };
 extern const char *const year_finding_names[YEAR_FINDINGS];
@@ -36,13 +47,16 @@ struct year_spread {
 /* Only numbers, so that years can be added up. */
 struct year_counts {
     uint32_t runs;
-    uint32_t quiet_runs;   /* without a fault or an unreplaced bad update */
-    uint32_t behind;       /* quiet runs that left a node behind */
     uint32_t blames;       /* runs that marked a node */
     uint32_t false_blames; /* those of them in which no marked node had a bad update */
     uint32_t lost_first;   /* false blames of a node that died before another had its updates */
-    uint32_t withheld;     /* runs that withheld a good update as a suspect */
     uint32_t repeats;      /* runs during which an update's failures repeated */
+    uint32_t missed;       /* those of them with the exit code 0 */
+    uint32_t breakers;     /* bad updates that broke a service */
+    uint32_t breaks, most_breaks; /* the runs in which they did: the sum, and the maximum */
+    uint32_t good;                /* good updates that appeared before the last run but one */
+    uint32_t timely;              /* those of them that every node had after two runs */
+    uint32_t incidents[YEAR_BROKEN + 1]; /* by their gravest finding */
     struct year_spread spread[YEAR_DEFECTS];
 };
 

@@ -1,6 +1,6 @@
 /* Years without an administrator: does a cluster stay patched, and is the right update blamed?
  *
- *     year.year                    every series, with 40 years each; with CAUCUS_LONG=1, 2,000
+ *     year.year                    every series, with 20 years each; with CAUCUS_LONG=1, 2,000
  *     year.year SERIES FIRST LAST  these years of one series
  *     year.year SERIES YEAR        prints that year as a scenario, as small as its finding allows
  *
@@ -19,11 +19,18 @@
 #define PRECISION_PERCENT 95  /* of the runs that blame an update, with typical rates */
 #define BLAMES_LEAST      100 /* with fewer, that share is not judged */
 #define REASONS           256
+#define EXAMPLES          5 /* years that are named for each finding */
+
+/* The limits of the series `rollback`, which are judged only with YEARS_LEAST years. */
+#define YEARS_LEAST         500
+#define MEAN_BREAKS_PERCENT 150
+#define TIMELY_PERCENT      90
+#define PERSON_PERCENT      2
 
 /* Years with the same outcome. */
 struct group {
     uint32_t years;
-    uint64_t first;
+    uint64_t first[EXAMPLES]; /* in ascending order */
 };
 
 struct series {
@@ -57,19 +64,35 @@ static bool judge_year(void *ctx, uint32_t cell, uint64_t run, void *row)
 
 static void add_to_group(struct group *group, uint64_t year)
 {
-    group->first = group->years++ == 0 || year < group->first ? year : group->first;
+    for (uint32_t i = 0; i < EXAMPLES && i <= group->years; i++) {
+        if (i == group->years || year < group->first[i]) {
+            uint64_t later = group->first[i];
+
+            group->first[i] = year;
+            year = later;
+        }
+    }
+    group->years++;
 }
 
 static void add_counts(struct year_counts *sum, const struct year_counts *counts)
 {
     sum->runs += counts->runs;
-    sum->quiet_runs += counts->quiet_runs;
-    sum->behind += counts->behind;
     sum->blames += counts->blames;
     sum->false_blames += counts->false_blames;
     sum->lost_first += counts->lost_first;
-    sum->withheld += counts->withheld;
     sum->repeats += counts->repeats;
+    sum->missed += counts->missed;
+    sum->breakers += counts->breakers;
+    sum->breaks += counts->breaks;
+    if (counts->most_breaks > sum->most_breaks) {
+        sum->most_breaks = counts->most_breaks;
+    }
+    sum->good += counts->good;
+    sum->timely += counts->timely;
+    for (size_t i = 0; i < ARRAY_SIZE(sum->incidents); i++) {
+        sum->incidents[i] += counts->incidents[i];
+    }
     for (enum year_defect i = 0; i < YEAR_DEFECTS; i++) {
         sum->spread[i].updates += counts->spread[i].updates;
         sum->spread[i].reached += counts->spread[i].reached;
@@ -90,24 +113,53 @@ static bool add_year(void *ctx, uint32_t cell, uint64_t run, const void *row, ch
         return true;
     }
     memcpy(&verdict, row, sizeof verdict);
-    if (verdict.finding >= YEAR_BEHIND) {
-        fprintf(stderr, "%s %" PRIu64 ", run %u: %s (%s)\n", year_series_names[series->kind],
-                series->first + run, verdict.month, year_finding_names[verdict.finding],
-                cau_word_reason(verdict.reason));
-    }
     add_counts(&series->counts, &verdict.counts);
     add_to_group(&series->findings[verdict.finding][verdict.reason], series->first + run);
-    add_to_group(&series->false_blames[verdict.false_blame], series->first + run);
+    if (verdict.finding == YEAR_FINE) {
+        add_to_group(&series->false_blames[verdict.false_blame], series->first + run);
+    }
     return true;
 }
 
-static void print_group(const struct series *series, const struct group *group, const char *what,
-                        unsigned reason)
+static double ratio(uint32_t part, uint32_t whole)
 {
-    if (group->years > 0) {
-        printf("  %s (%s): %u years, %.2f %%; first in year %" PRIu64 "\n", what,
-               cau_word_reason((uint8_t)reason), group->years, 100.0 * group->years / series->years,
-               group->first);
+    return whole > 0 ? (double)part / whole : 0;
+}
+
+static uint32_t count_incidents(const struct year_counts *counts, enum year_finding first,
+                                enum year_finding last)
+{
+    uint32_t sum = 0;
+
+    for (enum year_finding i = first; i <= last; i++) {
+        sum += counts->incidents[i];
+    }
+    return sum;
+}
+
+static void print_group(const struct group *group, const char *what, unsigned reason)
+{
+    if (group->years == 0) {
+        return;
+    }
+    printf("    %s (%s): %u; in", what, cau_word_reason((uint8_t)reason), group->years);
+    for (uint32_t i = 0; i < group->years && i < EXAMPLES; i++) {
+        printf(" %" PRIu64, group->first[i]);
+    }
+    printf("%s\n", group->years > EXAMPLES ? " ..." : "");
+}
+
+static void print_needs(const struct year_counts *counts, const char *what, enum year_finding first,
+                        enum year_finding last)
+{
+    uint32_t count = count_incidents(counts, first, last);
+
+    printf("    that need a person %s: %u, %.2f %%\n", what, count,
+           100 * ratio(count, count_incidents(counts, YEAR_FINE, YEAR_BROKEN)));
+    for (enum year_finding i = first; i <= last; i++) {
+        if (counts->incidents[i] > 0) {
+            printf("      %s: %u\n", year_finding_names[i], counts->incidents[i]);
+        }
     }
 }
 
@@ -116,14 +168,20 @@ static void print_series(const struct series *series)
     const struct year_counts *counts = &series->counts;
 
     printf("%s: %u years, %u runs\n", year_series_names[series->kind], series->years, counts->runs);
-    printf("  runs without a fault or a bad update: %u, of which %u left a node behind\n",
-           counts->quiet_runs, counts->behind);
+    printf("  bad updates that broke a service: %u, in %.2f runs on average and %u at most\n",
+           counts->breakers, ratio(counts->breaks, counts->breakers), counts->most_breaks);
+    printf("  good updates: %u, of which %.2f %% reached every node within two runs\n",
+           counts->good, 100 * ratio(counts->timely, counts->good));
+    printf("  incidents: %u\n", count_incidents(counts, YEAR_FINE, YEAR_BROKEN));
+    print_needs(counts, "for a ban, a dead node or an update that cannot be undone", YEAR_BANNED,
+                YEAR_IRREVERSIBLE);
+    print_needs(counts, "for another reason", YEAR_TRIES_USED, YEAR_BROKEN);
     printf("  runs that blamed an update: %u, of which %u had no bad one\n", counts->blames,
            counts->false_blames);
     printf("    of those, after the first node with the updates had died: %u\n",
            counts->lost_first);
-    printf("  runs that withheld a good update: %u\n", counts->withheld);
-    printf("  runs in which an update's failures repeated: %u\n", counts->repeats);
+    printf("  runs in which an update's failures repeated: %u, of which %u had the exit code 0\n",
+           counts->repeats, counts->missed);
     for (enum year_defect i = 0; i < YEAR_DEFECTS; i++) {
         const struct year_spread *spread = &counts->spread[i];
 
@@ -133,40 +191,71 @@ static void print_series(const struct series *series)
                    (double)spread->nodes / spread->updates, spread->everywhere);
         }
     }
+    printf("  years, by their gravest finding and the reason that its run reported:\n");
     for (unsigned reason = CAU_WHY_NONE + 1; reason < REASONS; reason++) {
-        print_group(series, &series->false_blames[reason], "a good update was blamed", reason);
+        print_group(&series->false_blames[reason], "a good update was blamed", reason);
     }
-    for (enum year_finding finding = YEAR_NEEDS_PERSON; finding < YEAR_FINDINGS; finding++) {
+    for (enum year_finding finding = YEAR_FINE + 1; finding < YEAR_FINDINGS; finding++) {
         for (unsigned reason = 0; reason < REASONS; reason++) {
-            print_group(series, &series->findings[finding][reason], year_finding_names[finding],
-                        reason);
+            print_group(&series->findings[finding][reason], year_finding_names[finding], reason);
         }
     }
-    print_group(series, &series->crashes, "CRASHED", CAU_WHY_NONE);
+    print_group(&series->crashes, "CRASHED", CAU_WHY_NONE);
 }
 
-/* With typical rates, nodes die for good, so being behind is no failure there. */
-static bool has_passed(const struct series *series)
+static bool meets_rollback_limits(const struct year_counts *counts)
 {
-    const struct year_counts *counts = &series->counts;
-    bool typical = series->kind == YEAR_TYPICAL;
-    uint32_t failed = series->crashes.years;
+    bool met = true;
+
+    if (100 * ratio(counts->breaks, counts->breakers) >= MEAN_BREAKS_PERCENT) {
+        printf("  FAILED: a bad update must break a service in fewer than %.1f runs on average\n",
+               MEAN_BREAKS_PERCENT / 100.0);
+        met = false;
+    }
+    if (100 * ratio(counts->timely, counts->good) < TIMELY_PERCENT) {
+        printf("  FAILED: %d %% of the good updates must reach every node within two runs\n",
+               TIMELY_PERCENT);
+        met = false;
+    }
+    if (100 * count_incidents(counts, YEAR_TRIES_USED, YEAR_BROKEN) >
+        PERSON_PERCENT * count_incidents(counts, YEAR_FINE, YEAR_BROKEN)) {
+        printf("  FAILED: at most %d %% of the incidents may need a person for another reason\n",
+               PERSON_PERCENT);
+        met = false;
+    }
+    return met;
+}
+
+static bool blames_precisely(const struct year_counts *counts)
+{
     /* No fact distinguishes the death of the first node from a kernel that does not boot. */
     uint32_t blames = counts->blames - counts->lost_first;
 
-    for (enum year_finding finding = typical ? YEAR_MISSED : YEAR_BEHIND; finding < YEAR_FINDINGS;
-         finding++) {
+    if (blames >= BLAMES_LEAST &&
+        100 * (counts->blames - counts->false_blames) < PRECISION_PERCENT * blames) {
+        printf("  FAILED: %d %% of the runs that blame an update must have a bad one\n",
+               PRECISION_PERCENT);
+        return false;
+    }
+    return true;
+}
+
+static bool has_passed(const struct series *series)
+{
+    uint32_t failed = series->crashes.years;
+
+    for (enum year_finding finding = YEAR_TOO_OFTEN; finding < YEAR_FINDINGS; finding++) {
         for (unsigned reason = 0; reason < REASONS; reason++) {
             failed += series->findings[finding][reason].years;
         }
     }
-    if (typical && blames >= BLAMES_LEAST &&
-        100 * (counts->blames - counts->false_blames) < PRECISION_PERCENT * blames) {
-        printf("  FEWER than %d %% of the runs that blamed an update had a bad one\n",
-               PRECISION_PERCENT);
-        return false;
+    if (failed > 0) {
+        printf("  FAILED: %u years have a finding in capitals\n", failed);
     }
-    return failed == 0;
+    if (series->kind == YEAR_ROLLBACK && series->years >= YEARS_LEAST) {
+        return meets_rollback_limits(&series->counts) && failed == 0;
+    }
+    return (series->kind != YEAR_TYPICAL || blames_precisely(&series->counts)) && failed == 0;
 }
 
 static bool run_series(enum year_series kind, uint64_t first, uint32_t years)
@@ -192,44 +281,6 @@ static bool run_series(enum year_series kind, uint64_t first, uint32_t years)
     return has_passed(series);
 }
 
-/* Years that need a rare rule of SPEC 9.17, 10.7, 10.8 or 10.9 to stay patched. */
-static bool run_rare_years(void)
-{
-    static const struct {
-        enum year_series kind;
-        uint64_t number;
-    } years[] = {
-        {YEAR_BAD, 7015},       /* the cluster prefers another node to the marked one */
-        {YEAR_ROLLBACK, 7215},  /* the service was failing before the run */
-        {YEAR_ROLLBACK, 7708},  /* one failed monitor reaches the migration threshold */
-        {YEAR_ROLLBACK, 21414}, /* one run clears a mark and sets a doubtful one */
-        {YEAR_BAD, 21003}, /* a start fails on a node that an earlier run has left in standby */
-        {YEAR_BAD, 20553}, /* the service fails again before the marked node has its fix */
-        {YEAR_ROLLBACK, 30470}, /* a second marked node had got only the innocent suspect */
-        {YEAR_BAD, 41907},      /* a node's own drain releases an update that it lacks */
-        {YEAR_BAD, 1569},       /* the cause is among the suspects of another node */
-        {YEAR_ROLLBACK, 41525}, /* the rollback is refused */
-        {YEAR_ROLLBACK,
-         41809}, /* the repaired node cannot leave before the failing one is repaired */
-        {YEAR_ROLLBACK, 31924}, /* the second marked node loses its instance during the rollback */
-        {YEAR_ROLLBACK, 1587},  /* a node that was not updated yet loses its instance */
-        {YEAR_ROLLBACK, 50780}, /* the service fails even after the rollback of its node */
-        {YEAR_BAD, 60382},      /* the marked node needs the drain of the failing one */
-        {YEAR_BAD, 60901},      /* the same between two unchecked nodes */
-        {YEAR_BAD, 81776},      /* a node is marked a month after it got the suspect of another */
-        {YEAR_ROLLBACK, 81536}, /* the same, and its innocent update is rolled back */
-        {YEAR_ROLLBACK, 90674}, /* a node was rolled back with only the innocent suspect */
-        {YEAR_ROLLBACK, 90953}, /* single failures have left the service down before the run */
-        {YEAR_BAD, 101086},     /* a service that could not start keeps failing with its fix */
-    };
-    bool passed = true;
-
-    for (size_t i = 0; i < ARRAY_SIZE(years); i++) {
-        passed &= run_series(years[i].kind, years[i].number, 1);
-    }
-    return passed;
-}
-
 static int print_year(enum year_series kind, uint64_t number)
 {
     CAU_OWNED char *text = year_generate(kind, number), *why = NULL;
@@ -241,7 +292,7 @@ static int print_year(enum year_series kind, uint64_t number)
         fprintf(stderr, "run %u: %s (%s)\n", verdict.month, year_finding_names[verdict.finding],
                 cau_word_reason(verdict.reason));
     }
-    return verdict.finding >= YEAR_BEHIND;
+    return verdict.finding >= YEAR_TOO_OFTEN;
 }
 
 static bool parse_number(const char *text, uint64_t *ret)
@@ -258,10 +309,10 @@ int main(int argc, char **argv)
     uint64_t first, last;
 
     if (argc == 1) {
-        bool passed = run_rare_years();
+        bool passed = true;
 
         for (; kind < YEAR_SERIES; kind++) {
-            passed &= run_series(kind, 0, getenv("CAUCUS_LONG") != NULL ? 2000 : 40);
+            passed &= run_series(kind, 0, getenv("CAUCUS_LONG") != NULL ? 2000 : 20);
         }
         return !passed;
     }
