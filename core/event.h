@@ -48,24 +48,30 @@ struct cau_update {
     bool long_restart_hint;
     bool feature_set;   /* it changes the cluster software's feature set */
     bool cluster_stack; /* it replaces Corosync or Pacemaker, or a library that they run on */
-    bool suspect;  /* SCAN: another node's mark has it, or does not know its suspects [SPEC 10.2] */
-    bool undone;   /* SCAN: this node's own mark has it, and it is known to have been installed */
-    bool left_out; /* SCAN: the plug-in will not install it, since it is withheld or needs one that
-                      is */
-    bool replaces_suspect; /* SCAN: it is a later version of a suspect of this node's own mark */
+    /* The rest is about a SCAN [SPEC 10.2, 10.9]. */
+    bool suspect;  /* it is withheld from this node, unless the scan's mode allows it */
+    bool undone;   /* a suspect that was undone on this node */
+    bool on_trial; /* a suspect that another marked node has installed */
+    bool retry;    /* a suspect that auto_rollback tries again */
+    bool left_out; /* the plug-in will not install it: it is forbidden, or needs such a one */
+    bool replaces_suspect; /* it is a later version of a likely culprit on this node */
 };
 
-/* The suspects that a SCAN may offer, as a set of bits in its mode [SPEC 10.2]. */
+/* What a SCAN may offer, as a set of bits in its mode. Without any, all updates but suspects. */
 enum cau_allowed_suspects {
-    CAU_ALLOW_OWN = 1 << 0,    /* those that are undone on the node */
-    CAU_ALLOW_OTHERS = 1 << 1, /* those of other marks */
-    CAU_ALLOW_ALL = CAU_ALLOW_OWN | CAU_ALLOW_OTHERS,
+    CAU_ALLOW_RETRY = 1 << 0,
+    CAU_ALLOW_ON_TRIAL = 1 << 1,
+    CAU_ALLOW_ALL = 1 << 2,
+    CAU_ALLOW_NO_OTHERS = 1 << 3, /* none that is no suspect */
 };
 
 static inline bool cau_update_is_forbidden(const struct cau_update *update, uint8_t allowed)
 {
-    return update->undone ? !(allowed & CAU_ALLOW_OWN)
-                          : update->suspect && !(allowed & CAU_ALLOW_OTHERS);
+    if (!update->suspect) {
+        return allowed & CAU_ALLOW_NO_OTHERS;
+    }
+    return !(allowed & (CAU_ALLOW_ALL | (update->retry ? CAU_ALLOW_RETRY : 0) |
+                        (update->on_trial ? CAU_ALLOW_ON_TRIAL : 0)));
 }
 
 struct cau_result {

@@ -1,7 +1,7 @@
 /* Marks: how the cluster remembers that an update broke a node [SPEC 10].
  *
- * The core decides when a mark is set and cleared. The backend stores it, together with its
- * suspects: the updates that the marking run installed on that node. */
+ * The core decides when a mark is set and cleared. The backend applies these changes to the store
+ * of services/incidents.h, which has the suspects. */
 #ifndef CAU_MARK_H
 #define CAU_MARK_H
 
@@ -26,11 +26,11 @@ enum cau_check_kind {
     CAU_CHECK_AFTER_UNDO = 1 << 7, /* a service failed after a rollback, so that proves nothing */
 };
 
-/* What has become of a mark's suspects on its node. Packages that were only added do not count. */
+/* What has become of a mark's suspects on its node. */
 enum cau_suspects {
     CAU_SUSPECTS_INSTALLED, /* also if they are not known */
-    CAU_SUSPECTS_REPLACED,  /* each of them by a later version */
-    CAU_SUSPECTS_UNDONE,    /* none is installed, and for one there is no later version either */
+    CAU_SUSPECTS_REPLACED,  /* none is left: each is replaced, withdrawn or acquitted */
+    CAU_SUSPECTS_UNDONE,    /* none is installed, and one is still offered */
     CAU_SUSPECTS_MIXED,     /* one is undone like that, but another is still installed */
 };
 
@@ -42,19 +42,32 @@ enum cau_mark_evidence {
     CAU_EVIDENCE_GOOD,
 };
 
+enum cau_mark_op {
+    CAU_MARK_KEEP,
+    /* These three set the mark, keep its age, and make the updates of a run suspect. */
+    CAU_MARK_SET,       /* nothing is known to have failed with them */
+    CAU_MARK_BLAME,     /* something has */
+    CAU_MARK_ROLL_BACK, /* they are being undone */
+    CAU_MARK_UNDO_REFUSED,
+    CAU_MARK_ACQUIT, /* the node works with its installed suspects */
+    CAU_MARK_CLEAR,  /* likewise, and it has no others */
+};
+
+static inline bool cau_mark_op_sets(uint8_t op)
+{
+    return op >= CAU_MARK_SET && op <= CAU_MARK_ROLL_BACK;
+}
+
 /* One change that a lock write applies, in the same transaction. Every later write of the
- * coordinator repeats it, so applying it must be idempotent. Setting a mark that exists replaces
- * its reason, service and checks, keeps its age, and adds to its suspects. */
+ * coordinator repeats it, so applying it must be idempotent. */
 struct cau_mark_change {
     struct cau_guid run; /* what it installed on the node, or rolls back there, is suspect */
     uint32_t node;
-    uint32_t service;  /* that `why` is about, or 0 */
-    uint8_t why;       /* enum cau_reason; CAU_WHY_NONE clears the mark */
-    uint8_t checks;    /* enum cau_check_kind: only a run with these can clear it */
-    bool doubtful;     /* the cause may lie outside its suspects [SPEC 10.9] */
-    bool acquits;      /* it adds no suspects, and drops those that are installed */
-    bool amends;       /* it adds no suspects, and drops none */
-    bool undo_refused; /* an automatic rollback of the node was refused [SPEC 10.7] */
+    uint32_t service; /* that `why` is about, or 0 */
+    uint8_t op;       /* enum cau_mark_op */
+    uint8_t why;      /* enum cau_reason: of the mark afterwards */
+    uint8_t checks;   /* enum cau_check_kind: only a run with these can clear it */
+    bool doubtful;    /* the cause may lie outside its suspects [SPEC 10.9] */
 };
 
 #endif

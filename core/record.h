@@ -31,6 +31,7 @@ enum cau_withheld {
     CAU_WITHHELD_SUSPECT,
     CAU_WITHHELD_NEEDS_SUSPECT,
     CAU_WITHHELD_SAME_PLUGIN, /* its plug-in has a suspect, and cannot tell what needs that */
+    CAU_WITHHELD_AFTER_RETRY, /* it waits until suspects have been tried again */
 };
 
 enum cau_node_state {

@@ -109,6 +109,18 @@ enum cau_closing {
     CAU_CLOSING_LISTING,
 };
 
+/* What an update has to do with suspects, as a set of bits [SPEC 10]. */
+enum cau_row_kind {
+    CAU_ROW_OFFERED_SUSPECT = 1 << 0,
+    CAU_ROW_OWN_SUSPECT = 1 << 1, /* these four are withheld: undone on this node, */
+    CAU_ROW_ON_TRIAL = 1 << 2,    /* installed on another marked node, */
+    CAU_ROW_RETRY = 1 << 3,       /* due for a try, */
+    CAU_ROW_AFTER_RETRY = 1 << 4, /* or kept apart from that try */
+};
+
+/* Does the node get the suspects that are due for a try? [SPEC 10.9] */
+enum cau_retry_phase { CAU_RETRY_NOT_BEGUN, CAU_RETRY_ACTIVE, CAU_RETRY_OVER };
+
 struct cau_row { /* one update of one node */
     uint64_t id;
     uint32_t next;
@@ -119,11 +131,11 @@ struct cau_row { /* one update of one node */
     bool tried;      /* an installation was begun whose result is unknown */
     bool failed_now; /* failed in this attempt: not tried again in it */
     bool long_hint;
-    bool feature;         /* changes the feature set */
-    bool stack;           /* replaces the cluster stack */
-    bool suspect, undone; /* by the latest scan */
-    bool announced;       /* its UpdateInfo is written */
-    bool withheld;        /* by the latest scan; it is not `offered` then */
+    bool feature;   /* changes the feature set */
+    bool stack;     /* replaces the cluster stack */
+    uint8_t kinds;  /* enum cau_row_kind, by the latest scan */
+    bool announced; /* its UpdateInfo is written */
+    bool withheld;  /* by the latest scan; it is not `offered` then */
 };
 
 /* A node's flags are grouped by lifetime, longest first. Each group is reset by one assignment, so
@@ -160,6 +172,8 @@ struct cau_node_local {
     bool installed_unseen; /* an installation was begun whose result never came */
     bool booted;           /* it has booted since it was first worked on */
     bool fix_offered;      /* a scan has listed an update that may repair it */
+    bool had_further_turn; /* for updates that were withheld in its first one */
+    uint8_t retry;         /* enum cau_retry_phase */
     uint8_t allowed;       /* enum cau_allowed_suspects: the mode of its latest scan */
     uint8_t recorded;      /* cau_facts_code() of its last CAU_REC_NODE_FACTS, or 0 */
 };
@@ -184,7 +198,7 @@ struct cau_node_epoch {
     bool deferred;          /* it has let others go first because its drain was refused */
     bool dropped;           /* it went down in its turn, and is resumed as soon as it is back */
     bool failure_reported;  /* a service has newly failed on it */
-    bool released;          /* a mark has ended during its attempt [SPEC 10.2] */
+    bool awaits_verdict;    /* it has passed its turn, and will get a further one [SPEC 10.8] */
     uint8_t reserved[5];
 };
 #define CAU_NEW_EPOCH                                                                              \
@@ -241,10 +255,10 @@ struct cau_node_step {
 /* What this coordinator's lock writes do to the node's mark. */
 struct cau_node_mark {
     uint32_t service;
-    uint8_t why, checks; /* as in cau_mark_change */
-    bool changed;
-    bool inherited; /* it is set for abandoned_run */
-    bool acquits, amends, doubtful, undo_refused;
+    uint8_t op, why, checks; /* as in cau_mark_change */
+    bool inherited;          /* it is set for abandoned_run */
+    bool doubtful;
+    uint8_t zero[3];
 };
 
 /* What this coordinator has seen happen to the node's services [SPEC 9.17, 9.18]. */
@@ -260,8 +274,8 @@ struct cau_node_events {
     bool repeated;          /* failed_service counts as failed */
     bool migration_handled; /* the node has reacted to cau_core.failed_migration */
     bool restart_reported;  /* as ColdRestart */
-    bool was_broken; /* its mark's failures were recent, before the run may have erased them */
-    uint8_t zero[6]; /* in place of padding */
+    bool failed_twice;      /* one service has failed more than once on this node */
+    uint8_t zero[6];        /* in place of padding */
 };
 
 /* Its place in the lists of base/queue.c. */
@@ -294,6 +308,7 @@ struct cau_node {
     cau_msec barrier_at;
     cau_msec fenced_told; /* the last fencing that was reported, or 0 */
     cau_msec returned_at; /* the wait for its services began */
+    cau_msec soak_since;  /* services that its drain has moved are soaked since then, or 0 */
     cau_msec idle_since;  /* the cluster has been idle after its drain or return, or CAU_NEVER */
     cau_msec suspended_at, first_suspended_at, suspended_ms;
     uint64_t boot_before;     /* the boot that must end: RESTART, or that must last */
@@ -387,6 +402,7 @@ struct cau_core {
     cau_msec bystander_left_at; /* likewise one that was not updated, without our doing */
     cau_msec overdue_at;        /* when a restart that timed out unseen will be judged, or 0 */
     cau_msec failover_since;    /* the closing look first saw a failover then, or CAU_NEVER */
+    uint64_t soaked_services;   /* cau_service_bit() of those that had a soak on an updated node */
     uint64_t next_op;
     uint64_t report_op;
     uint64_t level_op;
@@ -420,7 +436,7 @@ struct cau_core {
     uint32_t stop_service;      /* that stop_why is about, or 0 */
     uint32_t site_waiter;       /* the node that last reported SiteOrder, */
     uint32_t site_blocker;      /* and the one that it named */
-    uint32_t mark_changes;      /* nodes with mark.changed */
+    uint32_t mark_changes;      /* nodes with a mark.op */
     uint32_t doubt_count;       /* nodes with epoch.doubt */
     uint32_t closing_next;      /* the node with which the present step of the closing goes on */
     uint32_t trial_count;       /* nodes on trial; they lead the order */
@@ -455,7 +471,7 @@ struct cau_core {
     uint8_t idle_windows;    /* in a row, in which no node got any further [SPEC 2.14] */
     uint8_t idle_window_tag; /* of the latest window that was used, or counted as idle */
     bool gates_owed;         /* by some node */
-    bool mark_cleared;       /* by this coordinator, so earlier scans may list too many suspects */
+    bool acquitted;          /* this coordinator has acquitted suspects */
 };
 
 /* ---- access ---- */
@@ -552,6 +568,11 @@ static inline bool cau_in_sight(const struct cau_core *core, const struct cau_no
 static inline bool cau_services_in_doubt(const struct cau_node *node)
 {
     return node->epoch.doubt == CAU_DOUBT_SERVICES || node->epoch.doubt == CAU_DOUBT_OBSERVING;
+}
+static inline bool cau_has_suspect_installed(const struct cau_node *node)
+{
+    return node->facts.suspects == CAU_SUSPECTS_INSTALLED ||
+           node->facts.suspects == CAU_SUSPECTS_MIXED;
 }
 static inline cau_msec cau_observation_ms(const struct cau_core *core)
 {

@@ -25,7 +25,7 @@ struct cau_node_facts {
     uint64_t lock_mark; /* cau_lock_mark of the lock in the node's own copy of the store, as of
                          * the last OBSERVE after a claim of ours; 0 = free, or not known */
     uint64_t services;  /* cau_service_bit() of each guarded service that is active on it;
-                         * may be 0 unless the policy has CAU_CANARY_AUTO */
+                         * may be 0 unless the policy has a soak or CAU_CANARY_AUTO */
     cau_msec fenced_at; /* when the cluster last switched it off, UTC; 0 = not known to have */
     cau_msec monitor_failed_at; /* of monitor_failed, by the cluster's clock; 0 = not known */
     uint32_t node;              /* index in the plan */
@@ -81,16 +81,15 @@ struct cau_node_facts {
     bool still_down;      /* monitor_failed has not come up again anywhere */
     bool mark_by_monitor; /* the mark's service had started, and failed only later */
     bool mark_deleted;    /* all services that the mark is about have been deleted */
-    bool fix_installed;   /* a suspect is replaced by a version that is no suspect itself */
+    bool fix_installed;   /* as cau_mark.has_fix */
     bool replica_behind;  /* it runs a replica that is measured to be behind */
     bool mark_doubtful;   /* as stored */
     bool monitor_repeated;   /* without a note: monitor_failed has a fail count above 1 */
     bool migration_may_fail; /* migration_failed is in may_stop */
     bool failed_at_start;    /* without a note: monitor_failed has failed its start instead */
-    bool mark_undo_refused;  /* as stored */
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
-    uint8_t zero[2];         /* in place of padding: facts are compared as bytes */
+    uint8_t zero[3];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

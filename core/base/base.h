@@ -185,14 +185,16 @@ bool cau_plugin_has_work(const struct cau_core *core, const struct cau_node *nod
 bool cau_work_left(const struct cau_core *core, const struct cau_node *node);
 bool cau_work_none(const struct cau_core *core, const struct cau_node *node);
 bool cau_node_was_changed(const struct cau_core *core, const struct cau_node *node);
+/* Has its latest scan listed an update of one of these kinds? `kinds` is enum cau_row_kind. */
+bool cau_has_row(const struct cau_core *core, const struct cau_node *node, uint8_t kinds);
 
 /* ---- marks.c ---- */
+/* Are changes of marks still to be stored? */
+bool cau_marks_are_unstored(const struct cau_core *core);
 /* The node's mark, including a change that is not stored yet. */
 struct cau_node_mark cau_mark_of(const struct cau_node *node);
 void cau_mark_replace(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
-/* The same, without making this run's updates suspect. */
-void cau_mark_amend(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
-/* Like that, but what an existing mark demands is kept. */
+/* Marks the node. What an existing mark demands is kept. */
 void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark);
 /* May this run have installed something on the node, or restarted it? */
 bool cau_node_was_updated(const struct cau_core *core, const struct cau_node *node);

@@ -3,36 +3,33 @@
 
 void cau_mark_replace(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
 {
-    core->mark_changes += !node->mark.changed;
+    core->mark_changes += node->mark.op == CAU_MARK_KEEP;
     node->mark = mark;
-    node->mark.changed = true;
     core->lock.tell = true;
 }
 
-void cau_mark_amend(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
+bool cau_marks_are_unstored(const struct cau_core *core)
 {
-    /* An earlier change by this coordinator may not be stored yet. */
-    mark.amends = !node->mark.changed || node->mark.amends;
-    cau_mark_replace(core, node, mark);
+    const struct cau_lock_state *lock = &core->lock;
+    return core->mark_changes > 0 && (lock->tell || lock->op != 0 || lock->at != CAU_NEVER);
 }
 
 struct cau_node_mark cau_mark_of(const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    return node->mark.changed ? node->mark
-                              : (struct cau_node_mark){.service = facts->mark_service,
-                                                       .why = facts->mark,
-                                                       .doubtful = facts->mark_doubtful,
-                                                       .undo_refused = facts->mark_undo_refused,
-                                                       .checks = facts->mark_checks};
+    if (node->mark.op != CAU_MARK_KEEP) {
+        return node->mark;
+    }
+    return (struct cau_node_mark){
+        .service = facts->mark_service, .why = facts->mark, .checks = facts->mark_checks};
 }
 
-/* May the service that has stopped the run have failed for another reason than the updates that the
- * run has installed on this node? [SPEC 10.9] */
+/* May the service that has stopped the run have failed for another reason than the run's updates?
+ * [SPEC 10.9] */
 static bool is_doubtful(const struct cau_core *core, const struct cau_node *node)
 {
     uint32_t service = core->stop_service;
-    bool was_unstable = false, failed_once = false, failed_more = false, was_ahead = false;
+    bool was_unstable = false, failed_once = false, failed_more = false;
     if (core->stop_why != CAU_WHY_SERVICE_FAILED &&
         core->stop_why != CAU_WHY_SERVICE_NOT_RECOVERED) {
         return false;
@@ -44,16 +41,7 @@ static bool is_doubtful(const struct cau_core *core, const struct cau_node *node
             other->events.failed_service == service ||
             (!other->stored.begun && other->facts.monitor_failed == service &&
              other->facts.monitor_failed_at >= core->start && node->facts.instance_lost == 0);
-        /* A crash may have erased the record since that node was marked. */
-        failed_more |= cau_failed_service(other) != 0 || other->epoch.failure_reported;
-        was_ahead |= node->stored.begun && other->epoch.in_turn &&
-                     other->row_count > node->row_count && !node->local.details_missing;
-    }
-    if (node->local.on_trial) {
-        /* The cause may be a suspect that this run has just released. A failed fix leaves no doubt,
-         * so that the tries end. */
-        return cau_mark_of(node).why == CAU_WHY_NONE && !node->local.fix_offered &&
-               !(node->local.allowed & CAU_ALLOW_OWN) && (was_unstable || was_ahead);
+        failed_more |= other->facts.service_failed != 0 || other->events.failed_twice;
     }
     return was_unstable || (failed_once && !failed_more);
 }
@@ -61,19 +49,18 @@ static bool is_doubtful(const struct cau_core *core, const struct cau_node *node
 void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_mark mark)
 {
     struct cau_node_mark old = cau_mark_of(node);
-    bool is_blamed =
-        !core->plan.policy.rollback && (old.why == CAU_WHY_NONE || cau_mark_names_cause(mark.why));
-    mark.doubtful = is_blamed ? is_doubtful(core, node) : old.doubtful;
-    mark.undo_refused = old.undo_refused;
-    /* The rollback has ended the first cause, so later updates need no evidence about it. */
-    if (!node->mark.changed && node->facts.suspects == CAU_SUSPECTS_UNDONE &&
-        node->facts.evidence != CAU_EVIDENCE_FAILED && !(old.checks & CAU_CHECK_AFTER_UNDO) &&
-        !core->plan.policy.rollback) {
-        old.why = CAU_WHY_ROLLED_BACK;
+    bool blames = cau_mark_names_cause(mark.why);
+    if (core->plan.policy.rollback && !mark.inherited) {
+        mark.op = CAU_MARK_ROLL_BACK;
+    } else {
+        blames |= old.op == CAU_MARK_BLAME && old.inherited == mark.inherited;
+        mark.op = blames ? CAU_MARK_BLAME : CAU_MARK_SET;
     }
-    /* Unchecked nodes may get each other's suspects, which must not include undone ones. */
-    if (old.why == CAU_WHY_ROLLED_BACK && mark.why == CAU_WHY_UNCHECKED) {
-        mark.why = CAU_WHY_ROLLED_BACK;
+    mark.doubtful = old.op == CAU_MARK_BLAME ? old.doubtful : blames && is_doubtful(core, node);
+    /* Without the earlier suspects, later updates need no evidence about the earlier cause. */
+    if (old.why != CAU_WHY_NONE && !cau_mark_op_sets(old.op) && !core->plan.policy.rollback &&
+        !cau_has_suspect_installed(node) && !(old.checks & CAU_CHECK_AFTER_UNDO)) {
+        old = (struct cau_node_mark){0};
     }
     bool kernel = old.why == CAU_WHY_KERNEL_FAILED || mark.why == CAU_WHY_KERNEL_FAILED;
     /* What broke first still has to be shown to work. */
@@ -81,6 +68,7 @@ void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_
         mark.why = old.why;
         mark.service = old.service;
     }
+    mark.service = mark.service != 0 ? mark.service : old.service;
     mark.why = kernel ? CAU_WHY_KERNEL_FAILED : mark.why; /* it may name a service too */
     mark.checks |= old.checks;
     cau_mark_replace(core, node, mark);
@@ -121,17 +109,15 @@ uint32_t cau_mark_changes(const struct cau_core *core, struct cau_mark_change *r
     uint32_t count = 0;
     for (uint32_t i = 0; count < core->mark_changes; i++) {
         const struct cau_node_mark *mark = &cau_node_at(core, i)->mark;
-        if (mark->changed) {
+        if (mark->op != CAU_MARK_KEEP) {
             ret[count++] =
                 (struct cau_mark_change){.run = mark->inherited ? core->abandoned_run : core->run,
                                          .node = i,
                                          .service = mark->service,
                                          .why = mark->why,
                                          .checks = mark->checks,
-                                         .doubtful = mark->doubtful,
-                                         .undo_refused = mark->undo_refused,
-                                         .amends = mark->amends,
-                                         .acquits = mark->acquits};
+                                         .op = mark->op,
+                                         .doubtful = mark->doubtful};
         }
     }
     return count;

@@ -184,14 +184,14 @@ static void withhold(struct cau_core *core, const struct cau_node *node, uint8_t
 {
     cau_emit_update(core, ret, node, update, plugin, CAU_REC_UPDATE_WITHHELD);
     struct cau_record *record = &ret->list[ret->count - 1].record;
-    record->marked_at = update->marked_at;
+    record->marked_at = update->marked_at != 0 ? update->marked_at : core->start;
     if (cau_update_is_forbidden(update, node->local.allowed)) {
-        record->withheld = CAU_WITHHELD_SUSPECT;
+        record->withheld = update->suspect ? CAU_WITHHELD_SUSPECT : CAU_WITHHELD_AFTER_RETRY;
     } else if (update->left_out) {
         record->withheld = CAU_WITHHELD_NEEDS_SUSPECT;
     } else {
         record->withheld = CAU_WITHHELD_SAME_PLUGIN;
-        record->marked_at = forbidden->marked_at;
+        record->marked_at = forbidden->marked_at != 0 ? forbidden->marked_at : core->start;
     }
 }
 
@@ -205,17 +205,27 @@ static bool has_withheld_row(const struct cau_core *core, const struct cau_node 
     return false;
 }
 
-/* Does the update give a doubtful mark its one further try? [SPEC 10.9] */
-static bool ends_doubt(const struct cau_core *core, const struct cau_node *node,
-                       const struct cau_update *update)
+bool cau_has_row(const struct cau_core *core, const struct cau_node *node, uint8_t kinds)
 {
-    if (!node->facts.mark_doubtful) {
-        return false;
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        if (cau_row_at(core, i)->kinds & kinds) {
+            return true;
+        }
     }
-    if (update->undone) { /* if the service works, there is no other cause whose fix to wait for */
-        return core->plan.policy.auto_rollback && node->facts.evidence == CAU_EVIDENCE_GOOD;
+    return false;
+}
+
+static uint8_t kinds_of(const struct cau_node *node, const struct cau_update *update, bool withheld)
+{
+    if (!withheld) {
+        return update->suspect ? CAU_ROW_OFFERED_SUSPECT : 0;
     }
-    return !update->suspect && !update->left_out;
+    if (!update->suspect) {
+        return node->local.allowed & CAU_ALLOW_NO_OTHERS ? CAU_ROW_AFTER_RETRY : 0;
+    }
+    return (uint8_t)((update->undone ? CAU_ROW_OWN_SUSPECT : 0) |
+                     (update->on_trial ? CAU_ROW_ON_TRIAL : 0) |
+                     (update->retry ? CAU_ROW_RETRY : 0));
 }
 
 /* Takes in what a plug-in offers. False when the node has more updates than the bounds allow. */
@@ -229,6 +239,7 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         struct cau_row *row = cau_row_at(core, i);
         row->offered &= row->plugin != plugin;
         row->withheld &= row->plugin != plugin;
+        row->kinds = row->plugin != plugin ? row->kinds : 0;
     }
     const struct cau_update *forbidden = find_forbidden(node, result);
     struct row_index index;
@@ -258,9 +269,8 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         row->long_hint = update->long_restart_hint;
         row->feature |= update->feature_set;
         row->stack = update->cluster_stack;
-        row->suspect = update->suspect;
-        row->undone = update->undone;
-        node->local.fix_offered |= update->replaces_suspect || ends_doubt(core, node, update);
+        row->kinds = kinds_of(node, update, row->withheld);
+        node->local.fix_offered |= update->replaces_suspect && row->offered;
         core->feature_offered |= update->feature_set && row->offered;
     }
     node->stored.withholds = has_withheld_row(core, node);

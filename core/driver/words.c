@@ -115,8 +115,9 @@ static const char *const list_withheld[] = {
     [CAU_WITHHELD_SUSPECT] = "Suspect",
     [CAU_WITHHELD_NEEDS_SUSPECT] = "NeedsSuspect",
     [CAU_WITHHELD_SAME_PLUGIN] = "SamePlugin",
+    [CAU_WITHHELD_AFTER_RETRY] = "AfterRetry",
 };
-WORDS(withheld, "reason for withholding", CAU_WITHHELD_SAME_PLUGIN + 1);
+WORDS(withheld, "reason for withholding", CAU_WITHHELD_AFTER_RETRY + 1);
 
 /* Notes are bits, their tables go by the number of the bit. */
 static const char *const list_note[] = {

@@ -60,25 +60,26 @@ void cau_window_count_idle(struct cau_core *core, const struct cau_node *next);
 /* ---- suspects.c ---- */
 /* Is the run in a state in which a new failure on this node counts? */
 bool cau_service_judges_failures(const struct cau_core *core, const struct cau_node *node);
-/* Has a marked node got an update that may have repaired it? */
-bool cau_trial_has_fix(const struct cau_node *node);
+/* Has it a suspect installed, or has its service failed even after the rollback? */
+bool cau_trial_needs_evidence(const struct cau_node *node);
+/* Has it passed its turn, and kept its mark? */
+bool cau_trial_has_passed(const struct cau_node *node);
+/* Likewise, and its installed suspects wait for the service. */
+bool cau_trial_is_pending(const struct cau_node *node);
+/* Is there such a node, and has the run had no verdict yet? */
+bool cau_verdict_is_pending(const struct cau_core *core);
 /* May a marked node pass although its service runs elsewhere, and be judged when that arrives? */
 bool cau_trial_awaits_service(const struct cau_node *node);
 /* Do marks hold this run back? */
 bool cau_marks_enforced(const struct cau_core *core);
 /* The mode of the node's next scan: enum cau_allowed_suspects. */
 uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node *node);
-/* Has its scan listed a suspect that only other marks have? */
-bool cau_lacks_foreign_suspect(const struct cau_core *core, const struct cau_node *node);
-bool cau_withholds_own_suspect(const struct cau_core *core, const struct cau_node *node);
+/* Returns what local.retry becomes after a scan. */
+enum cau_retry_phase cau_retry_next_phase(const struct cau_core *core, const struct cau_node *node);
 /* Would a scan now withhold other updates than its last one, because the mode has changed? */
 bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *node);
-/* Is it still broken after a rollback, with no fix on offer? Updates would only become suspects. */
+/* Is it still broken, with no fix on offer? Updates would only erase the record of its failure. */
 bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node);
-/* If no suspect of the node has a fix, the cause may be an older suspect of another node that is
- * marked for the same service. Returns such a node to which a fix was offered, or NULL. */
-const struct cau_node *cau_trial_peer_with_fix(const struct cau_core *core,
-                                               const struct cau_node *node);
 /* Returns a service that a mark is about, and that fails on this marked node; or 0. */
 uint32_t cau_trial_failing_service(const struct cau_core *core, const struct cau_node *node);
 /* Does the returned node miss only an instance of a marked node whose turn is ahead? [SPEC 10.3] */

@@ -15,112 +15,47 @@ bool cau_service_judges_failures(const struct cau_core *core, const struct cau_n
            core->state < CAU_RUN_REPORTING && core->state != CAU_RUN_RESTING;
 }
 
-/* Does another node have a mark with a reason other than `ignored`? */
-static bool other_is_marked(const struct cau_core *core, const struct cau_node *node,
-                            enum cau_reason ignored)
-{
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        const struct cau_node *other = cau_node_at(core, i);
-        uint8_t why = cau_mark_of(other).why;
-        if (other != node && why != CAU_WHY_NONE && why != ignored) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Has another node just lost its mark with a fix, and with all undone suspects of this one? */
-static bool are_proven_elsewhere(const struct cau_core *core, const struct cau_node *node)
-{
-    for (uint32_t i = 0; core->mark_cleared && node->local.on_trial && i < core->trial_count; i++) {
-        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        bool proven = other->local.fix_offered && cau_mark_of(other).why == CAU_WHY_NONE;
-        for (uint32_t k = node->rows; proven && k != CAU_NONE; k = cau_row_at(core, k)->next) {
-            proven =
-                !cau_row_at(core, k)->undone || cau_has_installed(core, other, cau_row_at(core, k));
-        }
-        if (proven && node->rows != CAU_NONE) {
-            return true;
-        }
-    }
-    return false;
-}
-
-const struct cau_node *cau_trial_peer_with_fix(const struct cau_core *core,
-                                               const struct cau_node *node)
-{
-    uint32_t service = node->facts.mark_service;
-    for (uint32_t i = 0; service != 0 && !node->local.fix_offered && i < core->trial_count; i++) {
-        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        if (other->local.fix_offered && !other->facts.mark_doubtful &&
-            other->facts.mark_service == service) {
-            return other;
-        }
-    }
-    return NULL;
-}
-
 uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node *node)
 {
     if (!cau_marks_enforced(core)) {
         return CAU_ALLOW_ALL;
     }
-    /* Nodes whose installations were interrupted together would wait for each other. */
-    bool interrupted = cau_mark_of(node).why == CAU_WHY_UNCHECKED &&
-                       !other_is_marked(core, node, CAU_WHY_UNCHECKED);
-    /* The scans of a dry run do not know which marks it would clear. */
-    bool cleared = core->plan.mode == CAU_MODE_WHAT_IF && core->mark_cleared &&
-                   !other_is_marked(core, node, CAU_WHY_NONE);
-    const struct cau_node *peer = cau_trial_peer_with_fix(core, node);
-    /* A failure would be rolled back, so the fix is tried with the other suspects [SPEC 10.7]. */
-    bool retries = core->plan.policy.auto_rollback &&
-                   (node->local.fix_offered || are_proven_elsewhere(core, node) ||
-                    (peer != NULL && peer->status == CAU_STATUS_SUCCEEDED));
-    return (uint8_t)((interrupted || cleared ? CAU_ALLOW_OTHERS : 0) |
-                     (retries ? CAU_ALLOW_OWN : 0));
+    /* A dry run stores nothing, and assumes that every try succeeds. */
+    if (core->plan.mode == CAU_MODE_WHAT_IF) {
+        return (uint8_t)((core->plan.policy.auto_rollback ? CAU_ALLOW_RETRY : 0) |
+                         (core->acquitted ? CAU_ALLOW_ON_TRIAL : 0));
+    }
+    /* A run has one try, which ends with its verdict. */
+    bool tries = node->local.retry == CAU_RETRY_ACTIVE && !core->acquitted;
+    return tries ? CAU_ALLOW_RETRY | CAU_ALLOW_NO_OTHERS : 0;
 }
 
-bool cau_lacks_foreign_suspect(const struct cau_core *core, const struct cau_node *node)
+enum cau_retry_phase cau_retry_next_phase(const struct cau_core *core, const struct cau_node *node)
 {
-    for (uint32_t i = node->rows; cau_marks_enforced(core) && i != CAU_NONE;
-         i = cau_row_at(core, i)->next) {
-        const struct cau_row *row = cau_row_at(core, i);
-        if ((row->offered || row->withheld) && row->suspect && !row->undone) {
-            return true;
-        }
+    enum cau_retry_phase phase = (enum cau_retry_phase)node->local.retry;
+    bool is_broken = node->local.on_trial && node->facts.evidence == CAU_EVIDENCE_FAILED;
+    if (phase == CAU_RETRY_NOT_BEGUN && core->plan.policy.auto_rollback && !is_broken &&
+        cau_has_row(core, node, CAU_ROW_RETRY)) {
+        return CAU_RETRY_ACTIVE;
     }
-    return false;
-}
-
-bool cau_withholds_own_suspect(const struct cau_core *core, const struct cau_node *node)
-{
-    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
-        if (cau_row_at(core, i)->withheld && cau_row_at(core, i)->undone) {
-            return true;
-        }
-    }
-    return false;
+    /* The suspects that are due may all need another update. */
+    bool is_empty = (node->local.allowed & CAU_ALLOW_NO_OTHERS) && !node->stored.begun &&
+                    !cau_has_row(core, node, CAU_ROW_OFFERED_SUSPECT);
+    return is_empty ? CAU_RETRY_OVER : phase;
 }
 
 bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *node)
 {
-    uint8_t allowed = cau_suspects_allowed(core, node);
-    return (node->stored.withholds && (allowed & ~node->local.allowed) != 0) ||
-           ((node->local.allowed & ~allowed) != 0 && cau_lacks_foreign_suspect(core, node));
+    return cau_suspects_allowed(core, node) != node->local.allowed &&
+           (node->stored.withholds || cau_has_row(core, node, CAU_ROW_OFFERED_SUSPECT));
 }
 
 bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node)
 {
-    if (node->facts.mark_by_monitor && node->facts.suspects == CAU_SUSPECTS_UNDONE) {
-        return false; /* the cause is older than the suspects, so any update may be its fix */
-    }
-    /* A rollback undoes one run, so further updates would take the place of the bad one. */
-    bool awaits_rollback = core->plan.policy.auto_rollback && cau_marks_enforced(core) &&
-                           node->facts.suspects == CAU_SUSPECTS_INSTALLED &&
-                           !node->facts.mark_undo_refused &&
-                           cau_mark_of(node).why != CAU_WHY_UNCHECKED;
-    return node->local.on_trial && (cau_withholds_own_suspect(core, node) || awaits_rollback) &&
-           !node->local.fix_offered && !node->stored.begun &&
+    /* If the cause may lie outside the installed suspects, any update may be its fix. */
+    return node->local.on_trial && cau_marks_enforced(core) && !node->stored.begun &&
+           cau_has_suspect_installed(node) && cau_mark_names_cause(cau_mark_of(node).why) &&
+           !node->facts.mark_doubtful && !node->facts.fix_installed && !node->local.fix_offered &&
            cau_trial_evidence(core, node) == CAU_EVIDENCE_FAILED;
 }
 
@@ -132,33 +67,38 @@ static uint32_t checks_applied(const struct cau_core *core, const struct cau_nod
     return cau_policy_checks(core);
 }
 
-bool cau_trial_has_fix(const struct cau_node *node)
-{
-    return node->facts.fix_installed ||
-           (node->facts.mark_doubtful && node->local.fix_offered && node->stored.begun);
-}
-
 /* A service that could not start is sent there again only with a fix, since that is an outage. */
 bool cau_trial_awaits_service(const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    return (cau_trial_has_fix(node) || facts->mark_by_monitor) &&
+    bool may_work = facts->fix_installed || facts->mark_by_monitor || facts->mark_doubtful;
+    return may_work && !(facts->mark_checks & CAU_CHECK_AFTER_UNDO) &&
            facts->evidence == CAU_EVIDENCE_UNTRIED && facts->evidence_service != 0;
 }
 
-/* The cause may be older than this node's suspects. Has a node that is marked for the same service
- * succeeded with a fix, and does this one lack nothing? */
-static bool shares_fix(const struct cau_core *core, const struct cau_node *node)
+bool cau_trial_needs_evidence(const struct cau_node *node)
 {
-    const struct cau_node_facts *facts = &node->facts;
-    if (facts->mark_service == 0 || facts->evidence_service != facts->mark_service ||
-        facts->suspects != CAU_SUSPECTS_INSTALLED || node->stored.withholds) {
-        return false;
-    }
-    for (uint32_t i = 0; i < core->trial_count; i++) {
-        const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        if (other->status == CAU_STATUS_SUCCEEDED && other->facts.fix_installed &&
-            cau_mark_of(other).service == facts->mark_service) {
+    return cau_has_suspect_installed(node) || ((cau_mark_of(node).checks & CAU_CHECK_AFTER_UNDO) &&
+                                               node->facts.suspects != CAU_SUSPECTS_REPLACED);
+}
+
+bool cau_trial_has_passed(const struct cau_node *node)
+{
+    bool passed =
+        cau_final(node->state) ? node->status == CAU_STATUS_SUCCEEDED : node->epoch.awaits_verdict;
+    return passed && node->local.on_trial && cau_mark_of(node).why != CAU_WHY_NONE;
+}
+
+bool cau_trial_is_pending(const struct cau_node *node)
+{
+    return cau_trial_has_passed(node) && cau_has_suspect_installed(node) &&
+           node->mark.op != CAU_MARK_ACQUIT;
+}
+
+bool cau_verdict_is_pending(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->trial_count && !core->acquitted; i++) {
+        if (cau_trial_is_pending(cau_node_at(core, cau_order(core)[i]))) {
             return true;
         }
     }
@@ -169,7 +109,7 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
 {
     const struct cau_node_facts *facts = &node->facts;
     struct cau_node_mark mark = cau_mark_of(node);
-    if (facts->kernel_failed && facts->suspects != CAU_SUSPECTS_UNDONE) {
+    if (facts->kernel_failed && cau_has_suspect_installed(node)) {
         return CAU_EVIDENCE_FAILED;
     }
     if (!cau_is_up(node) || !cau_in_sight(core, node) || facts->mark == CAU_WHY_NONE) {
@@ -182,13 +122,7 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     if (!core->idle || !core->quorate || !core->settled) {
         return CAU_EVIDENCE_PENDING;
     }
-    bool shown_elsewhere = facts->mark_service != 0 && mark.service == 0 &&
-                           facts->evidence_service == facts->mark_service;
-    bool tried = facts->evidence == CAU_EVIDENCE_GOOD || shown_elsewhere ||
-                 cau_trial_awaits_service(node) || shares_fix(core, node);
-    /* What another node has shown does not hold once a rollback has undone a part. */
-    tried &= mark.why != CAU_WHY_SERVICE_FAILED || mark.service != 0 ||
-             facts->suspects != CAU_SUSPECTS_MIXED;
+    bool tried = facts->evidence == CAU_EVIDENCE_GOOD || cau_trial_awaits_service(node);
     /* In standby it runs nothing, so nothing can fail there. */
     tried &= facts->standby == CAU_STANDBY_NO || mark.why != CAU_WHY_UNCHECKED;
     uint32_t missing = mark.checks & ~(checks_applied(core, node) | CAU_CHECK_AFTER_UNDO);
@@ -208,9 +142,7 @@ enum cau_reason cau_trial_verdict(const struct cau_core *core, const struct cau_
         bool waited = node->state == CAU_NODE_POST_GATE && !cau_stopping(core);
         return waited ? CAU_WHY_STILL_BROKEN : CAU_WHY_REPAIR_UNPROVEN;
     }
-    bool cause_undone = node->facts.suspects == CAU_SUSPECTS_UNDONE &&
-                        !(cau_mark_of(node).checks & CAU_CHECK_AFTER_UNDO);
-    return cause_undone ? CAU_WHY_NONE : CAU_WHY_REPAIR_UNPROVEN;
+    return cau_trial_needs_evidence(node) ? CAU_WHY_REPAIR_UNPROVEN : CAU_WHY_NONE;
 }
 
 bool cau_trial_owes_cleanup(const struct cau_core *core, const struct cau_node *node)
@@ -230,13 +162,13 @@ uint8_t cau_trial_excused_gates(const struct cau_core *core, const struct cau_no
     if (node->state == CAU_NODE_PRE_GATE) {
         uint8_t why = cau_mark_of(node).why;
         bool broken = why != CAU_WHY_UNCHECKED && why != CAU_WHY_ROLLED_BACK &&
-                      node->facts.suspects != CAU_SUSPECTS_UNDONE;
+                      cau_has_suspect_installed(node);
         broken |= node->facts.evidence == CAU_EVIDENCE_FAILED;
         return broken ? cluster_health | cau_mark_of(node).checks : 0;
     }
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        if (other != node && !cau_final(other->state)) {
+        if (other != node && !cau_final(other->state) && !other->local.had_further_turn) {
             return cluster_health; /* the last marked node answers for the cluster */
         }
     }

@@ -150,12 +150,28 @@ bool cau_node_will_retry(const struct cau_core *core, const struct cau_node *nod
            cau_window_next_turn(core, node) < cau_begin_until(core);
 }
 
-/* The node's own drain may have proved a fix elsewhere, after its last scan [SPEC 10.2]. */
-static bool may_get_released_updates(const struct cau_core *core, const struct cau_node *node)
+/* May updates that were withheld from the node be released in this run? [SPEC 10.8] */
+static bool needs_further_turn(const struct cau_core *core, const struct cau_node *node)
 {
-    return node->epoch.released && node->stored.withholds && !cau_stopping(core) &&
-           classify(core, node) == CAU_STATUS_SUCCEEDED && !node->stored.unchecked &&
-           cau_window_next_turn(core, node) == core->now && core->now < cau_begin_until(core);
+    bool may_be_released =
+        cau_has_row(core, node, CAU_ROW_AFTER_RETRY) ||
+        (cau_has_row(core, node, CAU_ROW_ON_TRIAL) && cau_verdict_is_pending(core));
+    return node->stored.withholds && may_be_released && !node->local.had_further_turn &&
+           !cau_stopping(core) && classify(core, node) == CAU_STATUS_SUCCEEDED &&
+           !node->stored.unchecked && cau_window_next_turn(core, node) < cau_begin_until(core);
+}
+
+static void await_further_turn(struct cau_core *core, struct cau_node *node,
+                               struct cau_actions *ret)
+{
+    node->attempts--; /* it uses up no retry */
+    node->epoch.scanned = false;
+    node->epoch.awaits_verdict = node->local.had_further_turn = true;
+    node->local.retry = CAU_RETRY_OVER;
+    core->lock.tell = true;
+    cau_node_requeue(core, node, CAU_WHY_NONE, ret);
+    cau_trial_conclude(core, node);
+    node->local.on_trial &= cau_mark_of(node).why != CAU_WHY_NONE;
 }
 
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
@@ -179,17 +195,14 @@ void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct c
         cau_emit_set_retry(ret, cau_node_will_retry(core, node));
         return;
     }
-    if (may_get_released_updates(core, node)) {
-        node->attempts--; /* it uses up no retry */
-        node->epoch.scanned = false;
-        core->lock.tell = true;
-        cau_node_requeue(core, node, CAU_WHY_NONE, ret);
-        return;
-    }
     if (enter_post_gate(core, node, ret)) {
         return;
     }
     judge_result(core, node, ret);
+    if (needs_further_turn(core, node)) {
+        await_further_turn(core, node, ret);
+        return;
+    }
     enum cau_reason why = (enum cau_reason)node->error;
     if (why == CAU_WHY_NONE && node->stored.stopped) {
         why = (enum cau_reason)core->stop_why;

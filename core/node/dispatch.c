@@ -19,7 +19,8 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->attempts++;
     node->error = CAU_WHY_NONE;
     node->attempt = CAU_NEW_ATTEMPT;
-    node->epoch.released = false;
+    node->epoch.awaits_verdict = false;
+    node->soak_since = 0;
     node->stored.trouble_s = 0;
     node->stored.loss_shared = node->stored.passed = node->stored.no_retry = false;
     node->stored.unchecked |= node->stored.watch != CAU_WATCH_OFF; /* a retry repeats the checks */
@@ -117,6 +118,7 @@ static void soak(struct cau_core *core, struct cau_node *node, struct cau_action
     if (cau_node_lost(core, node)) {
         cau_node_fail_attempt(core, node, CAU_WHY_NODE_LOST, ret);
     } else if (core->now >= node->step.limit) {
+        cau_soak_record(core);
         cau_node_wind_down(core, node, ret);
     }
 }
@@ -136,6 +138,7 @@ static void advance_state(struct cau_core *core, struct cau_node *node, struct c
         } else {
             update_fault_reason(core, node, ret);
         }
+        cau_trial_follow_up(core, node);
         break;
     case CAU_NODE_SCANNING:
     case CAU_NODE_RESCANNING:

@@ -132,6 +132,10 @@ static void drained(struct cau_core *core, struct cau_node *node, struct cau_act
     if (waits_for_maintenance(core, node, ret) || !cau_service_arrived(core, node, ret)) {
         return;
     }
+    if (cau_trial_delays_install(core, node, ret) || cau_soak_delays_install(core, node, ret)) {
+        node->barrier_at = core->view_at; /* if a service moves meanwhile, the proof begins anew */
+        return;
+    }
     node->intent = CAU_INTENT_NONE;
     cau_window_mark_used(core, node);
     node->epoch.repair_ms = 0;

@@ -11,16 +11,21 @@
 bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 /* Gives the node an error unless it is shown to work. */
 void cau_trial_judge(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
-/* Once it has its result: clears its mark, or stops the run. */
+/* Once it has its result, or awaits a further turn: acquits its suspects, or stops the run. */
 void cau_trial_conclude(struct cau_core *core, struct cau_node *node);
-/* After its result: clears a mark that it has kept, once a drain has brought the service there. */
+/* After that: acquits them once a drain has brought the service there. */
 void cau_trial_follow_up(struct cau_core *core, struct cau_node *node);
 /* Completes a SUSPEND with a marked node whose fix has yet to be tried with its service. */
 void cau_trial_direct_drain(const struct cau_core *core, struct cau_action *suspend);
-/* Must the roles of this node, which is back, stay away while a marked node is observed with them?
- */
-bool cau_trial_delays_failback(struct cau_core *core, struct cau_node *node,
-                               struct cau_actions *ret);
+/* Must this node, which is drained, wait while a marked node is observed with its services? */
+bool cau_trial_delays_install(struct cau_core *core, struct cau_node *node,
+                              struct cau_actions *ret);
+
+/* ---- soak.c ---- */
+/* Records the services that have run on updated nodes during a soak that has just ended. */
+void cau_soak_record(struct cau_core *core);
+/* Must this node, which is drained, wait while its services have their soak elsewhere? */
+bool cau_soak_delays_install(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 
 /* ---- storage_wait.c ---- */
 /* Adds the time since the last call to the total of the previous obstacle. */

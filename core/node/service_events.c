@@ -79,8 +79,8 @@ static void count_failure(struct cau_core *core, struct cau_node *node, struct c
     struct cau_node_events *seen = &node->events;
     uint32_t service = node->facts.monitor_failed;
     bool is_marked_for_it = node->facts.mark_by_monitor && node->facts.mark_service == service &&
-                            node->facts.suspects != CAU_SUSPECTS_UNDONE &&
-                            cau_node_was_updated(core, node);
+                            cau_has_suspect_installed(node) && cau_node_was_updated(core, node);
+    seen->failed_twice |= service == seen->failed_service || node->facts.failed_at_start;
     /* A third failure of any service counts too, so that the observation ends. */
     seen->repeated = service == seen->failed_service || seen->earlier_service != 0 ||
                      is_marked_for_it || node->facts.failed_at_start;
@@ -131,8 +131,6 @@ static void report_change(struct cau_core *core, struct cau_node *node, struct c
 void cau_service_events_advance(struct cau_core *core, struct cau_node *node,
                                 struct cau_actions *ret)
 {
-    node->events.was_broken |=
-        node->facts.mark_by_monitor && node->facts.evidence == CAU_EVIDENCE_FAILED;
     if ((node->facts.monitor_failed == 0 && node->facts.change == CAU_WHY_NONE) ||
         !cau_service_judges_failures(core, node)) {
         return;

@@ -318,8 +318,7 @@ void cau_return_advance(struct cau_core *core, struct cau_node *node, struct cau
     }
     if (node->gone_since != CAU_NEVER && node->error == CAU_WHY_NONE && !node->stored.stopped) {
         node->step.limit = CAU_NEVER; /* it either returns or is lost [SPEC 3.2] */
-    } else if (wait_is_over(core, node, ret) && !cau_trial_delays_failback(core, node, ret) &&
-               !fail_back(core, node, ret)) {
+    } else if (wait_is_over(core, node, ret) && !fail_back(core, node, ret)) {
         cau_node_wind_down(core, node, ret);
     }
 }

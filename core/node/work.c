@@ -238,6 +238,7 @@ void cau_work_scan(struct cau_core *core, struct cau_node *node, struct cau_acti
         }
         return;
     }
+    node->local.retry = (uint8_t)cau_retry_next_phase(core, node);
     if (!cau_stopping(core) && cau_scan_is_outdated(core, node)) {
         node->plugin = 0;
         cau_touch(core, node);
@@ -449,7 +450,7 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
         begin_drain(core, node, ret);
         return;
     }
-    if (core->plan.policy.rollback && (!node->mark.changed || node->mark.inherited)) {
+    if (core->plan.policy.rollback && node->mark.op != CAU_MARK_ROLL_BACK) {
         /* The barrier stores it before anything is undone [SPEC 10.6]. */
         cau_mark_set(core, node, (struct cau_node_mark){.why = CAU_WHY_ROLLED_BACK});
         node->mark.checks &= (uint8_t)~CAU_CHECK_AFTER_UNDO; /* this one may reach the cause */

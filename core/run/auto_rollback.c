@@ -5,22 +5,16 @@
 
 static bool has_bad_update(const struct cau_core *core, const struct cau_node *node)
 {
-    /* After a refusal, a rollback would only undo the innocent updates of later runs. */
-    if (!cau_mark_names_cause(cau_mark_of(node).why) || cau_mark_of(node).undo_refused) {
+    if (!cau_mark_names_cause(cau_mark_of(node).why)) {
         return false;
     }
     /* The facts show the suspects of a mark only after it has been stored. */
-    if (node->mark.changed && cau_node_was_updated(core, node)) {
+    if (node->mark.op == CAU_MARK_BLAME && cau_node_was_updated(core, node)) {
         return true;
     }
-    /* With a doubtful mark, any update of an earlier run may have been the fix. */
-    if (node->status == CAU_STATUS_SUCCEEDED &&
-        (cau_trial_has_fix(node) || node->facts.mark_doubtful)) {
-        return false; /* its mark only waits for the service, and a rollback would undo the fix */
-    }
-    /* A rollback of selected packages may have repaired a node that keeps other suspects. */
-    return node->facts.suspects == CAU_SUSPECTS_INSTALLED ||
-           (node->facts.suspects == CAU_SUSPECTS_MIXED && node->status != CAU_STATUS_SUCCEEDED);
+    /* A rollback would undo a fix that has not failed. */
+    return cau_has_suspect_installed(node) && !node->facts.fix_installed &&
+           node->status != CAU_STATUS_SUCCEEDED && !node->epoch.awaits_verdict;
 }
 
 static bool can_begin(const struct cau_core *core, uint32_t index)

@@ -164,6 +164,10 @@ static bool visit_nodes(struct cau_core *core,
 bool cau_closing_advance(struct cau_core *core, struct cau_actions *ret)
 {
     if (core->closing == CAU_CLOSING_NOT_BEGUN) {
+        /* The look must show which other marks an acquittal has emptied [SPEC 10.4]. */
+        if (core->acquitted && cau_lock_held(core) && cau_marks_are_unstored(core)) {
+            return false;
+        }
         begin_step(core, CAU_CLOSING_LOOKING);
         if (cau_lock_held(core)) {
             core->recover_at = core->now;

@@ -7,20 +7,10 @@ enum rank {
     RANK_STARTED,
     RANK_NO_UPDATES,
     RANK_FAILING,
-    RANK_UPDATES,
-    RANK_AFTER_FIX,
-    RANK_UNCHECKED,
     RANK_SUSPECTS,
+    RANK_MARKED,
     RANK_UNMARKED
 };
-
-/* It was only rolled back with others, and gets its suspects once one of those has lost its mark
- * [SPEC 10.7]. */
-static bool awaits_proof_elsewhere(const struct cau_core *core, const struct cau_node *node)
-{
-    return core->plan.policy.auto_rollback && cau_mark_of(node).why == CAU_WHY_ROLLED_BACK &&
-           !node->local.fix_offered && cau_withholds_own_suspect(core, node);
-}
 
 static enum rank turn_rank(const struct cau_core *core, const struct cau_node *node)
 {
@@ -30,30 +20,17 @@ static enum rank turn_rank(const struct cau_core *core, const struct cau_node *n
     if (!node->local.on_trial) {
         return RANK_UNMARKED;
     }
-    if (cau_lacks_foreign_suspect(core, node) || awaits_proof_elsewhere(core, node)) {
-        return RANK_SUSPECTS;
-    }
-    if (cau_work_none(core, node)) {
+    if (cau_work_none(core, node) && !cau_has_row(core, node, CAU_ROW_ON_TRIAL)) {
         return RANK_NO_UPDATES;
-    }
-    if (cau_trial_peer_with_fix(core, node) != NULL) {
-        return RANK_AFTER_FIX;
     }
     /* The others may be unable to leave until this one can run the service again. */
     if (cau_trial_failing_service(core, node) != 0) {
         return RANK_FAILING;
     }
-    /* It may be the only node that can still run what has failed elsewhere. */
+    /* One without a cause may be the only node that can still run what has failed elsewhere. */
     bool serves =
         !cau_mark_names_cause(cau_mark_of(node).why) && node->facts.standby == CAU_STANDBY_NO;
-    /* A node that lacks a service needs the drain of another to get it [SPEC 10.8]. */
-    return serves && node->facts.evidence_service == 0 ? RANK_UNCHECKED : RANK_UPDATES;
-}
-
-static bool are_marks_unstored(const struct cau_core *core)
-{
-    const struct cau_lock_state *lock = &core->lock;
-    return core->mark_changes > 0 && (lock->tell || lock->op != 0 || lock->at != CAU_NEVER);
+    return serves || cau_has_row(core, node, CAU_ROW_ON_TRIAL) ? RANK_MARKED : RANK_SUSPECTS;
 }
 
 static bool waits_for_trial(const struct cau_core *core, const struct cau_node *node)
@@ -61,12 +38,27 @@ static bool waits_for_trial(const struct cau_core *core, const struct cau_node *
     enum rank rank = turn_rank(core, node);
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *other = cau_node_at(core, cau_order(core)[i]);
-        if (!cau_final(other->state) && turn_rank(core, other) < rank) {
+        if (!cau_final(other->state) && !other->epoch.awaits_verdict &&
+            turn_rank(core, other) < rank) {
             return true;
         }
     }
-    /* A successor must find the mark cleared before it finds a suspect on another node. */
-    return are_marks_unstored(core);
+    /* A successor must find a suspect acquitted before it finds it on another node. */
+    return cau_marks_are_unstored(core);
+}
+
+/* Further turns go one at a time, once the verdict is there or no other drain can bring it. The
+ * other nodes wait for a canary, so it cannot wait for them [SPEC 10.8]. */
+static bool waits_for_verdict(const struct cau_core *core, const struct cau_node *node)
+{
+    bool may_come = cau_verdict_is_pending(core) && !cau_canary_is(core, node);
+    for (uint32_t i = 0; may_come && i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        if (!cau_final(other->state) && !other->epoch.awaits_verdict) {
+            return true;
+        }
+    }
+    return core->turn_count > 0 || cau_marks_are_unstored(core);
 }
 
 /* May the turn of a marked node have taken a suspect out of its mark? */
@@ -74,7 +66,7 @@ static bool marks_may_have_changed(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
-        if (node->mark.changed || node->stored.begun) {
+        if (node->mark.op != CAU_MARK_KEEP || node->stored.begun) {
             return true;
         }
     }
@@ -83,8 +75,11 @@ static bool marks_may_have_changed(const struct cau_core *core)
 
 bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
 {
+    if (node->epoch.awaits_verdict) {
+        return waits_for_verdict(core, node);
+    }
     if (node->stored.begun || cau_is_suspended(node)) {
-        return node->epoch.released && are_marks_unstored(core); /* it is scanned again anyway */
+        return false;
     }
     if (core->trial_count > 0 && waits_for_trial(core, node)) {
         return true;
@@ -150,23 +145,25 @@ static bool has_updates_of(const struct cau_core *core, const struct cau_node *o
     return all;
 }
 
-static bool is_blamed_for_repeated_failure(const struct cau_node *node)
+/* May the service that has failed on `broken` fail on this node too? Only if it is a clone that
+ * could not start has the node's own return shown otherwise. */
+static bool may_fail_alike(const struct cau_core *core, const struct cau_node *node,
+                           const struct cau_node *broken)
 {
-    const struct cau_node_mark *mark = &node->mark;
-    return mark->changed && mark->why == CAU_WHY_SERVICE_FAILED && !mark->doubtful &&
-           node->epoch.failure_reported &&
-           (node->events.failed_service == mark->service || node->facts.mark_by_monitor);
+    const struct cau_node_mark *mark = &broken->mark;
+    if (mark->op != CAU_MARK_BLAME || mark->why != CAU_WHY_SERVICE_FAILED ||
+        !has_updates_of(core, node, broken) || !has_updates_of(core, broken, node)) {
+        return false;
+    }
+    bool by_monitor =
+        broken->events.failed_service == mark->service || broken->facts.mark_by_monitor;
+    return by_monitor || broken->facts.instance_lost != mark->service;
 }
 
-/* Has the node only just got the same updates as one on which a service keeps failing? With other
- * updates, its rollback might be refused, or no fix might ever release them. */
-static bool may_fail_soon(const struct cau_core *core, const struct cau_node *node)
+static bool may_fail_too(const struct cau_core *core, const struct cau_node *node)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        const struct cau_node *broken = cau_node_at(core, i);
-        if (is_blamed_for_repeated_failure(broken) &&
-            broken->since < cau_msec_add(node->since, cau_observation_ms(core)) &&
-            has_updates_of(core, node, broken) && has_updates_of(core, broken, node)) {
+        if (may_fail_alike(core, node, cau_node_at(core, i))) {
             return true;
         }
     }
@@ -191,7 +188,7 @@ static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
     if (node->status == CAU_STATUS_SUCCEEDED) {
         /* The rollback covers only marked nodes. */
         bool is_undone_too =
-            verdict.any_broke && core->plan.policy.auto_rollback && may_fail_soon(core, node);
+            verdict.any_broke && core->plan.policy.auto_rollback && may_fail_too(core, node);
         return is_undone_too || (verdict.canary_failed && cau_node_lost(core, node));
     }
     /* A loss within the limits is an accident if other nodes have survived the update. */
@@ -228,18 +225,6 @@ static bool is_lost_by_accident(const struct cau_core *core, const struct cau_no
     return survived && !verdict.canary_failed;
 }
 
-/* The node has had the one try of its doubtful mark, even if another node was blamed [SPEC 10.9].
- */
-static void end_doubt(struct cau_core *core, struct cau_node *node)
-{
-    struct cau_node_mark mark = cau_mark_of(node);
-    if (mark.doubtful && node->local.fix_offered && node->stored.begun &&
-        (node->local.allowed & CAU_ALLOW_OWN) && node->local.on_trial) {
-        mark.doubtful = false;
-        cau_mark_amend(core, node, mark);
-    }
-}
-
 void cau_marks_at_end(struct cau_core *core)
 {
     if (core->plan.mode != CAU_MODE_RUN || core->plan.policy.rollback || !cau_lock_held(core)) {
@@ -257,9 +242,6 @@ void cau_marks_at_end(struct cau_core *core)
                 mark.why = CAU_WHY_UNCHECKED;
             }
             cau_mark_set(core, node, mark);
-        }
-        if (verdict.any_broke) {
-            end_doubt(core, node);
         }
     }
 }

@@ -7,18 +7,24 @@
  * log. */
 #include "core/run/run.h"
 
-/* Returns the first node in the order that has no result. There must be one. */
+/* Returns the first node in the order that has not had its turn. There must be one. */
 static uint32_t first_unfinished(struct cau_core *core)
 {
     cau_order_skip_finished(core);
-    return cau_order(core)[core->order_next];
+    const uint32_t *next = cau_order(core) + core->order_next;
+    while (cau_final(cau_node_at(core, *next)->state) ||
+           cau_node_at(core, *next)->epoch.awaits_verdict) {
+        next++;
+    }
+    return *next;
 }
 
 static bool is_blocked(struct cau_core *core, const struct cau_node *node)
 {
     /* A predecessor with another order may have begun it. It may hold the only slot, or be the
      * canary, so the earlier site would wait for it in turn. */
-    if (node->stored.begun || cau_is_suspended(node) || node->local.on_trial) {
+    if (node->stored.begun || cau_is_suspended(node) || node->local.on_trial ||
+        node->epoch.awaits_verdict) {
         return false;
     }
     return cau_plan_node_at(core, first_unfinished(core))->site_order <

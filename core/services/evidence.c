@@ -15,7 +15,7 @@ bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service)
 {
     return service == mark_service &&
            (why == CAU_WHY_SERVICE_FAILED || why == CAU_WHY_SERVICE_NOT_RECOVERED ||
-            why == CAU_WHY_KERNEL_FAILED);
+            why == CAU_WHY_KERNEL_FAILED || !cau_mark_names_cause(why));
 }
 
 enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t own,
@@ -31,9 +31,8 @@ enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t
 
 void cau_evidence_begin(struct cau_node_facts *facts)
 {
-    facts->mark_deleted =
-        facts->mark_service != 0 &&
-        (facts->mark == CAU_WHY_SERVICE_FAILED || facts->mark == CAU_WHY_SERVICE_NOT_RECOVERED);
+    facts->mark_deleted = facts->mark_service != 0 && facts->mark != CAU_WHY_KERNEL_FAILED &&
+                          cau_mark_is_about(facts->mark, facts->mark_service, facts->mark_service);
     facts->evidence = CAU_EVIDENCE_GOOD;
     facts->evidence_service = 0;
 }
@@ -79,14 +78,10 @@ void cau_evidence_add_service(struct cau_node_facts *facts, const struct cau_ser
     if (!cau_service_is_guarded(service)) {
         return;
     }
-    if (seen->also_failed) {
+    if (seen->also_failed && cau_mark_names_cause(facts->mark)) {
         enum cau_mark_evidence evidence =
             judge_marked_service(CAU_WHY_SERVICE_FAILED, service, seen);
         lower(facts, evidence, service->id);
-        /* Another node may prove the mark's own service, which must not hide this one. */
-        if (evidence == CAU_EVIDENCE_UNTRIED && facts->evidence == evidence) {
-            facts->evidence_service = service->id;
-        }
         return;
     }
     /* The run stopped at the first failure, so the update may have broken more. */

@@ -4,6 +4,7 @@
 #include "real-backend/capture/scenario.h"
 
 #include "core/util/clock.h"
+#include "real-backend/capture/incidents.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/snapshot_xml.h"
@@ -301,11 +302,17 @@ static void put_mark(struct json_writer *json, const struct snapshot *snapshot,
     struct cau_node_facts facts = {0};
     guard_init(&guard, &rules, snapshot);
     marks_fill_facts(&guard, node, CAU_FACT_UNKNOWN, clock_wall_ms(), &facts);
-    bool repaired =
-        facts.evidence == CAU_EVIDENCE_GOOD && (mark->checks & ~CAU_CHECK_AFTER_UNDO) == 0;
-    json_put_string(json, "mark", cau_word_reason(mark->why));
+    bool repaired = facts.evidence == CAU_EVIDENCE_GOOD &&
+                    (mark_row(mark)->cause.checks & ~CAU_CHECK_AFTER_UNDO) == 0;
+    json_put_string(json, "mark", cau_word_reason(mark_row(mark)->cause.why));
     if (*mark->service != '\0') {
         json_put_string(json, "mark_service", mark->service);
+    }
+    if (facts.mark_by_monitor) {
+        json_put_bool(json, "mark_by_monitor", true);
+    }
+    if (facts.fix_installed) {
+        json_put_bool(json, "mark_has_fix", true);
     }
     json_put_string(json, "mark_state",
                     facts.suspects == CAU_SUSPECTS_UNDONE    ? "undone"
@@ -527,6 +534,7 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
     }
     say_plugins(&text, plugins, plugin_count);
     if (more != NULL) {
+        capture_put_incidents(&text, &answer->snapshot);
         cau_text_printf(&text, ",\n\"updates\": %s", more->updates);
         say_excluded(&text, &answer->snapshot);
     }

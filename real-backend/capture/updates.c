@@ -1,6 +1,7 @@
 /* See updates.h. An update that several nodes want is one: what it is called says which. */
 #include "real-backend/capture/updates.h"
 
+#include "real-backend/capture/incidents.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/coordinator/ask_each.h"
 #include "real-backend/coordinator/marks/marks.h"
@@ -17,7 +18,10 @@ struct update {
     uint64_t size;
     bool restart, cluster_stack;
     bool *nodes; /* by node of the snapshot */
-    bool suspect;
+    bool offered;
+    bool suspect;         /* by a mark that does not know its suspects */
+    uint32_t position;    /* in the store of incidents, or beyond its end */
+    struct strv replaces; /* the ids of suspects */
 };
 
 struct asking {
@@ -92,12 +96,47 @@ static struct update *update_of(struct asking_all *all, const struct wire_update
     }
     bool *nodes = xcalloc(all->snapshot->node_count, sizeof *nodes);
     struct cau_update judged = {0};
-    marks_on_offer(&all->marks, NULL, all->plugin, update, &judged);
+    marks_judge_offer(&all->marks, (struct cau_retry){0}, NULL, all->plugin, update, &judged);
+    STRV replaces = {0};
+    for (uint32_t i = 0; i < all->count; i++) {
+        uint32_t position = all->updates[i].position;
+        if (position < all->marks.update_count &&
+            suspect_is_older(&all->marks.updates[position], update->name, update->version)) {
+            strv_add(&replaces, all->updates[i].id);
+        }
+    }
     struct update *added = ARRAY_APPEND(all->updates, all->count);
-    *added =
-        (struct update){id,    all->plugin,   update->size, update->restart, update->cluster_stack,
-                        nodes, judged.suspect};
+    *added = (struct update){.id = id,
+                             .plugin = all->plugin,
+                             .nodes = nodes,
+                             .suspect = judged.suspect,
+                             .position = marks_find_update(&all->marks, all->plugin, update)};
+    strv_add_all(&added->replaces, &replaces);
     return added;
+}
+
+static void add_offer(struct asking_all *all, const struct wire_update *offer, uint32_t node)
+{
+    struct update *update = update_of(all, offer);
+    if (!update->offered) {
+        update->size = offer->size;
+        update->restart = offer->restart;
+        update->cluster_stack = offer->cluster_stack;
+    }
+    update->offered = update->nodes[node] = true;
+}
+
+/* Lists the suspects of the present plug-in, even if no node is offered them. They precede the
+ * updates that replace them. */
+static void add_suspects(struct asking_all *all)
+{
+    for (uint32_t i = 0; i < all->marks.update_count; i++) {
+        const struct suspect *one = &all->marks.updates[i];
+        if (cau_incident_of(all->marks.store, i) != NULL && streq(one->plugin, all->plugin)) {
+            update_of(all, &(struct wire_update){
+                               .id = one->id, .name = one->name, .version = one->version});
+        }
+    }
 }
 
 /* Fails the scan if a plug-in offers another version in place of a pinned one. */
@@ -126,7 +165,7 @@ static void take(void *ctx, const struct wire_said *said)
     if (said->kind == WIRE_UPDATE &&
         (approved == NULL ||
          real_texts_is_approved(approved, asking->all->plugin_index, &said->update))) {
-        update_of(asking->all, &said->update)->nodes[asking->node] = true;
+        add_offer(asking->all, &said->update, asking->node);
     } else if (said->kind == WIRE_UPDATE) {
         check_unapproved(asking, &said->update);
     } else if (said->kind == WIRE_LOOKED) {
@@ -150,8 +189,20 @@ static void say_update(struct cau_text *text, const struct asking_all *all, uint
     if (update->cluster_stack) {
         json_put_bool(&json, "cluster_stack", true);
     }
-    if (update->suspect) {
+    if (update->position < all->marks.update_count) {
+        capture_put_suspect(&json, &all->marks, update->position);
+    } else if (update->suspect) {
         json_put_bool(&json, "suspect", true);
+    }
+    if (!update->offered) {
+        json_put_string(&json, "withdrawn", "0s");
+    }
+    if (update->replaces.count > 0) {
+        json_begin_array(&json, "replaces");
+        for (uint32_t i = 0; i < update->replaces.count; i++) {
+            json_put_string(&json, NULL, update->replaces.list[i]);
+        }
+        json_end(&json);
     }
     if (update->restart) {
         json_put_bool(&json, "restart", true);
@@ -195,6 +246,7 @@ static void ask(struct asking_all *all, const struct capture_subject *subject,
     uint32_t count = 0;
     all->plugin = scan->plugin;
     all->plugin_index = (uint8_t)(scan - subject->scans);
+    add_suspects(all);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         if (node->facts.member && node->facts.kind == CAU_KIND_MEMBER &&
@@ -237,7 +289,7 @@ char *capture_updates(const struct capture_subject *subject, struct capture_memb
                              .notes = notes,
                              .approved = subject->approved,
                              .first = subject->scans[0].plugin};
-    marks_parse(&all.marks, all.snapshot->marks);
+    marks_adopt(&all.marks, all.snapshot);
     for (uint32_t i = 0; i < subject->scan_count; i++) {
         ask(&all, subject, &subject->scans[i], notes);
     }
@@ -250,6 +302,7 @@ char *capture_updates(const struct capture_subject *subject, struct capture_memb
         say_update(&text, &all, i);
         free(all.updates[i].id);
         free(all.updates[i].nodes);
+        strv_clear(&all.updates[i].replaces);
     }
     free(all.updates);
     marks_clear(&all.marks);

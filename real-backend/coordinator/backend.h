@@ -312,8 +312,7 @@ void withhold_on_note(struct op *op, const struct wire_said *said);
 /* Would the note present a withheld package as one that the user has excluded? */
 bool withhold_hides_note(const struct op *op, const struct wire_said *said);
 /* Calls on_reply. Both scans appear as one, which ends with notes about what is withheld. */
-void withhold_pass_on(struct real_backend *backend, const struct op *op,
-                      const struct wire_said *said);
+void withhold_pass_on(struct real_backend *backend, struct op *op, const struct wire_said *said);
 
 /* ---- gate.c ---- */
 

@@ -17,6 +17,8 @@
 
 struct real_backend;
 struct mark;
+struct snapshot;
+struct strv;
 
 struct real_options {
     const struct real_cluster *cluster;
@@ -56,11 +58,15 @@ struct real_options {
     /* Called with each snapshot of the member that answers for the cluster, and again when the
      * view of it has changed; or NULL. */
     void (*looked)(void *ctx, const struct guard *guard, cau_msec seen_at);
-    /* Adds to a mark what `run` has changed on its node. May block, and may be NULL. */
-    void (*add_suspects)(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid run);
+    /* Adds to a mark what `run` has changed on its node. With `looks_back`, a run that has only
+     * restarted the node stands for the last one that updated it. May block, and may be NULL. */
+    void (*add_suspects)(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid run,
+                         bool looks_back);
+    /* Adds the names of the packages that a service uses on a node. May be NULL. */
+    void (*list_used)(void *ctx, const struct snapshot *snapshot, const char *node,
+                      const char *service, struct strv *ret);
     const char *rolls_back;  /* the RunId that this run undoes, or NULL */
     const char *selection;   /* its Query and Exclude, as in struct marks; or NULL */
-    const uint8_t *states;   /* with a selection: the enum cau_node_state of each node */
     const char *plan_digest; /* of the saved plan that it follows, or NULL */
     void *ctx;
     cau_msec (*clock)(void); /* NULL: the real one; tests move it */

@@ -173,11 +173,6 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
                                .long_restart_hint = update->long_restart_hint,
                                .feature_set = update->feature_set,
                                .cluster_stack = update->cluster_stack};
-    if (update->outcome == CAU_UPDATE_OFFERED && !backend->options.plan->policy.rollback) {
-        marks_on_offer(real_view_marks(backend->view),
-                       backend->options.names->nodes[op->action.node],
-                       backend->options.plugin_programs[op->action.plugin], update, &taken);
-    }
     for (uint32_t i = 0; i < op->update_count; i++) {
         if (op->updates[i].id == id) {
             if (scan && update->outcome == CAU_UPDATE_OFFERED) {

@@ -502,9 +502,9 @@ int run_connect(struct run *run)
         .beat = show,
         .looked = on_snapshot,
         .add_suspects = run_add_suspects,
+        .list_used = run_list_used,
         .rolls_back = rollback_target(&run->scenario->options),
         .selection = run->selection,
-        .states = run->states,
         .plan_digest = saved_plan_digest(run),
         .ctx = run,
     };

@@ -50,6 +50,26 @@ void scn_check_update(struct scn_reader *reader, const struct scn_at *at, void *
                          "\"%s\" can only replace updates that are listed before it", update->id);
         }
     }
+    if (!update->suspect && (update->likely || scn_given(at, "incident") ||
+                             update->installed_on_count + update->undone_on_count > 0)) {
+        scn_fail_key(reader, at, "suspect",
+                     "must be true with incident, likely, installed_on or undone_on");
+    }
+    if (update->incident > 0 && update->incident >= scenario->incident_count) {
+        scn_fail_key(reader, at, "incident", "is %u, but the list incidents has only %u entries",
+                     update->incident, scenario->incident_count);
+    }
+    for (uint32_t i = 0; i < update->installed_on_count + update->undone_on_count; i++) {
+        bool is_installed = i < update->installed_on_count;
+        const struct scenario_node *node =
+            &scenario->nodes[is_installed ? update->installed_on[i]
+                                          : update->undone_on[i - update->installed_on_count]];
+
+        if (node->mark == CAU_WHY_NONE) {
+            scn_fail_key(reader, at, is_installed ? "installed_on" : "undone_on",
+                         "node \"%s\" must have a mark", node->name);
+        }
+    }
     if (scn_given(at, "failure_interval") && update->destabilize_count == 0) {
         scn_fail_key(reader, at, "failure_interval", "can be used only with destabilizes");
     }

@@ -2,6 +2,7 @@
 #include "scenarios/format/format.h"
 
 #include "core/driver/turn.h"
+#include "core/services/incidents.h"
 #include "scenarios/format/read.h"
 #include "scenarios/format/rows.h"
 
@@ -170,6 +171,8 @@ static const struct scn_row node_rows[] = {
     KEY(scenario_node, mark_service, TEXT, OR_EMPTY),
     KEY(scenario_node, mark_state, WORD, UNLESS("\"broken\"", MARK_BROKEN),
         .words = &mark_state_words),
+    KEY(scenario_node, mark_by_monitor, BOOL, NO),
+    KEY(scenario_node, mark_has_fix, BOOL, NO),
 };
 static const struct scn_table nodes = {ROWS("node", node_rows, scenario_node), .ref = SCN_REF_NODE,
                                        .defaults = "node_defaults", .expands = true,
@@ -280,6 +283,18 @@ static const struct scn_row plugin_rows[] = {
 static const struct scn_table plugins = {ROWS("plug-in", plugin_rows, scenario_plugin),
                                          .ref = SCN_REF_PLUGIN};
 
+static const struct scn_row incident_rows[] = {
+    KEY(scenario_incident, reason, WORD, "\"ServiceFailed\"", .words = &cau_words_reason,
+        .min = CAU_WHY_NONE + 1),
+    KEY(scenario_incident, service, TEXT, OR_EMPTY),
+    KEY(scenario_incident, by_monitor, BOOL, NO),
+    KEY(scenario_incident, failures, INT, "1", .min = 1, .max = UINT8_MAX),
+    KEY(scenario_incident, doubtful, BOOL, NO),
+    KEY(scenario_incident, narrowed, BOOL, NO),
+    KEY(scenario_incident, ruled_out, BOOL, NO),
+};
+static const struct scn_table incidents = {ROWS("incident", incident_rows, scenario_incident)};
+
 static WORDS(undo, "outcome of a rollback", "works", "unavailable", "stays_broken");
 static const struct scn_row update_rows[] = {
     NEEDED(scenario_update, id, NAME),
@@ -315,6 +330,13 @@ static const struct scn_row update_rows[] = {
      ARRAY(scenario_update, used_by, used_by_count)},
     KEY(scenario_update, undo, WORD, UNLESS("\"works\"", UNDO_WORKS), .words = &undo_words),
     KEY(scenario_update, suspect, BOOL, NO),
+    KEY(scenario_update, incident, INT, UNLESS("0", 0), .max = CAU_INCIDENTS_MAX - 1),
+    KEY(scenario_update, likely, BOOL, NO),
+    {"installed_on", UNLESS("[]", 0), .type = SCN_NODES,
+     ARRAY(scenario_update, installed_on, installed_on_count)},
+    {"undone_on", UNLESS("[]", 0), .type = SCN_NODES,
+     ARRAY(scenario_update, undone_on, undone_on_count)},
+    KEY(scenario_update, former_suspect, BOOL, NO),
 };
 static const struct scn_table updates = {ROWS("update", update_rows, scenario_update),
                                          .ref = SCN_REF_UPDATE, .expands = true,
@@ -558,6 +580,7 @@ static const struct scn_row root_rows[] = {
     PERHAPS(placement, 0, IN(scenario, placement_given)),
     LIST(scenario, plugins, plugin_count, "[{\"name\": \"Microsoft.WindowsUpdatePlugin\"}]",
          .min = 1, .max = CAU_PLUGINS_MAX),
+    LIST(scenario, incidents, incident_count, UNLESS("[]", 0), .max = CAU_INCIDENTS_MAX),
     LIST(scenario, updates, update_count, "[]", .max = 100000),
     PERHAPS(bad_updates, IN(scenario, bad_updates), IN(scenario, bad_updates.given)),
     SPAN(scenario, repeat_after, UNLESS("\"7d\"", INT64_C(1000000000) * 7 * 86400)),

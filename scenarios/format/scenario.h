@@ -117,6 +117,7 @@ struct scenario_node {
     uint8_t mark;               /* enum cau_reason: left by an earlier run */
     uint8_t mark_state;         /* enum scenario_mark_state */
     char *mark_service;
+    bool mark_by_monitor, mark_has_fix;
     uint8_t fence_needs;     /* enum scenario_fence_needs; see scenario_fence_needs() */
     sim_nsec eligible_after; /* each return to service: it can host nothing for so long */
     sim_nsec fencing_delay;  /* added to the cluster's; SIM_NEVER: nothing can fence it */
@@ -315,6 +316,20 @@ struct scenario_update {
     uint8_t undo;    /* enum scenario_undo */
     bool fails_gate; /* an outside gate stops the run for a node that has it */
     bool suspect;    /* of the marks that nodes have at the start */
+    bool likely, former_suspect;
+    uint32_t incident;      /* of a suspect: its index */
+    uint32_t *installed_on; /* if this and the next are empty, mark_state decides */
+    uint32_t installed_on_count;
+    uint32_t *undone_on;
+    uint32_t undone_on_count;
+};
+
+/* As struct cau_incident, at the start. */
+struct scenario_incident {
+    char *service;
+    uint32_t failures;
+    uint8_t reason; /* enum cau_reason */
+    bool by_monitor, doubtful, narrowed, ruled_out;
 };
 
 struct scenario_script {
@@ -599,6 +614,8 @@ struct scenario {
     struct scenario_order *order;
     uint32_t *place_nodes; /* what the places' `at` point into */
     struct scenario_plugin *plugins;
+    struct scenario_incident *incidents;
+    uint32_t incident_count;
     struct scenario_update *updates;
     struct scenario_coordinator *coordinators; /* at least one */
     struct scenario_fault *faults;

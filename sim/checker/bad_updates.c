@@ -69,7 +69,6 @@ void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         c->nodes[n].was_marked = actual_node(world, n).mark != CAU_WHY_NONE;
         c->any_marked |= c->nodes[n].was_marked;
-        c->nodes[n].retried_by = c->nodes[n].was_marked ? c->nodes[n].retried_by : 0;
         forget_erased_failures(c, world, n);
     }
 }
@@ -158,69 +157,23 @@ static enum sim_exemption exempt_if_earlier(const struct sim_checker *c, uint32_
                      EXEMPT_EARLIER_CAUSE);
 }
 
-static bool is_suspect_for_same_cause(const struct sim_checker *c, const struct sim_world *world,
-                                      uint32_t node, uint32_t update)
+/* With auto_rollback, a suspect gets at most two further tries, and one for each run [SPEC 10.9].
+ */
+static bool use_try(struct sim_checker *c, const struct sim_world *world,
+                    const struct sim_event *event)
 {
-    uint32_t service = actual_node(world, node).mark_service;
+    struct known_harm *harm = &c->harms[event->value];
+    bool is_suspect = false;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        bool same = n == node || (service != 0 && actual_node(world, n).mark_service == service);
-        if (same && sim_world_is_suspect(world, n, update)) {
-            return true;
-        }
+        is_suspect |= sim_world_is_suspect(world, n, event->value);
     }
-    return false;
-}
-
-/* A fix counts for other nodes even after its node has lost the mark [SPEC 10.7]. */
-static void note_fix(struct sim_checker *c, const struct sim_world *world,
-                     const struct sim_event *event)
-{
-    const struct scenario_update *fix = &c->scenario->updates[event->value];
-    for (uint32_t i = 0; i < fix->replace_count && !c->harms[event->value].undone; i++) {
-        if (sim_world_is_suspect(world, event->node, fix->replaces[i])) {
-            c->run.fixed_service = actual_node(world, event->node).mark_service;
-        }
-    }
-}
-
-/* With auto_rollback, a marked node tries its suspects again once one has a later version. */
-static bool has_second_try(const struct sim_checker *c, const struct sim_world *world,
-                           const struct sim_event *event)
-{
-    if (!policy_of(c, event->coordinator)->auto_rollback ||
-        !sim_world_is_suspect(world, event->node, event->value)) {
+    if (!policy_of(c, event->coordinator)->auto_rollback || !is_suspect) {
         return false;
     }
-    if (c->run.fixed_service != 0 &&
-        c->run.fixed_service == actual_node(world, event->node).mark_service) {
-        return true;
+    if (is_known_to(c, event->coordinator, event->value)) {
+        harm->tries++;
     }
-    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        const struct scenario_update *fix = &c->scenario->updates[u];
-        for (uint32_t i = 0; fix->appears <= event->at && i < fix->replace_count; i++) {
-            if (is_suspect_for_same_cause(c, world, event->node, fix->replaces[i]) &&
-                !c->harms[u].undone) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* A doubtful mark gives its node one further try [SPEC 10.9]. */
-static bool use_try_for_doubt(struct sim_checker *c, const struct sim_world *world,
-                              const struct sim_event *event)
-{
-    uint32_t *retried_by = &c->nodes[event->node].retried_by;
-    if (!policy_of(c, event->coordinator)->auto_rollback ||
-        !actual_node(world, event->node).mark_doubtful ||
-        !sim_world_is_suspect(world, event->node, event->value)) {
-        return false;
-    }
-    if (*retried_by == 0) {
-        *retried_by = 1 + event->coordinator;
-    }
-    return cau_guid_equal(c->coordinators[*retried_by - 1].run, c->run.id);
+    return harm->tries <= 2;
 }
 
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
@@ -229,16 +182,17 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     if (event->code != CAU_UPDATE_SUCCEEDED) {
         return;
     }
-    note_fix(c, world, event);
+    uint8_t tries = c->harms[event->value].tries;
     if (c->harms[event->value].installer == 0) {
         c->harms[event->value].installer = 1 + event->coordinator;
     }
     if (policy_of(c, event->coordinator)->rollback) {
         c->any_undone = true;
-        c->harms[event->value] =
-            (struct known_harm){.run = c->run.id, .node = 1 + event->node, .undone = true};
-    } else if (has_second_try(c, world, event) || use_try_for_doubt(c, world, event)) {
-        c->harms[event->value] = (struct known_harm){.installer = 1 + event->coordinator};
+        c->harms[event->value] = (struct known_harm){
+            .run = c->run.id, .node = 1 + event->node, .undone = true, .tries = tries};
+    } else if (use_try(c, world, event)) {
+        c->harms[event->value] = (struct known_harm){.installer = 1 + event->coordinator,
+                                                     .tries = c->harms[event->value].tries};
     } else if (violates_unless(c, RULE_S62,
                                is_known_to(c, event->coordinator, event->value) &&
                                    c->coordinators[event->coordinator].epoch >= c->epoch,
@@ -248,26 +202,11 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
-static bool has_unsuspected_update(const struct sim_checker *c, const struct sim_world *world,
-                                   uint32_t node)
-{
-    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
-        if (sim_world_update_installed(world, node, u) && !sim_world_is_suspect(world, node, u)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The node has a later version of one of its suspects, and no failure on record. It keeps its mark
  * until a drain has brought the service to it [SPEC 10.4]. */
 static bool has_untried_fix(const struct sim_checker *c, const struct sim_world *world,
                             uint32_t node)
 {
-    if (actual_node(world, node).mark_doubtful && !actual_node(world, node).has_failures &&
-        has_unsuspected_update(c, world, node)) {
-        return true; /* [SPEC 10.9] */
-    }
     for (uint32_t u = 0; !actual_node(world, node).has_failures && u < c->scenario->update_count;
          u++) {
         const struct scenario_update *fix = &c->scenario->updates[u];
@@ -299,12 +238,12 @@ void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint
 void check_trial_move(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_operation *op)
 {
+    (void)world;
     uint32_t node = (uint32_t)op->request->target - 1;
     if (c->any_marked &&
         violates(c, RULE_S79,
-                 op->request->target != 0 && (node == op->node || !c->nodes[node].was_marked ||
-                                              !has_unsuspected_update(c, world, node)))) {
-        checker_violation(c, op->at, "S79: a service is directed to %s, which has no fix to try",
+                 op->request->target != 0 && (node == op->node || !c->nodes[node].was_marked))) {
+        checker_violation(c, op->at, "S79: a service is directed to %s, which is not on trial",
                           node_name(c, node));
     }
 }
@@ -397,14 +336,13 @@ static bool is_undisturbed(const struct sim_checker *c, uint32_t coordinator)
            options->policy.begin_until_ms == CAU_NEVER;
 }
 
-/* Has the run blamed the node, without doubt, for a service that starts there, but keeps failing?
+/* Has the run blamed the node for a service that starts there, but keeps failing?
  */
 static bool is_found_unstable(const struct sim_checker *c, const struct sim_world *world,
                               uint32_t node)
 {
     struct sim_node_truth actual = actual_node(world, node);
-    if (c->nodes[node].was_marked || actual.mark != CAU_WHY_SERVICE_FAILED ||
-        actual.mark_doubtful) {
+    if (c->nodes[node].was_marked || actual.mark != CAU_WHY_SERVICE_FAILED) {
         return false;
     }
     for (uint32_t i = 0; i < c->scenario->service_count; i++) {
@@ -434,10 +372,8 @@ static bool are_updated_alike(const struct sim_checker *c, const struct sim_worl
 static void check_rollback_covers(struct sim_checker *c, const struct sim_world *world,
                                   uint32_t broken, sim_nsec now)
 {
-    sim_nsec period = cau_msec_min(run_options(c)->policy.recover_limit_ms, OBSERVATION_MS) * MS;
-    sim_nsec since = MAX(c->run.began_at, c->turns[broken].claim.at - period);
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        if (c->nodes[n].installed_at > since && are_updated_alike(c, world, n, broken) &&
+        if (c->nodes[n].installed_at > c->run.began_at && are_updated_alike(c, world, n, broken) &&
             violates(c, RULE_S76, actual_node(world, n).mark == CAU_WHY_NONE)) {
             checker_violation(c, now, "S76: the rollback leaves the updates of %s on %s",
                               node_name(c, broken), node_name(c, n));

@@ -37,9 +37,8 @@ struct node_history {
     sim_nsec ineligible_at;       /* by a fault */
     sim_nsec standby_ended_at;    /* an administrator's */
     sim_nsec incident_at;         /* a monitor failed on it, or a ban began or ended */
-    uint32_t retried_by; /* 1 + the coordinator that first retried its doubtful suspects, or 0 */
-    uint64_t failed_services; /* that runs have reported of it; bits by index */
-    sim_nsec lost_at;         /* last went down by nobody's order */
+    uint64_t failed_services;     /* that runs have reported of it; bits by index */
+    sim_nsec lost_at;             /* last went down by nobody's order */
 };
 
 /* A bad update whose harm a run has reported, or that was rolled back. */
@@ -49,6 +48,7 @@ struct known_harm {
     uint32_t installer;          /* 1 + the coordinator that installed it first, or 0 */
     struct cau_guid withheld_in; /* the last run that has left it out of a node that succeeded */
     bool undone;
+    uint8_t tries;     /* runs that have installed it although it was known to be bad */
     bool failed_start; /* that is how it showed */
     bool freed;        /* that run has freed its lock, so it could store its marks */
 };
@@ -198,7 +198,6 @@ struct run_state {
     uint32_t first_turns;    /* of nodes with updates */
     uint32_t auto_canaries;  /* as the run last reported it */
     uint64_t tried_services; /* of the nodes with updates that have had a turn */
-    uint32_t fixed_service;  /* in the mark of a node that has got a fix, or 0 */
     uint32_t first_canary;
     uint64_t canary_rank; /* its rank, or 0 */
     uint32_t moved_back;  /* 1 + a role that should have stayed where it was, or 0 */

@@ -10,14 +10,14 @@
 /* The core measures no longer a time from anything that happened to a node outside its turn. */
 #define RECENT_MS (CAU_LOST_GRACE_MS + 1)
 
-#define PAST_TIMES 7u
+#define PAST_TIMES 8u
 
 /* The times of a node that stay when its turn is over, apart from those of its fencing. */
 static void list_times(struct cau_node *node, cau_msec *ret[PAST_TIMES])
 {
-    cau_msec *times[PAST_TIMES] = {&node->since,       &node->gone_since,  &node->left_at,
-                                   &node->barrier_at,  &node->returned_at, &node->idle_since,
-                                   &node->suspended_at};
+    cau_msec *times[PAST_TIMES] = {&node->since,      &node->gone_since,  &node->left_at,
+                                   &node->barrier_at, &node->returned_at, &node->idle_since,
+                                   &node->soak_since, &node->suspended_at};
     memcpy(ret, times, sizeof times);
 }
 

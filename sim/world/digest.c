@@ -364,7 +364,7 @@ static void rewrite_node(const struct reader *reader, uint32_t index)
     for (uint32_t i = 0; i < SIM_QUESTIONS; i++) {
         node->answers[i].at = 0;
     }
-    node->mark.since = 0; /* only reported */
+    marks(reader->copy)[index].since = 0; /* only reported */
     node->ops = op_number(w, node->ops);
     node->noted_at = baselines_before(w, node->noted_at);
     for (uint32_t i = 0; w->starts_can_fail && i < w->scenario->service_count; i++) {

@@ -24,8 +24,11 @@ static uint64_t *set_of(uint64_t *all, const struct sim_world *w, uint32_t coord
 
 void sim_touch(struct sim_world *w, uint32_t node)
 {
+    uint64_t *sets = touched(w);
+    size_t words = w->node_words; /* read once, since a store into a set could change it */
+
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
-        sim_set_add(set_of(touched(w), w, c), node);
+        sim_set_add(sets + c * words, node);
     }
     sim_touch_cluster(w);
 }
@@ -228,7 +231,7 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
         if (!coords(w)[coordinator].is_rival) {
             sim_baseline_facts(w, coordinator, ret);
         }
-        if (n->mark.why != CAU_WHY_NONE && !coords(w)[coordinator].is_rival) {
+        if (sim_is_marked(w, node) && !coords(w)[coordinator].is_rival) {
             sim_marks_facts(w, coordinator, ret);
         }
     }

@@ -323,7 +323,7 @@ static uint32_t list_updates(struct sim_world *w, uint32_t op)
             .long_restart_hint = s->long_restart_hint,
             .feature_set = s->feature_set != 0,
             .cluster_stack = s->cluster_stack};
-        if (w->marked_nodes > 0 && how == OFFERED) {
+        if (w->has_suspects && how == OFFERED) {
             sim_marks_flag(w, o, u, &updates(w)[count - 1]);
         }
     }

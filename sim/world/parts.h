@@ -390,18 +390,29 @@ void sim_version_crash(struct sim_world *w, uint32_t node);
 /* Is it the scan of a rollback that cannot undo everything? */
 bool sim_undo_is_refused(const struct sim_world *w, const struct op *o);
 
-/* marks.c */
+/* given_marks.c */
 void sim_marks_init(struct sim_world *w);
+
+/* marks.c */
 bool sim_mark_has_service(const struct sim_world *w, uint32_t node, uint32_t service);
 /* Keeps the changes of a lock write until sim_marks_apply(), when the store accepts it. */
 void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
 void sim_marks_apply(struct sim_world *w, uint32_t coordinator);
-/* Sets `suspect` and `undone` of an update that the node is offered. */
+static inline bool sim_is_marked(const struct sim_world *w, uint32_t node)
+{
+    return marks(w)[node].cause.why != CAU_WHY_NONE;
+}
+struct cau_incidents sim_incidents(const struct sim_world *w);
 /* Applies keep_suspects, with the claim of the lock. */
 void sim_marks_release(struct sim_world *w, uint32_t coordinator);
+/* Records in the node's mark whether the update is installed, undone or replaced now. */
+void sim_marks_on_version(struct sim_world *w, uint32_t node, uint32_t update);
+/* Records which suspects the scan still offers. */
+void sim_marks_on_scan(struct sim_world *w, const struct op *o);
+/* Sets the facts about suspects in an update that the node is offered. */
 void sim_marks_flag(const struct sim_world *w, const struct op *o, uint32_t update,
                     struct cau_update *ret);
-/* Does the mode of a scan or staging forbid the update, or one that it still requires? */
+/* Does the operation leave the update out, because it is forbidden or needs such a one? */
 bool sim_marks_withhold(const struct sim_world *w, const struct op *o, uint32_t update);
 void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret);
 

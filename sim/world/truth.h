@@ -16,6 +16,7 @@
 
 #include "core/quorum/majority.h"
 #include "core/services/hosts.h"
+#include "core/services/incidents.h"
 #include "sim/world/chance.h"
 #include "sim/world/set.h"
 #include "sim/world/world.h"
@@ -93,16 +94,6 @@ struct role_queue { /* see wish.c */
     uint32_t first, last, count;
 };
 
-/* A node's mark, or a coordinator's change of it. Runs are named by sim_run_tag(). */
-struct mark {
-    sim_nsec since;
-    uint32_t run, service;
-    uint8_t why, checks;
-    bool changed, by_monitor;
-    bool acquits, amends, doubtful, undo_refused; /* as in cau_mark_change */
-    bool released;                                /* keep_suspects has taken a suspect out */
-};
-
 enum fence_state {
     FENCE_NONE,
     FENCE_RESETTING, /* it has lost quorum, and resets itself at timer_fence */
@@ -176,11 +167,11 @@ struct node {
     uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
         timer_repair, timer_impaired, timer_stopped;
     uint32_t holds;      /* its replicas for which a primary is held */
+    uint32_t undone_by;  /* the last rollback that changed it */
     uint32_t last_run;   /* that installed something on it */
     uint32_t trial_node; /* cau_action.target of its latest drain */
-    struct mark mark;
-    bool as_given;  /* the scenario's mark_state still holds */
-    bool fell_back; /* its newest kernel has failed to boot */
+    bool as_given;       /* the scenario's mark_state still holds */
+    bool fell_back;      /* its newest kernel has failed to boot */
     uint32_t draws[SIM_PURPOSES];
     struct sim_answer answers[SIM_QUESTIONS];
     sim_nsec impaired_until[SCENARIO_IMPAIRMENTS];
@@ -405,16 +396,18 @@ struct sim_world {
         at_outside, at_offers, at_least_offers, at_replicas, at_slots, at_blobs, at_roles,
         at_restless, at_away, at_wishes, at_absent, at_ops, at_outcomes, at_hash, at_notes, at_heap,
         at_coords, at_flying, at_known, at_list, at_touched, at_taken, at_unmarked, at_faults,
-        at_fault_nodes, at_asked, at_sites, at_mark_changes, at_installed_in, at_was_suspect,
-        at_withdrawn_at, at_have, at_tries, at_scans, at_updates, at_scratch, at_left, at_ids,
-        at_services, at_promotable, at_affected, at_compared, at_stranded, at_supposed,
-        at_noted_services, at_noted_nodes, at_noted_counts, at_noted_hosts, at_described, at_hosts,
-        at_instances, at_planned_hosts, at_failures, at_records, at_summary;
+        at_fault_nodes, at_asked, at_sites, at_mark_changes, at_installed_in, at_incidents,
+        at_suspects, at_marks, at_suspect_states, at_withdrawn_at, at_have, at_tries, at_scans,
+        at_updates, at_scratch, at_left, at_ids, at_services, at_promotable, at_affected,
+        at_compared, at_stranded, at_supposed, at_noted_services, at_noted_nodes, at_noted_counts,
+        at_noted_hosts, at_described, at_hosts, at_instances, at_planned_hosts, at_failures,
+        at_records, at_summary, at_harmful;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
     uint32_t op_capacity, ops_used, op_free, hash_size;
     uint32_t fault_nodes;
+    uint32_t harmful_count;
     uint32_t timer_settle_soon;
     uint32_t timer_window;
     sim_nsec alerts_until;          /* outside gates say "not now" until then */
@@ -448,7 +441,10 @@ struct sim_world {
     uint32_t roles_nowhere;    /* OFF or LOST */
     uint32_t roles_queued;
     uint32_t marked_nodes;
-    bool score_withdrawn; /* a replica's stop has just begun, and its agent does that first */
+    bool has_suspects;      /* or has had them */
+    bool retries_likely;    /* struct cau_retry, as of the latest scan */
+    uint8_t retry_incident; /* 1 + its index, or 0 */
+    bool score_withdrawn;   /* a replica's stop has just begun, and its agent does that first */
     bool has_replicas, has_unmanaged, any_stranded, any_migration_failed;
     bool has_service_events; /* scenario_has_service_events() */
     bool starts_can_fail;    /* or that is so: the tables `failures` and `records` exist */
@@ -517,20 +513,24 @@ TABLE(touched, uint64_t)  /* per coordinator, a set of nodes: facts to be taken 
 TABLE(taken, uint64_t)    /* taken, and not yet compared with what it knows; */
 TABLE(unmarked, uint64_t) /* lock_mark to be taken at the next look at the whole */
 TABLE(faults, struct fault_truth)
-TABLE(fault_nodes, uint32_t)     /* one count per (fault, node): occurrences drawn */
-TABLE(sites, uint32_t)           /* lowest site that each is connected with */
-TABLE(mark_changes, struct mark) /* per (coordinator, node): of its latest lock write */
-TABLE(installed_in, uint32_t)    /* per (node, update): the run */
-TABLE(was_suspect, bool)         /* per update: a mark has ended after its replacement */
-TABLE(withdrawn_at, sim_nsec)    /* per update: when a later version appears, or SIM_NEVER */
-TABLE(have, uint16_t)            /* per (node, update): HAVE_* */
-TABLE(tries, uint32_t)           /* per (node, update): installations; then stagings */
-TABLE(scans, uint32_t)           /* per (node, plug-in) */
+TABLE(fault_nodes, uint32_t)                /* one count per (fault, node): occurrences drawn */
+TABLE(sites, uint32_t)                      /* lowest site that each is connected with */
+TABLE(mark_changes, struct cau_mark_change) /* per (coordinator, node): of its latest lock write */
+TABLE(installed_in, uint32_t)               /* per (node, update): the run */
+TABLE(incidents, struct cau_incident)       /* these four are the store of incidents */
+TABLE(suspects, struct cau_suspect)
+TABLE(marks, struct cau_mark)
+TABLE(suspect_states, uint8_t)
+TABLE(withdrawn_at, sim_nsec) /* per update: when a later version appears, or SIM_NEVER */
+TABLE(have, uint16_t)         /* per (node, update): HAVE_* */
+TABLE(tries, uint32_t)        /* per (node, update): installations; then stagings */
+TABLE(scans, uint32_t)        /* per (node, plug-in) */
 TABLE(updates, struct cau_update)
 TABLE(scratch, uint32_t) /* six numbers per node, one per site */
 TABLE(left, uint32_t)
 TABLE(ids, uint64_t)           /* 64-bit ids of the updates, by index */
 TABLE(summary, struct summary) /* one */
+TABLE(harmful, uint32_t)       /* the updates that break or destabilize a service */
 #undef TABLE
 
 /* The partition that a node is in, or NONE. */
@@ -659,7 +659,6 @@ enum {
     HAVE_INSTALLED = 2,
     HAVE_WANTED = 4,
     HAVE_HALF = 8,          /* installed */
-    HAVE_SUSPECT = 16,      /* of the node's mark */
     HAVE_REPLACED = 32,     /* a later version is installed */
     HAVE_DAMAGE = 64,       /* it was rolled back, and its harm stays */
     HAVE_NO_WAY_BACK = 128, /* it cannot be rolled back */

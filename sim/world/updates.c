@@ -31,6 +31,9 @@ void sim_updates_init(struct sim_world *w)
 
         ids(w)[u] = scenario_update_id(up->id);
         withdrawn_at(w)[u] = up->withdrawn;
+        if (up->break_count + up->destabilize_count > 0) {
+            harmful(w)[w->harmful_count++] = u;
+        }
         for (uint32_t i = 0; i < up->replace_count; i++) {
             sim_nsec *at = &withdrawn_at(w)[up->replaces[i]];
 
@@ -80,6 +83,7 @@ static bool mine(const struct sim_world *w, const struct op *o, uint32_t update)
 
 void sim_updates_scan(struct sim_world *w, uint32_t op)
 {
+    sim_marks_on_scan(w, &ops(w)[op]);
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         const struct scenario_update *update = &w->scenario->updates[u];
         uint16_t *flags = &sim_have_of(w, ops(w)[op].node)[u];

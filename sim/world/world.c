@@ -17,12 +17,16 @@ static void lay_out_updates(struct sim_world *w, const struct scenario *s, size_
 {
     size_t n = s->node_count, u = s->update_count;
 
+    w->at_harmful = reserve(size, u, sizeof(uint32_t));
     w->at_have = reserve(size, n * u, sizeof(uint16_t));
     w->at_tries = reserve(size, 2 * n * u, sizeof(uint32_t));
     w->at_installed_in = reserve(size, n * u, sizeof(uint32_t));
-    w->at_was_suspect = reserve(size, u, sizeof(bool));
+    w->at_incidents = reserve(size, CAU_INCIDENTS_MAX, sizeof(struct cau_incident));
+    w->at_suspects = reserve(size, u, sizeof(struct cau_suspect));
+    w->at_marks = reserve(size, n, sizeof(struct cau_mark));
+    w->at_suspect_states = reserve(size, n * u, sizeof(uint8_t));
     w->at_withdrawn_at = reserve(size, u, sizeof(sim_nsec));
-    w->at_mark_changes = reserve(size, s->coordinator_count * n, sizeof(struct mark));
+    w->at_mark_changes = reserve(size, s->coordinator_count * n, sizeof(struct cau_mark_change));
 }
 
 static void lay_out_services(struct sim_world *w, const struct scenario *s, size_t *size)

@@ -222,7 +222,7 @@ struct sim_node_truth {
     uint8_t power;         /* enum sim_power */
     uint8_t standby;       /* enum cau_standby */
     uint32_t mark_service; /* its id, or 0 */
-    bool mark_doubtful, mark_undo_refused;
+    bool mark_undo_refused;
     uint8_t mark;     /* enum cau_reason */
     uint8_t impaired; /* a bit per enum scenario_impairment */
     bool maintenance;
@@ -307,6 +307,10 @@ bool sim_world_survives(const struct sim_world *world, uint32_t node, const bool
                         struct cau_quorum_node *copy);
 /* The lock in the best partition; false when none is quorate. */
 bool sim_world_lock(const struct sim_world *world, struct cau_lock *ret);
+/* Is it a likely culprit, and have its tries been used up? Both are false unless it is a suspect.
+ */
+bool sim_world_is_likely_culprit(const struct sim_world *world, uint32_t update);
+bool sim_world_has_no_tries(const struct sim_world *world, uint32_t update);
 /* Does the mark of the node have the update? */
 bool sim_world_is_suspect(const struct sim_world *world, uint32_t node, uint32_t update);
 bool sim_world_update_installed(const struct sim_world *world, uint32_t node, uint32_t update);

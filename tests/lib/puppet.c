@@ -214,20 +214,24 @@ static void store_marks(struct puppet *puppet, cau_msec delay)
     uint32_t count = cau_mark_changes(puppet->core, changes);
     for (const struct cau_mark_change *change = changes; change < changes + count; change++) {
         struct cau_node_facts *facts = &puppet->facts[change->node];
-        if (facts->mark != change->why) {
+        bool sets = cau_mark_op_sets(change->op), acquits = change->op == CAU_MARK_ACQUIT;
+        bool had_suspects =
+            facts->suspects == CAU_SUSPECTS_INSTALLED || facts->suspects == CAU_SUSPECTS_MIXED;
+        if (facts->mark != change->why || (acquits && had_suspects)) {
             puppet_later(puppet, delay, PUPPET_TELL, 0);
+        }
+        if (acquits && had_suspects) {
+            facts->suspects =
+                facts->suspects == CAU_SUSPECTS_MIXED ? CAU_SUSPECTS_UNDONE : CAU_SUSPECTS_REPLACED;
         }
         facts->mark = change->why;
         facts->mark_service = change->service;
         facts->mark_checks = change->checks;
-        facts->mark_doubtful = change->doubtful;
-        facts->mark_undo_refused = change->undo_refused;
+        facts->mark_doubtful = sets ? change->doubtful : facts->mark_doubtful;
         for (uint32_t i = 0; i < PUPPET_UPDATES; i++) {
             struct puppet_update *update = &puppet->updates[change->node][i];
-            update->suspect =
-                change->why != CAU_WHY_NONE &&
-                (update->installed && (change->acquits || !change->amends) ? !change->acquits
-                                                                           : update->suspect);
+            update->suspect = change->op != CAU_MARK_CLEAR &&
+                              (update->installed && (sets || acquits) ? sets : update->suspect);
         }
         if (puppet->on_mark != NULL) {
             puppet->on_mark(change);
@@ -415,8 +419,12 @@ static void flag_suspect(const struct puppet *puppet, uint32_t node, struct cau_
     for (uint32_t n = 0; n < puppet->plan.node_count; n++) {
         for (uint32_t i = 0; i < PUPPET_UPDATES; i++) {
             if (puppet->updates[n][i].id == entry->id && puppet->updates[n][i].suspect) {
+                bool may_finish = puppet->facts[node].mark != CAU_WHY_NONE &&
+                                  puppet->facts[n].mark == CAU_WHY_UNCHECKED;
                 entry->undone |= n == node;
-                entry->suspect |= n != node;
+                entry->suspect |= n == node || !may_finish;
+                entry->on_trial |= n != node && puppet->updates[n][i].installed;
+                entry->retry |= puppet->updates[n][i].retry;
             }
         }
     }

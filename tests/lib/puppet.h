@@ -21,6 +21,7 @@ struct puppet_update {
     uint32_t brings; /* the feature set after the restart, if it wants one; 0: it stays */
     bool installed;
     bool suspect;  /* its node's mark has it */
+    bool retry;    /* that suspect is due for a try */
     bool fixes;    /* it is a later version of a suspect */
     bool left_out; /* by the latest scan */
 };

@@ -376,8 +376,7 @@ static void on_mark(const struct cau_mark_change *change)
     struct cau_mark_change *last = &script.marks[change->node];
     if (last->run.lo == change->run.lo && last->why == change->why &&
         last->service == change->service && last->checks == change->checks &&
-        last->acquits == change->acquits && last->doubtful == change->doubtful &&
-        last->amends == change->amends && last->undo_refused == change->undo_refused) {
+        last->op == change->op && last->doubtful == change->doubtful) {
         return;
     }
     *last = *change;
@@ -385,10 +384,9 @@ static void on_mark(const struct cau_mark_change *change)
     append(entry, "%s%u", change->why == CAU_WHY_NONE ? "unmark" : "mark", change->node);
     trigger(entry);
     append_reason(entry, change->why, change->service);
-    append(entry, "%s", change->acquits ? ",acquits" : "");
+    append(entry, "%s", change->op == CAU_MARK_ACQUIT ? ",acquits" : "");
     append(entry, "%s", change->doubtful ? ",doubtful" : "");
-    append(entry, "%s", change->amends ? ",amends" : "");
-    append(entry, "%s", change->undo_refused ? ",undo_refused" : "");
+    append(entry, "%s", change->op == CAU_MARK_UNDO_REFUSED ? ",undo_refused" : "");
     if (change->checks != 0) {
         append(entry, ",checks=%u", change->checks);
     }

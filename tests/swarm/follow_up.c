@@ -134,7 +134,7 @@ static const char *flaw_of_update(const struct sim_world *w, uint32_t node, sim_
     if (lacks_update(w, node, since) || n->restart_needed || sim_runs_old_kernel(w, node)) {
         return "is not up to date";
     }
-    return n->mark.why != CAU_WHY_NONE ? "is marked" : NULL;
+    return sim_is_marked(w, node) ? "is marked" : NULL;
 }
 
 /* The first service that does not have all its instances, or NULL. */
@@ -263,14 +263,14 @@ static bool has_mark_without_service(const struct follow_up *f, const struct sim
         evidence_skipped |= policy->recover_limit_ms == 0 || policy->retry_suspects;
     }
     for (uint32_t n = 0; n < f->scenario.node_count; n++) {
-        bool runs = nodes(w)[n].mark.service != 0;
+        bool runs = marks(w)[n].cause.service != 0;
         for (uint32_t i = 0; i < f->scenario.service_count; i++) {
             runs &= !sim_mark_has_service(w, n, i) ||
                     (sim_baseline_instance(w, i, n) & CAU_INSTANCE_RUNNING);
         }
         bool no_drain_left = evidence_skipped && !was_service_drained_later(f, w, n);
         if ((f->report.conditions[n] & CAU_CONDITION_MARKED) &&
-            (nodes(w)[n].mark.by_monitor || !drains || no_drain_left) && !runs) {
+            (marks(w)[n].cause.by_monitor || !drains || no_drain_left) && !runs) {
             return true;
         }
     }

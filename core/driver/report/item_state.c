@@ -198,6 +198,7 @@ static char *list_withheld(const cJSON *withheld)
             cau_text_printf(&list, " (suspect since %.10s)", json_get_string(update, "Since", "?"));
         } else {
             cau_text_say(&list, streq(reason, "NeedsSuspect") ? " (needs a suspect)"
+                                : streq(reason, "AfterRetry") ? " (kept apart from suspects)"
                                                               : " (its plug-in has a suspect)");
         }
     }

@@ -11,7 +11,7 @@
 
 static bool needs_promotion(const struct mark *mark, const char *service)
 {
-    return (mark->promotion && streq(service, mark->service)) ||
+    return (mark_row(mark)->cause.promotion && streq(service, mark->service)) ||
            strv_contains(&mark->also_unpromoted, service);
 }
 
@@ -31,17 +31,6 @@ static void add_service(const struct guard *guard, const struct mark *mark, uint
     cau_evidence_add_service(facts, &guard->rows[index], &seen);
 }
 
-/* The rollback of such suspects is refused before it takes the lock, so it stores no refusal. */
-static bool lacks_way_back(const struct marks *marks, const struct mark *mark)
-{
-    for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && plugin_can_undo(marks->updates[i].plugin)) {
-            return false;
-        }
-    }
-    return !mark->unknown && mark_count_suspects(mark) > 0;
-}
-
 void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
                       enum cau_fact runs_newest, cau_msec now, struct cau_node_facts *facts)
 {
@@ -50,14 +39,7 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
     if (mark == NULL) {
         return;
     }
-    facts->mark = mark->why;
-    facts->mark_service = *mark->service != '\0' ? cau_service_id(mark->service) : 0;
-    facts->mark_checks = mark->checks;
-    facts->suspects = (uint8_t)mark_summarize(mark);
-    facts->fix_installed = mark_has_fix(guard->rules->marks, mark);
-    facts->mark_by_monitor = mark->by_monitor;
-    facts->mark_doubtful = mark->doubtful;
-    facts->mark_undo_refused = mark->undo_refused || lacks_way_back(guard->rules->marks, mark);
+    cau_mark_fill_facts(mark->store, mark->index, facts);
     cau_evidence_begin(facts);
     for (uint32_t i = 0; i < services->count; i++) {
         if (!services->list[i].orphan) {
@@ -101,7 +83,7 @@ static char *find_move(const struct mark *mark, const struct snapshot *snapshot,
 void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
 {
     STRV names = {0};
-    if (mark->why == CAU_WHY_SERVICE_FAILED) {
+    if (mark_row(mark)->cause.why == CAU_WHY_SERVICE_FAILED) {
         strv_add(&names, mark->service);
     }
     strv_add_all(&names, &mark->also_failed);
@@ -117,7 +99,7 @@ void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
 /* Would the loss of some capability count as evidence about this mark? */
 static bool needs_baseline(const struct mark *mark)
 {
-    struct cau_node_facts facts = {.mark = mark->why};
+    struct cau_node_facts facts = {.mark = mark_row(mark)->cause.why};
     cau_evidence_begin(&facts);
     for (int capability = 0; capability < CAU_CAPABILITIES; capability++) {
         cau_evidence_add_capability(&facts, (enum cau_capability)capability, CAU_FACT_BAD);
@@ -138,23 +120,33 @@ void mark_record_unscored(struct mark *mark, const struct guard *guard)
     }
 }
 
-void mark_record_cause(struct mark *mark, const struct guard *guard, uint32_t service_id)
+struct cau_cause marks_read_cause(struct marks *marks, const struct guard *guard, const char *node,
+                                  const struct cau_mark_change *change)
+{
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        const struct service *service = &guard->snapshot->services.list[i];
+        if (guard->rows[i].id == change->service) {
+            strv_add_once(&marks->services, service->name);
+            return (struct cau_cause){
+                .promotion = snapshot_has_word(service->promotion_failed_on, node),
+                .by_monitor = change->why == CAU_WHY_SERVICE_FAILED &&
+                              guard_failure(service, node) == CAU_FAILURE_MONITOR};
+        }
+    }
+    return (struct cau_cause){0};
+}
+
+void mark_record_failures(struct mark *mark, const struct guard *guard)
 {
     const struct snapshot *snapshot = guard->snapshot;
     const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
-    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+    const struct cau_cause *cause = &mark_row(mark)->cause;
+    for (uint32_t i = 0; node != NULL && i < snapshot->services.count; i++) {
         const struct service *service = &snapshot->services.list[i];
-        bool unpromoted = snapshot_has_word(service->promotion_failed_on, mark->node);
-        if (guard->rows[i].id == service_id) {
-            cau_replace(&mark->service, xstrdup(service->name));
-            mark->promotion |= unpromoted;
-            mark->by_monitor |= mark->why == CAU_WHY_SERVICE_FAILED &&
-                                guard_failure(service, mark->node) == CAU_FAILURE_MONITOR;
-        }
-        if (node != NULL && guard_newly_failed(guard, node, i) &&
-            !cau_mark_is_about(mark->why, service_id, guard->rows[i].id)) {
+        if (guard_newly_failed(guard, node, i) &&
+            !cau_mark_is_about(cause->why, cause->service, guard->rows[i].id)) {
             strv_add_once(&mark->also_failed, service->name);
-            if (unpromoted) {
+            if (snapshot_has_word(service->promotion_failed_on, mark->node)) {
                 strv_add_once(&mark->also_unpromoted, service->name);
             }
         }

@@ -1,29 +1,8 @@
-/* Remembers the suspects that a fix has replaced, so that no rollback restores them after their
- * mark has ended [SPEC 10.6]. See marks.h. */
+/* Keeps a rollback from restoring a former suspect [SPEC 10.6]. See marks.h. */
 #include "real-backend/coordinator/marks/marks.h"
 
 #include <fnmatch.h>
 #include <strings.h>
-
-void marks_remember_replaced(struct marks *marks, const struct mark *mark)
-{
-    if (!cau_mark_names_cause(mark->why)) {
-        return;
-    }
-    STRV all = marks->former;
-    for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (mark_state(mark, i) == WIRE_SUSPECT_REPLACED) {
-            CAU_OWNED char *id =
-                xasprintf("%s=%s", marks->updates[i].name, marks->updates[i].version);
-            strv_add_once(&all, id);
-        }
-    }
-    marks->former = (struct strv){0};
-    uint32_t first = all.count > MARKS_FORMER_MAX ? all.count - MARKS_FORMER_MAX : 0;
-    for (uint32_t i = first; i < all.count; i++) {
-        strv_add(&marks->former, all.list[i]);
-    }
-}
 
 /* Does the argument UndoAnyway list the package, with or without its architecture? */
 static bool is_allowed(const char *name, const struct wire_pair *arguments, uint32_t count)
@@ -48,7 +27,9 @@ char *marks_check_restore(const struct marks *marks, const struct wire_update *u
 {
     const char *name = wire_text(update->name);
     CAU_OWNED char *id = xasprintf("%s=%s", name, wire_text(update->version));
-    if (!strv_contains(&marks->former, id) || is_allowed(name, arguments, argument_count)) {
+    uint32_t index = marks_find_update(marks, "", update);
+    if (index == marks->update_count || !marks->store->suspects[index].former ||
+        is_allowed(name, arguments, argument_count)) {
         return NULL;
     }
     return xasprintf(

@@ -5,8 +5,6 @@
 #include "real-backend/node/packages/restart.h"
 #include "real-backend/node/rpm/rpm.h"
 
-#include <ctype.h>
-
 struct mark *marks_find(const struct marks *marks, const char *node)
 {
     for (uint32_t i = 0; marks != NULL && i < marks->count; i++) {
@@ -17,20 +15,38 @@ struct mark *marks_find(const struct marks *marks, const char *node)
     return NULL;
 }
 
+const struct cau_incidents *marks_store(struct marks *marks)
+{
+    if (marks->store == NULL) {
+        marks->store = xcalloc(1, sizeof *marks->store);
+        marks->store->list = xcalloc(CAU_INCIDENTS_MAX, sizeof *marks->store->list);
+        marks->store->suspects = xcalloc(MARKS_UPDATES_MAX, sizeof *marks->store->suspects);
+        marks->store->stride = MARKS_UPDATES_MAX;
+    }
+    return marks->store;
+}
+
 struct mark *marks_add(struct marks *marks, const char *node, cau_msec since)
 {
+    uint32_t index = marks_store(marks)->node_count;
+    struct cau_incidents *store = marks->store;
+    *ARRAY_APPEND(store->marks, store->node_count) = (struct cau_mark){.since = since};
+    store->states = xreallocarray(store->states, store->node_count, MARKS_UPDATES_MAX);
+    memset(store->states + (size_t)index * MARKS_UPDATES_MAX, CAU_SUSPECT_NONE, MARKS_UPDATES_MAX);
     struct mark *mark = ARRAY_APPEND(marks->list, marks->count);
-    *mark = (struct mark){.node = xstrdup(node),
+    *mark = (struct mark){.store = store,
+                          .index = index,
+                          .node = xstrdup(node),
                           .service = xstrdup(""),
                           .run = xstrdup(""),
-                          .baseline = xstrdup(""),
-                          .since = since};
-    memset(mark->states, WIRE_SUSPECT_NONE, MARKS_UPDATES_MAX);
+                          .baseline = xstrdup("")};
     return mark;
 }
 
-void marks_remove(struct marks *marks, struct mark *mark)
+static void remove_mark(struct marks *marks, uint32_t index)
 {
+    struct cau_incidents *store = marks->store;
+    struct mark *mark = &marks->list[index];
     free(mark->node);
     free(mark->service);
     free(mark->run);
@@ -39,14 +55,43 @@ void marks_remove(struct marks *marks, struct mark *mark)
     strv_clear(&mark->also_failed);
     strv_clear(&mark->also_unpromoted);
     strv_clear(&mark->unscored);
-    marks->count--;
-    memmove(mark, mark + 1, (size_t)(marks->list + marks->count - mark) * sizeof *mark);
+    store->node_count = --marks->count;
+    for (size_t i = index; i < marks->count; i++) {
+        marks->list[i] = marks->list[i + 1];
+        marks->list[i].index--;
+        store->marks[i] = store->marks[i + 1];
+        memcpy(store->states + i * MARKS_UPDATES_MAX, store->states + (i + 1) * MARKS_UPDATES_MAX,
+               MARKS_UPDATES_MAX);
+    }
+}
+
+const char *marks_service_name(const struct marks *marks, uint32_t id)
+{
+    for (uint32_t i = 0; id != 0 && i < marks->services.count; i++) {
+        if (cau_service_id(marks->services.list[i]) == id) {
+            return marks->services.list[i];
+        }
+    }
+    return "";
+}
+
+void marks_settle(struct marks *marks)
+{
+    for (uint32_t i = marks->count; i-- > 0;) {
+        struct mark *mark = &marks->list[i];
+        cau_replace(&mark->service,
+                    xstrdup(marks_service_name(marks, mark_row(mark)->cause.service)));
+        if (mark_row(mark)->cause.why == CAU_WHY_NONE) {
+            remove_mark(marks, i);
+        }
+    }
+    cau_incidents_settle(marks_store(marks));
 }
 
 void marks_clear(struct marks *marks)
 {
     while (marks->count > 0) {
-        marks_remove(marks, &marks->list[marks->count - 1]);
+        remove_mark(marks, marks->count - 1);
     }
     for (uint32_t i = 0; i < marks->update_count; i++) {
         free(marks->updates[i].plugin);
@@ -54,9 +99,17 @@ void marks_clear(struct marks *marks)
         free(marks->updates[i].name);
         free(marks->updates[i].version);
     }
+    if (marks->store != NULL) {
+        free(marks->store->list);
+        free(marks->store->suspects);
+        free(marks->store->marks);
+        free(marks->store->states);
+    }
+    free(marks->store);
     free(marks->list);
     free(marks->updates);
-    strv_clear(&marks->former);
+    strv_clear(&marks->services);
+    strv_clear(&marks->used);
     free(marks->rollback);
     free(marks->selection);
     free(marks->approved);
@@ -73,44 +126,34 @@ bool mark_has_service(const struct mark *mark, const char *service)
 
 /* ---- states ---- */
 
+/* A later scan finds again that a suspect is withdrawn, so that is not stored. */
+static const char letters[] = {[CAU_SUSPECT_NONE] = WIRE_SUSPECT_NONE,
+                               [CAU_SUSPECT_UNCONFIRMED] = WIRE_SUSPECT_UNCONFIRMED,
+                               [CAU_SUSPECT_INSTALLED] = WIRE_SUSPECT_INSTALLED,
+                               [CAU_SUSPECT_UNDONE] = WIRE_SUSPECT_UNDONE,
+                               [CAU_SUSPECT_REPLACED] = WIRE_SUSPECT_REPLACED,
+                               [CAU_SUSPECT_WITHDRAWN] = WIRE_SUSPECT_UNDONE};
+
 enum wire_suspect mark_state(const struct mark *mark, uint32_t update)
 {
-    return (enum wire_suspect)tolower((unsigned char)mark->states[update]);
+    return (enum wire_suspect)letters[cau_suspect_state(mark->store, mark->index, update)];
 }
 
-static bool was_added(const struct mark *mark, uint32_t update)
+enum cau_suspect_state suspect_state_of(enum wire_suspect letter)
 {
-    return isupper((unsigned char)mark->states[update]);
+    const char *found = memchr(letters, (int)letter, sizeof letters);
+    return found != NULL ? (enum cau_suspect_state)(found - letters) : CAU_SUSPECT_NONE;
 }
 
-static void set_state(struct mark *mark, uint32_t update, enum wire_suspect state, bool added)
+static void set_state(const struct mark *mark, uint32_t update, enum cau_suspect_state state)
 {
-    mark->states[update] = (char)(added ? toupper((int)state) : (int)state);
-}
-
-/* Changes the state of a suspect that the mark has. What was never seen installed is not undone. */
-static void change_state(struct mark *mark, uint32_t update, enum wire_suspect state)
-{
-    enum wire_suspect old = mark_state(mark, update);
-    if (old != WIRE_SUSPECT_NONE &&
-        !(old == WIRE_SUSPECT_UNCONFIRMED && state == WIRE_SUSPECT_UNDONE)) {
-        set_state(mark, update, state, was_added(mark, update));
-    }
-}
-
-/* A fixed version may need the same new dependency, or none. So added packages decide about a mark
- * only if it has no others. */
-static bool has_upgrades(const struct mark *mark)
-{
-    static const char confirmed[] = {WIRE_SUSPECT_INSTALLED, WIRE_SUSPECT_REPLACED,
-                                     WIRE_SUSPECT_UNDONE, '\0'};
-    return strpbrk(mark->states, confirmed) != NULL;
+    cau_incidents_set_state(mark->store, mark->index, update, state);
 }
 
 uint32_t mark_count_suspects(const struct mark *mark)
 {
     uint32_t count = 0;
-    for (uint32_t i = 0; i < MARKS_UPDATES_MAX; i++) {
+    for (uint32_t i = 0; i < mark->store->update_count; i++) {
         count += mark_state(mark, i) != WIRE_SUSPECT_NONE;
     }
     return count;
@@ -118,38 +161,7 @@ uint32_t mark_count_suspects(const struct mark *mark)
 
 enum cau_suspects mark_summarize(const struct mark *mark)
 {
-    bool skips_added = has_upgrades(mark), remains = mark->unknown;
-    bool undone = false, installed = false;
-    for (uint32_t i = 0; i < MARKS_UPDATES_MAX; i++) {
-        enum wire_suspect state = mark_state(mark, i);
-        if (state == WIRE_SUSPECT_NONE || (skips_added && was_added(mark, i))) {
-            continue;
-        }
-        undone |= state == WIRE_SUSPECT_UNDONE;
-        installed |= state == WIRE_SUSPECT_INSTALLED;
-        remains |= state != WIRE_SUSPECT_REPLACED;
-    }
-    if (undone) {
-        return installed ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
-    }
-    /* A mark without suspects has had them all released. */
-    return !remains ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
-}
-
-bool mark_has_fix(const struct marks *marks, const struct mark *mark)
-{
-    for (uint32_t i = 0; i < marks->update_count; i++) {
-        bool fixed = mark_state(mark, i) == WIRE_SUSPECT_REPLACED;
-        for (uint32_t k = 0; fixed && k < marks->update_count; k++) {
-            enum wire_suspect state = mark_state(mark, k);
-            fixed = state == WIRE_SUSPECT_NONE || state == WIRE_SUSPECT_REPLACED ||
-                    !streq(marks->updates[k].name, marks->updates[i].name);
-        }
-        if (fixed) {
-            return true;
-        }
-    }
-    return false;
+    return cau_mark_summarize(mark->store, mark->index);
 }
 
 /* ---- updates ---- */
@@ -160,10 +172,10 @@ static bool is_same_package(const struct suspect *suspect, const struct wire_upd
 }
 
 /* Debian orders epochs, numbers and tildes as rpm does. */
-static bool is_newer(const struct suspect *suspect, const struct wire_update *update)
+bool suspect_is_older(const struct suspect *suspect, const char *name, const char *version)
 {
-    return is_same_package(suspect, update) &&
-           rpm_compare(wire_text(update->version), suspect->version) > 0;
+    return *suspect->name != '\0' && streq(suspect->name, name) &&
+           rpm_compare(wire_text(version), suspect->version) > 0;
 }
 
 /* Another plug-in may offer the same version of a package. */
@@ -176,9 +188,8 @@ static bool is_same_update(const struct suspect *suspect, const char *plugin,
     return streq(suspect->id, update->id) && streq(suspect->plugin, plugin);
 }
 
-/* Returns update_count if there is no such suspect. */
-static uint32_t find_update(const struct marks *marks, const char *plugin,
-                            const struct wire_update *update)
+uint32_t marks_find_update(const struct marks *marks, const char *plugin,
+                           const struct wire_update *update)
 {
     uint32_t i = 0;
     while (i < marks->update_count && !is_same_update(&marks->updates[i], plugin, update)) {
@@ -187,11 +198,29 @@ static uint32_t find_update(const struct marks *marks, const char *plugin,
     return i;
 }
 
-/* Does it only complete what is on the node already? */
-static bool is_completion(const struct wire_update *update)
+bool update_is_completion(const struct wire_update *update)
 {
     return streq(update->id, PKG_RESTART_ID) ||
            (*wire_text(update->version) != '\0' && streq(update->previous, update->version));
+}
+
+uint32_t marks_add_update(struct marks *marks, const char *plugin, const struct wire_update *update)
+{
+    uint32_t index = marks_find_update(marks, plugin, update);
+    marks_store(marks);
+    if (index == marks->update_count && index < MARKS_UPDATES_MAX) {
+        *ARRAY_APPEND(marks->updates, marks->update_count) =
+            (struct suspect){.plugin = xstrdup(plugin),
+                             .id = xstrdup(update->id),
+                             .name = xstrdup(wire_text(update->name)),
+                             .version = xstrdup(wire_text(update->version))};
+        marks->store->update_count = marks->update_count;
+    } else if (index < marks->update_count && *marks->updates[index].plugin == '\0') {
+        /* Of a former suspect, only the name and version are stored. */
+        cau_replace(&marks->updates[index].plugin, xstrdup(plugin));
+        cau_replace(&marks->updates[index].id, xstrdup(update->id));
+    }
+    return index;
 }
 
 void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugin,
@@ -200,44 +229,27 @@ void marks_add_suspect(struct marks *marks, struct mark *mark, const char *plugi
     if (streq(update->id, PKG_RESTART_ID)) {
         return;
     }
-    uint32_t index = find_update(marks, plugin, update);
+    uint32_t index = marks_add_update(marks, plugin, update);
     if (index == MARKS_UPDATES_MAX) {
-        mark->unknown = true;
+        mark_row(mark)->unknown = true;
         return;
     }
-    if (index == marks->update_count) {
-        *ARRAY_APPEND(marks->updates, marks->update_count) =
-            (struct suspect){.plugin = xstrdup(plugin),
-                             .id = xstrdup(update->id),
-                             .name = xstrdup(wire_text(update->name)),
-                             .version = xstrdup(wire_text(update->version))};
-    }
-    enum wire_suspect old = mark_state(mark, index);
-    if (old == WIRE_SUSPECT_NONE || old == WIRE_SUSPECT_UNCONFIRMED) {
-        set_state(mark, index, state, added);
-    }
+    marks->updates[index].added = added;
+    cau_incidents_add(marks->store, marks->store->list, mark->index, index, suspect_state_of(state),
+                      false);
 }
 
-void marks_acquit(const struct marks *marks, struct mark *mark, const struct marks *updates)
+bool mark_has_as_dependency(const struct marks *marks, const struct mark *mark, uint32_t update)
 {
-    for (uint32_t i = 0; i < updates->update_count; i++) {
-        const struct suspect *one = &updates->updates[i];
-        const struct wire_update update = {
-            .id = one->id, .name = one->name, .version = one->version};
-        uint32_t index = find_update(marks, one->plugin, &update);
-        if (index < marks->update_count && mark_state(mark, index) == WIRE_SUSPECT_INSTALLED) {
-            set_state(mark, index, WIRE_SUSPECT_NONE, false);
+    const struct suspect *suspect = &marks->updates[update];
+    for (uint32_t i = 0;
+         suspect->added && plugin_can_undo(suspect->plugin) && i < marks->update_count; i++) {
+        if (!marks->updates[i].added && mark_state(mark, i) != WIRE_SUSPECT_NONE &&
+            streq(marks->updates[i].plugin, suspect->plugin)) {
+            return true;
         }
     }
-}
-
-void mark_acquit_installed(struct mark *mark)
-{
-    for (uint32_t i = 0; i < MARKS_UPDATES_MAX; i++) {
-        if (mark_state(mark, i) == WIRE_SUSPECT_INSTALLED) {
-            set_state(mark, i, WIRE_SUSPECT_NONE, false);
-        }
-    }
+    return false;
 }
 
 /* The name may omit the architecture, which follows ":" with apt and "." with rpm. */
@@ -255,7 +267,8 @@ const char *marks_find_no_suspect(const struct marks *marks, const struct cau_op
     for (uint32_t k = 0; k < options->keep_suspect_count; k++) {
         bool found = false;
         for (uint32_t i = 0; i < marks->update_count; i++) {
-            found |= has_name(&marks->updates[i], options->keep_suspects[k]);
+            found |= cau_incident_of(marks->store, i) != NULL &&
+                     has_name(&marks->updates[i], options->keep_suspects[k]);
         }
         if (!found) {
             return options->keep_suspects[k];
@@ -264,7 +277,8 @@ const char *marks_find_no_suspect(const struct marks *marks, const struct cau_op
     return NULL;
 }
 
-void marks_release(struct marks *marks, const struct cau_options *options, const char *own_run)
+void marks_release(struct marks *marks, const struct cau_options *options,
+                   const struct cau_guid *own_run)
 {
     if (options == NULL || options->keep_suspect_count == 0 ||
         marks_find_no_suspect(marks, options) != NULL) {
@@ -275,12 +289,13 @@ void marks_release(struct marks *marks, const struct cau_options *options, const
         for (uint32_t k = 0; k < options->keep_suspect_count; k++) {
             kept |= has_name(&marks->updates[i], options->keep_suspects[k]);
         }
+        const struct cau_incident *incident = cau_incident_of(marks->store, i);
+        kept |= own_run != NULL && incident != NULL && cau_guid_equal(incident->run, *own_run);
         for (uint32_t k = 0; !kept && k < marks->count; k++) {
-            if (!streq(marks->list[k].run, own_run)) {
-                set_state(&marks->list[k], i, WIRE_SUSPECT_NONE, false);
-            }
+            cau_incidents_release(marks->store, k, i);
         }
     }
+    marks_settle(marks);
 }
 
 void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin,
@@ -288,19 +303,21 @@ void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin
 {
     for (uint32_t i = 0; i < marks->update_count; i++) {
         if (is_same_update(&marks->updates[i], plugin, update)) {
-            change_state(mark, i, WIRE_SUSPECT_INSTALLED);
+            set_state(mark, i, CAU_SUSPECT_INSTALLED);
         } else if (is_same_package(&marks->updates[i], update)) {
-            change_state(mark, i, rollback ? WIRE_SUSPECT_UNDONE : WIRE_SUSPECT_REPLACED);
+            set_state(mark, i, rollback ? CAU_SUSPECT_UNDONE : CAU_SUSPECT_REPLACED);
         }
     }
+    marks_settle(marks);
 }
 
 void marks_on_install_elsewhere(struct marks *marks, const struct wire_update *update)
 {
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        for (uint32_t k = 0; k < marks->count && is_newer(&marks->updates[i], update); k++) {
+        bool is_replaced = suspect_is_older(&marks->updates[i], update->name, update->version);
+        for (uint32_t k = 0; is_replaced && k < marks->count; k++) {
             if (marks->list[k].has_left) {
-                change_state(&marks->list[k], i, WIRE_SUSPECT_REPLACED);
+                set_state(&marks->list[k], i, CAU_SUSPECT_REPLACED);
             }
         }
     }
@@ -310,69 +327,39 @@ void marks_on_report(struct marks *marks, struct mark *mark, const char *lines)
 {
     const char *line;
     for (size_t size; next_line(&lines, &line, &size);) {
-        enum wire_suspect state = (enum wire_suspect)line[0];
-        if (state != WIRE_SUSPECT_INSTALLED && state != WIRE_SUSPECT_REPLACED &&
-            state != WIRE_SUSPECT_UNDONE) {
+        enum cau_suspect_state state = suspect_state_of((enum wire_suspect)line[0]);
+        if (state < CAU_SUSPECT_INSTALLED) {
             continue;
         }
         CAU_OWNED char *id = xstrndup(line + 1, size - 1);
         for (uint32_t i = 0; i < marks->update_count; i++) {
-            if (streq(marks->updates[i].id, id)) {
-                change_state(mark, i, state);
+            if (streq(marks->updates[i].id, id) &&
+                mark_state(mark, i) != (enum wire_suspect) * line) {
+                set_state(mark, i, state);
             }
         }
     }
+    marks_settle(marks);
 }
 
-/* A fix may need the same new dependency as the suspect did. That is harmless once a marked node
- * has it again without the suspect, and for a node that would get it in its own trial. */
-static bool is_mere_dependency(const struct mark *mark, const struct mark *own, uint32_t update)
+void marks_judge_offer(struct marks *marks, struct cau_retry retry, const char *node,
+                       const char *plugin, const struct wire_update *update, struct cau_update *ret)
 {
-    if (!was_added(mark, update) || !has_upgrades(mark)) {
-        return false;
-    }
-    return (own != NULL && was_added(own, update)) ||
-           (mark_state(mark, update) == WIRE_SUSPECT_INSTALLED &&
-            mark_summarize(mark) == CAU_SUSPECTS_UNDONE);
-}
-
-static bool replaces_suspect(const struct marks *marks, const struct mark *mark,
-                             const struct wire_update *update)
-{
-    for (uint32_t i = 0; mark != NULL && i < marks->update_count; i++) {
-        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && is_newer(&marks->updates[i], update)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void marks_on_offer(struct marks *marks, const char *node, const char *plugin,
-                    const struct wire_update *update, struct cau_update *ret)
-{
-    if (is_completion(update)) {
+    if (update_is_completion(update)) {
         return;
     }
-    uint32_t index = find_update(marks, plugin, update);
+    const struct cau_incidents *store = marks_store(marks);
     const struct mark *own = marks_find(marks, node);
-    cau_msec since = CAU_NEVER;
-    bool is_known = false;
-    ret->suspect = marks->unreadable;
-    for (uint32_t i = 0; i < marks->count; i++) {
-        struct mark *mark = &marks->list[i];
-        bool listed = index < marks->update_count && mark_state(mark, index) != WIRE_SUSPECT_NONE;
-        is_known |= listed;
-        since = listed || mark->unknown ? cau_msec_min(since, mark->since) : since;
-        if (mark != own) {
-            ret->suspect |= (listed && !is_mere_dependency(mark, own, index)) || mark->unknown;
-        } else if (listed && !streq(plugin, "exec")) { /* that offers its command in every run */
-            change_state(mark, index, WIRE_SUSPECT_UNDONE);
-            ret->undone = mark_state(mark, index) == WIRE_SUSPECT_UNDONE &&
-                          !(was_added(mark, index) && has_upgrades(mark));
-        }
+    uint32_t index = marks_find_update(marks, plugin, update);
+    bool is_new = index == marks->update_count || cau_incident_of(store, index) == NULL;
+    ret->undone = ret->on_trial = ret->replaces_suspect = false;
+    cau_incidents_judge_offer(store, retry, own != NULL ? own->index : CAU_NO_NODE, index, ret);
+    ret->suspect |= marks->unreadable;
+    for (uint32_t i = 0; own != NULL && is_new && i < marks->update_count; i++) {
+        ret->replaces_suspect |=
+            suspect_is_older(&marks->updates[i], update->name, update->version) &&
+            cau_suspect_wants_fix(store, own->index, i);
     }
-    ret->marked_at = ret->suspect || ret->undone ? since : 0;
-    ret->replaces_suspect = !is_known && replaces_suspect(marks, own, update);
 }
 
 bool plugin_can_undo(const char *plugin)

@@ -15,86 +15,126 @@ bool marks_read_changes(const struct real_options *options, const char *node, st
     if (options->add_suspects == NULL || !cau_guid_by_word(id, strlen(id), &run)) {
         return false;
     }
-    options->add_suspects(options->ctx, ret, marks_add(ret, node, 0), run);
+    options->add_suspects(options->ctx, ret, marks_add(ret, node, 0), run, false);
     return true;
-}
-
-/* After a rollback of selected packages, only those stay suspect. */
-static void acquit_unselected(struct real_backend *backend, struct mark *mark)
-{
-    MARKS undone = {0};
-    if (marks_read_changes(&backend->options, mark->node, &undone)) {
-        marks_acquit(real_view_marks(backend->view), mark, &undone);
-    }
 }
 
 /* ---- lock writes ---- */
 
-static void apply_change(struct real_backend *backend, const struct cau_mark_change *change)
+/* Notes which suspects of an incident are used by what has failed. The node is asked only once. */
+static void find_used(struct real_backend *backend, const struct mark *mark,
+                      const struct cau_incident *incident)
 {
     const struct real_options *options = &backend->options;
     const struct snapshot *snapshot = real_view_snapshot(backend->view);
     struct marks *marks = real_view_marks(backend->view);
-    struct mark *mark = mark_of(backend, change->node);
-    if (change->why == CAU_WHY_NONE) {
-        if (mark != NULL) {
-            marks_remember_replaced(marks, mark);
-            marks_remove(marks, mark);
+    uint32_t service = incident->cause.service;
+    if (service != marks->used_by && options->list_used != NULL && snapshot != NULL) {
+        marks->used_by = service;
+        strv_clear(&marks->used);
+        if (service != 0) {
+            options->list_used(options->ctx, snapshot, mark->node,
+                               marks_service_name(marks, service), &marks->used);
         }
-        return;
     }
-    if (change->acquits) {
-        if (mark != NULL) {
-            mark->doubtful = change->doubtful;
-            mark_acquit_installed(mark);
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        const char *name = marks->updates[i].name;
+        bool is_kernel = starts_with(name, "linux-") || strstr(name, "kernel") != NULL;
+        marks->store->suspects[i].used |=
+            cau_incident_of(marks->store, i) == incident &&
+            (strv_contains(&marks->used, name) ||
+             (incident->cause.why == CAU_WHY_KERNEL_FAILED && is_kernel));
+    }
+}
+
+static void add_suspects(struct real_backend *backend, struct mark *mark,
+                         struct cau_incident *incident, const struct cau_mark_change *change)
+{
+    const struct real_options *options = &backend->options;
+    struct marks *marks = real_view_marks(backend->view);
+    MARKS changes = {0};
+    struct mark *changed = marks_add(&changes, mark->node, 0);
+    bool had_any = mark_row(mark)->unknown || mark_count_suspects(mark) > 0;
+    cau_replace(&changed->run, xstrdup(mark->run));
+    if (options->add_suspects != NULL) {
+        options->add_suspects(options->ctx, &changes, changed, change->run, !had_any);
+    }
+    cau_replace(&mark->run, xstrdup(changed->run));
+    for (uint32_t i = 0; i < changes.update_count; i++) {
+        const struct suspect *one = &changes.updates[i];
+        if (mark_has_as_dependency(&changes, changed, i)) {
+            continue;
         }
-        return;
+        uint32_t index = marks_add_update(
+            marks, one->plugin,
+            &(struct wire_update){.id = one->id, .name = one->name, .version = one->version});
+        if (index == MARKS_UPDATES_MAX) {
+            mark_row(mark)->unknown = true;
+            break;
+        }
+        cau_incidents_add(marks->store, incident, mark->index, index,
+                          cau_suspect_state(changes.store, 0, i), change->op == CAU_MARK_BLAME);
     }
+    mark_row(mark)->unknown |= mark_row(changed)->unknown || mark_count_suspects(mark) == 0;
+    if (change->op == CAU_MARK_BLAME) {
+        find_used(backend, mark, incident);
+    }
+}
+
+static void set_mark(struct real_backend *backend, const struct cau_mark_change *change)
+{
+    const char *node = backend->options.names->nodes[change->node];
+    const char *service = cau_name_service(backend->options.names, change->service);
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    struct marks *marks = real_view_marks(backend->view);
+    struct mark *mark = marks_find(marks, node);
+    CAU_AT_END(guard_clear) struct guard guard = {0};
+    struct cau_cause seen = {0};
     bool is_new = mark == NULL;
-    if (is_new) {
-        mark = marks_add(marks, options->names->nodes[change->node], backend_now(backend));
-    }
-    mark->why = change->why;
-    mark->checks = change->checks;
-    mark->doubtful = change->doubtful;
-    mark->undo_refused = change->undo_refused;
-    const char *service = cau_name_service(options->names, change->service);
-    if (service != NULL || change->service == 0) {
-        cau_replace(&mark->service, xstrdup(wire_text(service)));
-    }
-    if (change->amends && !is_new) {
-        return;
+    mark = is_new ? marks_add(marks, node, 0) : mark;
+    strv_add_once(&marks->services, wire_text(service));
+    if (*mark->service != '\0' && change->service != mark_row(mark)->cause.service) {
+        strv_clear(&mark->also_failed);
+        strv_clear(&mark->also_unpromoted);
     }
     if (snapshot != NULL) {
-        CAU_AT_END(guard_clear) struct guard guard = {0};
         guard_init(&guard, real_view_rules(backend->view), snapshot);
+        seen = marks_read_cause(marks, &guard, node, change);
+    }
+    struct cau_incident *incident =
+        cau_incidents_apply(marks->store, mark->index, change, seen, backend_now(backend));
+    if (snapshot != NULL) {
         if (is_new) {
             mark_record_unscored(mark, &guard);
         }
-        mark_record_cause(mark, &guard, change->service);
+        mark_record_failures(mark, &guard);
     }
-    if (options->add_suspects != NULL) {
-        options->add_suspects(options->ctx, marks, mark, change->run);
+    add_suspects(backend, mark, incident, change);
+}
+
+static void apply_change(struct real_backend *backend, const struct cau_mark_change *change)
+{
+    const struct mark *mark = mark_of(backend, change->node);
+    if (cau_mark_op_sets(change->op)) {
+        set_mark(backend, change);
+    } else if (mark != NULL) {
+        cau_incidents_apply(mark->store, mark->index, change, (struct cau_cause){0}, 0);
     }
-    /* The core repeats its changes in each write. If the node fails, all updates are suspect. */
-    int state = mark->partly_undone ? options->states[change->node] : CAU_NODE_FAILED;
-    if (state == CAU_NODE_SUCCEEDED || cau_state_part(state) != CAU_PART_DONE) {
-        acquit_unselected(backend, mark);
-    }
-    mark->unknown |= mark_count_suspects(mark) == 0;
+    marks_settle(real_view_marks(backend->view));
 }
 
 /* The core does not know the marks of nodes that have left the cluster, or unreadable ones. */
 static void remove_orphans(struct marks *marks, bool all)
 {
     marks->unreadable &= !all;
-    for (uint32_t i = marks->count; i-- > 0;) {
-        struct mark *mark = &marks->list[i];
+    for (const struct mark *mark = marks->list; mark < marks->list + marks->count; mark++) {
         if (mark->has_left && (all || mark_summarize(mark) == CAU_SUSPECTS_REPLACED)) {
-            marks_remember_replaced(marks, mark);
-            marks_remove(marks, mark);
+            cau_incidents_apply(mark->store, mark->index,
+                                &(struct cau_mark_change){.op = CAU_MARK_CLEAR},
+                                (struct cau_cause){0}, 0);
         }
     }
+    marks_settle(marks);
 }
 
 /* May another coordinator have changed the marks since the snapshot? */
@@ -136,8 +176,7 @@ bool marks_prepare_write(struct real_backend *backend, const struct op *op, char
         return true;
     }
     if (op->action.lock_want.phase == CAU_LOCK_CLAIMED) {
-        char run[37];
-        marks_release(marks, options->escapes, cau_word_guid(op->action.lock_want.run, run));
+        marks_release(marks, options->escapes, &op->action.lock_want.run);
     }
     for (uint32_t i = 0; i < op->action.mark_count; i++) {
         apply_change(backend, &op->marks[i]);
@@ -240,9 +279,5 @@ void marks_on_result(struct real_backend *backend, const struct op *op, enum cau
                              real_texts_get(options->texts, op->updates[i].id), rollback);
         }
         backend->dirty = true;
-    }
-    if (install && code == CAU_RC_OK && options->selection != NULL) {
-        mark->partly_undone = true;
-        acquit_unselected(backend, mark);
     }
 }

@@ -6,6 +6,8 @@
 #include "core/util/json_write.h"
 #include "core/util/strv.h"
 
+#include <ctype.h>
+
 #define FORMAT_VERSION 1
 
 static char *copy_string(const cJSON *object, const char *key)
@@ -13,30 +15,111 @@ static char *copy_string(const cJSON *object, const char *key)
     return xstrdup(json_get_string(object, key, ""));
 }
 
+static bool parse_cause(struct marks *marks, const cJSON *json, struct cau_cause *ret)
+{
+    const char *service = json_get_string(json, "service", "");
+    int why = cau_word_value(&cau_words_reason, json_get_string(json, "reason", ""));
+    strv_add_once(&marks->services, service);
+    *ret = (struct cau_cause){.service = *service != '\0' ? cau_service_id(service) : 0,
+                              .why = (uint8_t)why,
+                              .checks = (uint8_t)json_get_int(json, "checks", 0),
+                              .by_monitor = json_get_bool(json, "by_monitor"),
+                              .promotion = json_get_bool(json, "promotion")};
+    return why > CAU_WHY_NONE;
+}
+
+static bool parse_incident(struct marks *marks, const cJSON *json, struct cau_incident *ret)
+{
+    const char *run = json_get_string(json, "run", "");
+    cau_guid_by_word(run, strlen(run), &ret->run);
+    ret->failures = (uint8_t)json_get_int(json, "failures", 0);
+    ret->doubtful = json_get_bool(json, "doubtful");
+    ret->narrowed = json_get_bool(json, "narrowed");
+    ret->ruled_out = json_get_bool(json, "ruled_out");
+    return parse_cause(marks, json, &ret->cause) &&
+           cau_mark_names_cause(ret->cause.why) == (ret->failures > 0);
+}
+
+static bool parse_update(struct marks *marks, const cJSON *json, size_t incident_count)
+{
+    const struct wire_update update = {.id = json_get_string(json, "id", ""),
+                                       .name = json_get_string(json, "name", ""),
+                                       .version = json_get_string(json, "version", "")};
+    int64_t incident = json_get_int(json, "incident", 0);
+    uint32_t count = marks->update_count;
+    if (marks_add_update(marks, json_get_string(json, "plugin", ""), &update) != count ||
+        incident < 0 || incident >= (int64_t)incident_count) {
+        return false;
+    }
+    marks->store->suspects[count] = (struct cau_suspect){.incident = (uint8_t)(1 + incident),
+                                                         .used = json_get_bool(json, "used")};
+    return true;
+}
+
 static bool parse_mark(struct marks *marks, const cJSON *json)
 {
     const char *node = json_get_string(json, "node", "");
     const char *states = json_get_string(json, "states", "");
-    int why = cau_word_value(&cau_words_reason, json_get_string(json, "reason", ""));
-    if (*node == '\0' || marks_find(marks, node) != NULL || why < 0 || why == CAU_WHY_NONE ||
-        strlen(states) != marks->update_count || states[strspn(states, "-?iruIRU")] != '\0') {
+    if (*node == '\0' || marks_find(marks, node) != NULL || strlen(states) != marks->update_count ||
+        states[strspn(states, "-?iruIRU")] != '\0') {
         return false;
     }
     struct mark *mark = marks_add(marks, node, json_get_int(json, "since", 0));
-    cau_replace(&mark->service, copy_string(json, "service"));
     cau_replace(&mark->run, copy_string(json, "run"));
     cau_replace(&mark->baseline, copy_string(json, "baseline"));
     strv_split(&mark->also_failed, json_get_string(json, "also_failed", ""), " ");
     strv_split(&mark->also_unpromoted, json_get_string(json, "also_unpromoted", ""), " ");
     strv_split(&mark->unscored, json_get_string(json, "unscored", ""), " ");
-    memcpy(mark->states, states, marks->update_count);
-    mark->why = (uint8_t)why;
-    mark->checks = (uint8_t)json_get_int(json, "checks", 0);
-    mark->promotion = json_get_bool(json, "promotion");
-    mark->by_monitor = json_get_bool(json, "by_monitor");
-    mark->doubtful = json_get_bool(json, "doubtful");
-    mark->undo_refused = json_get_bool(json, "undo_refused");
-    mark->unknown = json_get_bool(json, "unknown");
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        /* Versions up to 0.5.0 wrote a package that was new on the node in upper case. */
+        marks->updates[i].added |= isupper((unsigned char)states[i]) != 0;
+        marks->store->states[(size_t)mark->index * MARKS_UPDATES_MAX + i] =
+            (uint8_t)suspect_state_of((enum wire_suspect)tolower((unsigned char)states[i]));
+    }
+    mark_row(mark)->has_fix = json_get_bool(json, "has_fix");
+    mark_row(mark)->unknown = json_get_bool(json, "unknown");
+    mark_row(mark)->released = true; /* it would be unknown if it had never had a suspect */
+    return parse_cause(marks, json, &mark_row(mark)->cause);
+}
+
+static void parse_former(struct marks *marks, const char *text)
+{
+    STRV ids = {0};
+    strv_split(&ids, text, " ");
+    for (uint32_t i = 0; i < ids.count; i++) {
+        CAU_OWNED char *name = xstrndup(ids.list[i], strcspn(ids.list[i], "="));
+        const char *version = skip_prefix(ids.list[i] + strlen(name), "=");
+        uint32_t index = marks_add_update(
+            marks, "", &(struct wire_update){.id = ids.list[i], .name = name, .version = version});
+        if (index < MARKS_UPDATES_MAX) {
+            marks->store->suspects[index].former = true;
+        }
+    }
+}
+
+static bool parse_store(struct marks *marks, const cJSON *json)
+{
+    const cJSON *incidents = json_get_array(json, "incidents");
+    struct cau_incident *next = marks_store(marks)->list;
+    bool valid = json_count(incidents) <= CAU_INCIDENTS_MAX, doubtful = false;
+    JSON_FOR_EACH (incident, incidents) {
+        valid = valid && parse_incident(marks, incident, next++);
+    }
+    JSON_FOR_EACH (update, json_get_array(json, "updates")) {
+        valid = valid && parse_update(marks, update, incidents != NULL ? json_count(incidents) : 1);
+    }
+    JSON_FOR_EACH (mark, json_get_array(json, "marks")) {
+        valid = valid && parse_mark(marks, mark);
+        doubtful |= json_get_bool(mark, "doubtful");
+    }
+    if (!valid) {
+        return false;
+    }
+    if (incidents == NULL) {
+        marks_migrate(marks, doubtful);
+    }
+    parse_former(marks, json_get_string(json, "former", ""));
+    marks_settle(marks);
     return true;
 }
 
@@ -62,20 +145,7 @@ static bool parse_value(struct marks *marks, const char *value)
     if (json_get(json, "plan") != NULL) {
         marks->plan = copy_string(json, "plan");
     }
-    strv_split(&marks->former, json_get_string(json, "former", ""), " ");
-    JSON_FOR_EACH (update, updates) {
-        *ARRAY_APPEND(marks->updates, marks->update_count) =
-            (struct suspect){.plugin = copy_string(update, "plugin"),
-                             .id = copy_string(update, "id"),
-                             .name = copy_string(update, "name"),
-                             .version = copy_string(update, "version")};
-    }
-    JSON_FOR_EACH (mark, list) {
-        if (!parse_mark(marks, mark)) {
-            return false;
-        }
-    }
-    return true;
+    return parse_store(marks, json);
 }
 
 void marks_parse(struct marks *marks, const char *value)
@@ -110,32 +180,52 @@ static void put_names(struct json_writer *json, const char *key, const struct st
     }
 }
 
-static void put_mark(struct json_writer *json, const struct mark *mark, const bool *used)
+static void put_flag(struct json_writer *json, const char *key, bool value)
+{
+    if (value) {
+        json_put_bool(json, key, true);
+    }
+}
+
+static void put_cause(struct json_writer *json, const struct marks *marks,
+                      const struct cau_cause *cause)
+{
+    json_put_string(json, "reason", cau_word_reason(cause->why));
+    json_put_string(json, "service", marks_service_name(marks, cause->service));
+    json_put_uint(json, "checks", cause->checks);
+    put_flag(json, "promotion", cause->promotion);
+    put_flag(json, "by_monitor", cause->by_monitor);
+}
+
+static void put_incident(struct json_writer *json, const struct marks *marks,
+                         const struct cau_incident *incident)
+{
+    char run[37];
+    json_begin_object(json, NULL);
+    put_cause(json, marks, &incident->cause);
+    json_put_string(json, "run", cau_word_guid(incident->run, run));
+    json_put_uint(json, "failures", incident->failures);
+    put_flag(json, "doubtful", incident->doubtful);
+    put_flag(json, "narrowed", incident->narrowed);
+    put_flag(json, "ruled_out", incident->ruled_out);
+    json_end(json);
+}
+
+static void put_mark(struct json_writer *json, const struct marks *marks, const struct mark *mark)
 {
     CAU_TEXT(states);
-    for (uint32_t i = 0; i < MARKS_UPDATES_MAX; i++) {
-        if (used[i]) {
-            cau_text_add(&states, &mark->states[i], 1);
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (cau_incident_of(marks->store, i) != NULL) {
+            cau_text_printf(&states, "%c", (char)mark_state(mark, i));
         }
     }
     json_begin_object(json, NULL);
     json_put_string(json, "node", mark->node);
-    json_put_string(json, "reason", cau_word_reason(mark->why));
-    json_put_string(json, "service", mark->service);
+    put_cause(json, marks, &mark_row(mark)->cause);
     json_put_string(json, "run", mark->run);
-    json_put_int(json, "since", mark->since);
-    json_put_uint(json, "checks", mark->checks);
-    json_put_bool(json, "promotion", mark->promotion);
-    if (mark->by_monitor) {
-        json_put_bool(json, "by_monitor", true);
-    }
-    if (mark->doubtful) {
-        json_put_bool(json, "doubtful", true);
-    }
-    if (mark->undo_refused) {
-        json_put_bool(json, "undo_refused", true);
-    }
-    json_put_bool(json, "unknown", mark->unknown);
+    json_put_int(json, "since", mark_row(mark)->since);
+    put_flag(json, "has_fix", mark_row(mark)->has_fix);
+    put_flag(json, "unknown", mark_row(mark)->unknown);
     json_put_string(json, "baseline", mark->baseline);
     json_put_string(json, "states", states.data);
     put_names(json, "also_failed", &mark->also_failed);
@@ -144,23 +234,37 @@ static void put_mark(struct json_writer *json, const struct mark *mark, const bo
     json_end(json);
 }
 
-static void put_update(struct json_writer *json, const struct suspect *update)
+static void put_update(struct json_writer *json, const struct suspect *update,
+                       const struct cau_suspect *suspect)
 {
     json_begin_object(json, NULL);
     json_put_string(json, "plugin", update->plugin);
     json_put_string(json, "id", update->id);
     json_put_string(json, "name", update->name);
     json_put_string(json, "version", update->version);
+    json_put_uint(json, "incident", suspect->incident - 1u);
+    put_flag(json, "used", suspect->used);
     json_end(json);
+}
+
+/* Lists the newest ones. Those that were parsed come last in the list, and are the older ones. */
+static void list_former(const struct marks *marks, struct strv *ret)
+{
+    for (uint32_t i = 0; i < marks->update_count && ret->count < MARKS_FORMER_MAX; i++) {
+        if (marks->store->suspects[i].former && *marks->updates[i].name != '\0') {
+            strv_addf(ret, "%s=%s", marks->updates[i].name, marks->updates[i].version);
+        }
+    }
 }
 
 char *marks_print(const struct marks *marks)
 {
-    if (marks->count == 0 && marks->former.count == 0 && marks->rollback == NULL &&
+    STRV former = {0};
+    list_former(marks, &former);
+    if (marks->count == 0 && former.count == 0 && marks->rollback == NULL &&
         marks->approved == NULL) {
         return xstrdup("");
     }
-    bool used[MARKS_UPDATES_MAX] = {0};
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
     json_begin_object(&json, NULL);
@@ -177,20 +281,24 @@ char *marks_print(const struct marks *marks)
     if (marks->plan != NULL) {
         json_put_string(&json, "plan", marks->plan);
     }
-    put_names(&json, "former", &marks->former);
+    put_names(&json, "former", &former);
+    json_begin_array(&json, "incidents");
+    for (uint32_t i = 0; marks->store != NULL && i < CAU_INCIDENTS_MAX; i++) {
+        if (marks->store->list[i].cause.why != CAU_WHY_NONE) {
+            put_incident(&json, marks, &marks->store->list[i]);
+        }
+    }
+    json_end(&json);
     json_begin_array(&json, "updates");
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        for (uint32_t k = 0; k < marks->count; k++) {
-            used[i] |= mark_state(&marks->list[k], i) != WIRE_SUSPECT_NONE;
-        }
-        if (used[i]) {
-            put_update(&json, &marks->updates[i]);
+        if (cau_incident_of(marks->store, i) != NULL) {
+            put_update(&json, &marks->updates[i], &marks->store->suspects[i]);
         }
     }
     json_end(&json);
     json_begin_array(&json, "marks");
     for (uint32_t i = 0; i < marks->count; i++) {
-        put_mark(&json, &marks->list[i], used);
+        put_mark(&json, marks, &marks->list[i]);
     }
     json_end(&json);
     json_end(&json);

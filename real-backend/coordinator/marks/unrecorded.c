@@ -28,7 +28,7 @@ bool unrecorded_begin(const struct real_backend *backend, struct op *op)
     const struct mark *mark = marks_find(marks, node);
     if (changes.update_count > 0) {
         add_ids(&op->unrecorded, &changes, marks_find(&changes, node), plugin);
-    } else if (mark != NULL && !mark->unknown && streq(mark->run, options->rolls_back)) {
+    } else if (mark != NULL && !mark_row(mark)->unknown && streq(mark->run, options->rolls_back)) {
         add_ids(&op->unrecorded, marks, mark, plugin); /* no report is left */
     } else {
         op->no_report = true;

@@ -6,6 +6,8 @@
 #include "real-backend/coordinator/backend.h"
 #include "real-backend/coordinator/marks/marks.h"
 
+#include <strings.h>
+
 static const struct wire_update *describe(const struct real_backend *backend,
                                           const struct cau_update *update)
 {
@@ -24,7 +26,8 @@ static const struct cau_update *find_forbidden(const struct op *op, const struct
     const struct cau_update *oldest = NULL;
     for (uint32_t i = 0; i < count; i++) {
         if (is_forbidden(op, &list[i]) &&
-            (oldest == NULL || list[i].marked_at < oldest->marked_at)) {
+            (oldest == NULL || oldest->marked_at == 0 ||
+             (list[i].marked_at != 0 && list[i].marked_at < oldest->marked_at))) {
             oldest = &list[i];
         }
     }
@@ -173,11 +176,77 @@ static void add_unapproved_suspects(struct real_backend *backend, struct op *op)
         const struct wire_update offer = {
             .id = suspect->id, .name = suspect->name, .version = suspect->version};
         struct cau_update update = {.outcome = CAU_UPDATE_OFFERED, .left_out = true};
-        marks_on_offer(marks, options->names->nodes[op->action.node], plugin_of(backend, op),
-                       &offer, &update);
-        if (is_forbidden(op, &update)) {
+        marks_judge_offer(marks, (struct cau_retry){0}, options->names->nodes[op->action.node],
+                          plugin_of(backend, op), &offer, &update);
+        if (update.suspect && is_forbidden(op, &update)) {
             update.id = real_texts_add(options->texts, op->action.plugin, &offer);
             *ARRAY_APPEND(op->updates, op->update_count) = update;
+        }
+    }
+}
+
+static bool is_offered(const struct real_backend *backend, const struct op *op, uint32_t suspect)
+{
+    const struct marks *marks = real_view_marks(backend->view);
+    for (uint32_t i = 0; i < op->update_count; i++) {
+        const struct wire_update *update = describe(backend, &op->updates[i]);
+        if (op->updates[i].outcome == CAU_UPDATE_OFFERED && !update_is_completion(update) &&
+            marks_find_update(marks, plugin_of(backend, op), update) == suspect) {
+            return true;
+        }
+    }
+    return is_unapproved(op, &marks->updates[suspect]);
+}
+
+/* Does the scan look only at some packages? */
+static bool is_selective(const struct real_backend *backend, const struct op *op)
+{
+    const struct real_options *options = &backend->options;
+    uint8_t plugin = op->action.plugin;
+    for (uint32_t i = 0; options->arguments != NULL && i < options->argument_counts[plugin]; i++) {
+        const struct wire_pair *argument = &options->arguments[plugin][i];
+        if (*wire_text(argument->value) != '\0' && (strcasecmp(argument->name, "Query") == 0 ||
+                                                    strcasecmp(argument->name, "Advisory") == 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Records which of the node's own suspects are still offered. exec offers its command in every run.
+ */
+static void record_offers(struct real_backend *backend, const struct op *op, bool is_complete)
+{
+    struct marks *marks = real_view_marks(backend->view);
+    const struct mark *own = marks_find(marks, backend->options.names->nodes[op->action.node]);
+    const char *plugin = plugin_of(backend, op);
+    for (uint32_t i = 0; own != NULL && !streq(plugin, "exec") && i < marks->update_count; i++) {
+        bool offered = mark_state(own, i) != WIRE_SUSPECT_NONE && is_offered(backend, op, i);
+        if (offered || (is_complete && streq(marks->updates[i].plugin, plugin))) {
+            cau_incidents_on_scan(marks->store, own->index, i, offered);
+        }
+    }
+}
+
+static void judge_offers(struct real_backend *backend, struct op *op, bool succeeded)
+{
+    struct marks *marks = real_view_marks(backend->view);
+    const char *plugin = plugin_of(backend, op);
+    record_offers(backend, op, succeeded && op->first_offer == NULL && !is_selective(backend, op));
+    struct cau_retry retry = cau_incidents_choose_retry(marks_store(marks));
+    for (struct cau_update *update = op->updates; update < op->updates + op->update_count;
+         update++) {
+        const struct wire_update *offer = describe(backend, update);
+        if (update->outcome != CAU_UPDATE_OFFERED) {
+            continue;
+        }
+        marks_judge_offer(marks, retry, backend->options.names->nodes[op->action.node], plugin,
+                          offer, update);
+        /* A suspect that is tried may need a new package. It is offered only if something does. */
+        if ((op->action.mode & CAU_ALLOW_NO_OTHERS) && !update->suspect &&
+            plugin_can_undo(plugin) && !update_is_completion(offer) &&
+            *wire_text(offer->previous) == '\0') {
+            update->suspect = update->retry = true;
         }
     }
 }
@@ -231,7 +300,7 @@ static void report_withheld(struct real_backend *backend, const struct op *op, u
         return;
     }
     for (const struct cau_update *update = list; update < list + count; update++) {
-        if (is_forbidden(op, update)) {
+        if (is_forbidden(op, update) && update->suspect) {
             cau_text_item(&suspects, ", ", "%s", describe(backend, update)->id);
         } else if (all ? update->outcome == CAU_UPDATE_OFFERED : is_left_out(backend, op, update)) {
             cau_text_item(&others, ", ", "%s", describe(backend, update)->id);
@@ -239,9 +308,15 @@ static void report_withheld(struct real_backend *backend, const struct op *op, u
     }
     char time[32];
     CAU_OWNED char *words =
-        xasprintf("suspect since %.10s", cau_word_time(oldest->marked_at, time));
+        oldest->marked_at != 0
+            ? xasprintf("suspect since %.10s", cau_word_time(oldest->marked_at, time))
+            : xstrdup("suspect");
     report(backend, op, n, words, &suspects);
-    report(backend, op, n, all ? "may need a suspect" : "need a suspect", &others);
+    report(backend, op, n,
+           op->action.mode & CAU_ALLOW_NO_OTHERS ? "kept apart from suspects that are tried again"
+           : all                                 ? "may need a suspect"
+                                                 : "need a suspect",
+           &others);
 }
 
 bool withhold_hides_note(const struct op *op, const struct wire_said *said)
@@ -251,12 +326,15 @@ bool withhold_hides_note(const struct op *op, const struct wire_said *said)
             streq(said->name, "query"));
 }
 
-void withhold_pass_on(struct real_backend *backend, const struct op *op,
-                      const struct wire_said *said)
+void withhold_pass_on(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     struct wire_said reply = *said;
     reply.n = op->first_offer != NULL ? op->first_n : said->n;
-    if (op->action.kind == CAU_ACT_SCAN && said->kind == WIRE_END && said->code == CAU_RC_OK) {
+    bool ends_scan = op->action.kind == CAU_ACT_SCAN && said->kind == WIRE_END;
+    if (ends_scan && !backend->options.plan->policy.rollback) {
+        judge_offers(backend, op, said->code == CAU_RC_OK);
+    }
+    if (ends_scan && said->code == CAU_RC_OK) {
         if (needs_second_scan(backend, op)) {
             return;
         }

@@ -19,10 +19,12 @@ static bool is_undone(const struct mark *mark)
     return mark_summarize(mark) == CAU_SUSPECTS_UNDONE;
 }
 
-/* The node has newer versions of all suspects. One that had failed would be a suspect too. */
-static bool is_replaced(const struct mark *mark)
+/* The node has a fix that has not failed, so the next run judges it. */
+static bool awaits_check(const struct mark *mark)
 {
-    return mark_summarize(mark) == CAU_SUSPECTS_REPLACED;
+    const struct cau_mark *row = mark_row(mark);
+    return !is_undone(mark) && !(row->cause.checks & CAU_CHECK_AFTER_UNDO) &&
+           (row->has_fix || mark_summarize(mark) == CAU_SUSPECTS_REPLACED);
 }
 
 static bool has_several_packages(const struct marks *marks, const struct mark *mark)
@@ -63,7 +65,7 @@ static bool has_rollback_failed(const struct adviser *adviser, const struct mark
 static const char *find_undoing_plugin(const struct adviser *adviser, const struct mark *mark)
 {
     const struct marks *marks = adviser->marks;
-    if (is_undone(mark) || is_replaced(mark) || mark->has_left ||
+    if (is_undone(mark) || awaits_check(mark) || mark->has_left ||
         has_rollback_failed(adviser, mark) ||
         (mark_is_only_unchecked(mark) && !adviser->after_rollback)) {
         return NULL;
@@ -117,7 +119,7 @@ static void advise_on_copies(const struct adviser *adviser, const struct copy_gr
 
 static enum cau_item_id choose_update(const struct adviser *adviser, const struct mark *mark)
 {
-    bool failed_since = (mark->checks & CAU_CHECK_AFTER_UNDO) != 0;
+    bool failed_since = (mark_row(mark)->cause.checks & CAU_CHECK_AFTER_UNDO) != 0;
     bool retries_itself = json_get_bool(adviser->options, "AutoRollback");
     if (mark->has_left) {
         return CAU_ADVICE_NODE_HAS_LEFT;
@@ -125,7 +127,7 @@ static enum cau_item_id choose_update(const struct adviser *adviser, const struc
     if (has_rollback_failed(adviser, mark)) {
         return CAU_ADVICE_ROLLBACK_FAILED;
     }
-    if (mark_is_only_unchecked(mark) && !adviser->after_rollback) {
+    if ((mark_is_only_unchecked(mark) || awaits_check(mark)) && !adviser->after_rollback) {
         return CAU_ADVICE_CHECK_AGAIN;
     }
     if (!is_undone(mark) || failed_since) {

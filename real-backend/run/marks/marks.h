@@ -36,7 +36,12 @@ void run_add_stored_suspects(struct run *run, struct marks *marks, struct mark *
                              const char *id);
 
 /* For real_options.add_suspects; `ctx` is the run. */
-void run_add_suspects(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid changer);
+void run_add_suspects(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid changer,
+                      bool looks_back);
+
+/* For real_options.list_used. */
+void run_list_used(void *ctx, const struct snapshot *snapshot, const char *node,
+                   const char *service, struct strv *ret);
 
 /* ---- rollback.c ---- */
 

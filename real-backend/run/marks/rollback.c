@@ -148,7 +148,7 @@ static bool has_harmed_node(const struct rollback *rollback)
 {
     for (uint32_t i = 0; i < rollback->nodes.count; i++) {
         const struct mark *mark = marks_find(&rollback->marks, rollback->nodes.list[i]);
-        if (mark != NULL && mark->why != CAU_WHY_ROLLED_BACK) {
+        if (mark != NULL && mark_row(mark)->cause.why != CAU_WHY_ROLLED_BACK) {
             return true;
         }
     }

@@ -13,7 +13,8 @@ static bool is_undone(const struct mark *mark)
 
 bool mark_is_only_unchecked(const struct mark *mark)
 {
-    return mark->why == CAU_WHY_UNCHECKED && !is_undone(mark) && mark->also_failed.count == 0;
+    return mark_row(mark)->cause.why == CAU_WHY_UNCHECKED && !is_undone(mark) &&
+           mark->also_failed.count == 0;
 }
 
 char *marks_join_ids(const struct strv *ids)
@@ -28,15 +29,30 @@ char *marks_join_ids(const struct strv *ids)
     return cau_text_take(&text);
 }
 
-static char *list_suspects(const struct marks *marks, const struct mark *mark)
+/* Lists the likely culprits, and then the other suspects. Returns how many are likely. */
+static uint32_t list_suspects(const struct marks *marks, const struct mark *mark, struct strv *ret)
 {
-    STRV ids = {0};
+    STRV others = {0};
     for (uint32_t i = 0; i < marks->update_count; i++) {
         if (mark_state(mark, i) != WIRE_SUSPECT_NONE) {
-            strv_add(&ids, marks->updates[i].id);
+            strv_add(cau_suspect_is_likely(marks->store, i) ? ret : &others, marks->updates[i].id);
         }
     }
-    return marks_join_ids(&ids);
+    uint32_t likely = ret->count;
+    strv_add_all(ret, &others);
+    return likely;
+}
+
+static char *describe_suspects(const struct marks *marks, const struct mark *mark)
+{
+    STRV ids = {0};
+    uint32_t likely = list_suspects(marks, mark, &ids);
+    if (likely == 0 || likely == ids.count) {
+        return marks_join_ids(&ids);
+    }
+    CAU_OWNED char *first = marks_join_ids(&(struct strv){ids.list, likely});
+    return xasprintf("%s (likely the cause) and %u other%s", first, ids.count - likely,
+                     ids.count - likely > 1 ? "s" : "");
 }
 
 static void list_services(const struct mark *mark, struct strv *ret)
@@ -55,14 +71,17 @@ char *mark_describe(const struct marks *marks, const struct mark *mark)
     STRV names = {0};
     list_services(mark, &names);
     CAU_OWNED char *services = strv_join(&names, ", ");
-    CAU_OWNED char *suspects = list_suspects(marks, mark);
-    const char *reason = cau_word_reason(mark->why), *message = cau_sentence_reason(mark->why);
+    CAU_OWNED char *suspects = describe_suspects(marks, mark);
+    const char *reason = cau_word_reason(mark_row(mark)->cause.why),
+               *message = cau_sentence_reason(mark_row(mark)->cause.why);
     return cau_plain_line(xasprintf(
         "was marked %s ago (%s%s%s, run %.8s): %.*s%s; %sleft out: %s",
-        run_ago(run_now() - mark->since, age), reason, names.count > 0 ? ": " : "", services,
-        mark->run, cau_event_length(reason, message), message,
-        mark->doubtful ? ", but an earlier update may be the cause" : "",
-        is_undone(mark) ? "rolled back and " : "", mark->unknown ? "all updates" : suspects));
+        run_ago(run_now() - mark_row(mark)->since, age), reason, names.count > 0 ? ": " : "",
+        services, mark->run, cau_event_length(reason, message), message,
+        cau_mark_is_doubtful(mark->store, mark->index) ? ", but an earlier update may be the cause"
+                                                       : "",
+        is_undone(mark) ? "rolled back and " : "",
+        mark_row(mark)->unknown ? "all updates" : suspects));
 }
 
 void marks_add_items(struct cau_items *items, const struct marks *marks)
@@ -77,7 +96,8 @@ void marks_add_items(struct cau_items *items, const struct marks *marks)
         list_services(mark, &services);
         /* `extra` keeps each node on a line of its own. */
         CAU_ADD(items, CAU_ITEM_MARK, .node = mark->node, .services = &services,
-                .reason = cau_word_reason(mark->why), .detail = description, .extra = mark->node);
+                .reason = cau_word_reason(mark_row(mark)->cause.why), .detail = description,
+                .extra = mark->node);
     }
 }
 
@@ -100,7 +120,7 @@ void marks_put(struct json_writer *json, const struct marks *marks)
         const struct mark *mark = &marks->list[i];
         json_begin_object(json, NULL);
         json_put_string(json, "Node", mark->node);
-        json_put_string(json, "Reason", cau_word_reason(mark->why));
+        json_put_string(json, "Reason", cau_word_reason(mark_row(mark)->cause.why));
         json_put_string(json, "Service", *mark->service != '\0' ? mark->service : NULL);
         STRV services = {0};
         list_services(mark, &services);
@@ -110,15 +130,15 @@ void marks_put(struct json_writer *json, const struct marks *marks)
         }
         json_end(json);
         json_put_string(json, "RunId", mark->run);
-        json_put_string(json, "Since", cau_word_time(mark->since, since));
+        json_put_string(json, "Since", cau_word_time(mark_row(mark)->since, since));
         json_put_bool(json, "Undone", is_undone(mark));
-        json_put_bool(json, "Doubtful", mark->doubtful);
-        json_put_bool(json, "SuspectsKnown", !mark->unknown);
+        json_put_bool(json, "Doubtful", cau_mark_is_doubtful(mark->store, mark->index));
+        json_put_bool(json, "SuspectsKnown", !mark_row(mark)->unknown);
+        STRV ids = {0};
+        json_put_uint(json, "LikelyCount", list_suspects(marks, mark, &ids));
         json_begin_array(json, "Suspects");
-        for (uint32_t k = 0; k < marks->update_count; k++) {
-            if (mark_state(mark, k) != WIRE_SUSPECT_NONE) {
-                json_put_string(json, NULL, marks->updates[k].id);
-            }
+        for (uint32_t k = 0; k < ids.count; k++) {
+            json_put_string(json, NULL, ids.list[k]);
         }
         json_end(json);
         json_end(json);

@@ -4,6 +4,7 @@
 #include "real-backend/coordinator/pins.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
+#include "real-backend/run/marks/culprits.h"
 
 /* ---- records and pins ---- */
 
@@ -168,7 +169,7 @@ static void add_last_update(struct run *run, struct marks *marks, struct mark *m
 /* ---- this run ---- */
 
 static void add_own_suspects(struct run *run, struct marks *marks, struct mark *mark,
-                             const char *id)
+                             const char *id, bool looks_back)
 {
     fflush(run->live.records.file);
     CAU_OWNED char *earlier = run_live_text(&run->live, RUN_LIVE_EARLIER);
@@ -177,7 +178,7 @@ static void add_own_suspects(struct run *run, struct marks *marks, struct mark *
     if (add_records(marks, mark, records)) {
         cau_replace(&mark->run, xstrdup(id));
     }
-    if (own == NULL || mark->unknown || mark_count_suspects(mark) > 0) {
+    if (own == NULL || !looks_back || mark_count_suspects(mark) > 0) {
         return;
     }
     if (run->continues) { /* a predecessor may have died before it had stored its records */
@@ -187,7 +188,8 @@ static void add_own_suspects(struct run *run, struct marks *marks, struct mark *
     }
 }
 
-void run_add_suspects(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid changer)
+void run_add_suspects(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid changer,
+                      bool looks_back)
 {
     struct run *run = ctx;
     const char *undone = rollback_target(&run->scenario->options);
@@ -197,9 +199,15 @@ void run_add_suspects(void *ctx, struct marks *marks, struct mark *mark, struct 
     } else if (undone != NULL) {
         run_add_stored_suspects(run, marks, mark, undone);
     } else {
-        add_own_suspects(run, marks, mark, id);
+        add_own_suspects(run, marks, mark, id, looks_back);
     }
     if (*mark->run == '\0') {
         cau_replace(&mark->run, xstrdup(undone != NULL ? undone : id));
     }
+}
+
+void run_list_used(void *ctx, const struct snapshot *snapshot, const char *node,
+                   const char *service, struct strv *ret)
+{
+    run_list_used_packages(ctx, snapshot, node, service, ret);
 }

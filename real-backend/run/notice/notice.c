@@ -180,7 +180,7 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
                             .at = run_now(),
                             .nodes = run->plan.node_count,
                             .nodes_marked = marks->count,
-                            .oldest_mark = marks->count > 0 ? marks->list->since : 0,
+                            .oldest_mark = marks->count > 0 ? mark_row(marks->list)->since : 0,
                             .why = why,
                             .needs_somebody = all->needs_somebody,
                             .auto_rollback = cau_auto_rollback_is(&run->plan.policy),

@@ -186,8 +186,9 @@ cJSON *plan_list_marks(const struct snapshot *snapshot, bool new_run)
     }
     for (uint32_t i = 0; i < marks.count; i++) {
         const struct mark *mark = &marks.list[i];
-        strv_addf(&lines, "%s (%s%s%s, run %.8s)", mark->node, cau_word_reason(mark->why),
-                  *mark->service != '\0' ? ": " : "", mark->service, mark->run);
+        strv_addf(&lines, "%s (%s%s%s, run %.8s)", mark->node,
+                  cau_word_reason(mark_row(mark)->cause.why), *mark->service != '\0' ? ": " : "",
+                  mark->service, mark->run);
     }
     if (new_run && run_lock_is_run(&snapshot->lock)) {
         strv_addf(&lines, "the nodes of the unfinished run %.8s",

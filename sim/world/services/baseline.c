@@ -273,7 +273,7 @@ void sim_baseline_touch(struct sim_world *w, uint32_t service)
         sim_set_drop(compared(w), service);
     }
     for (uint32_t n = 0; (w->marked_nodes > 0 || w->has_service_events) && n < all; n++) {
-        if (nodes(w)[n].mark.why != CAU_WHY_NONE || sim_fail_count(w, service, n) > 0) {
+        if (sim_is_marked(w, n) || sim_fail_count(w, service, n) > 0) {
             sim_touch(w, n);
         }
     }
@@ -594,7 +594,9 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     if (w->has_replicas) {
         ret->replica_rank = sim_replica_rank(w, ret->node);
     }
-    if (w->scenario->coordinators[coordinator].options.policy.canary == CAU_CANARY_AUTO) {
+    const struct cau_policy *policy = &w->scenario->coordinators[coordinator].options.policy;
+
+    if (policy->canary == CAU_CANARY_AUTO || policy->soak_ms > 0) {
         ret->services = active_services(w, ret->node);
     }
     ret->sbd_lost = sim_is_impaired(w, ret->node, IMPAIRED_SBD_DISK);

@@ -149,7 +149,8 @@ void sim_failures_init(struct sim_world *w)
 
 bool sim_service_is_broken_on(const struct sim_world *w, uint32_t service, uint32_t node)
 {
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+    for (uint32_t k = 0; k < w->harmful_count; k++) {
+        uint32_t u = harmful(w)[k];
         const struct scenario_update *update = &w->scenario->updates[u];
 
         for (uint32_t i = 0; i < update->break_count; i++) {
@@ -276,7 +277,8 @@ static sim_nsec time_to_failure(const struct sim_world *w, uint32_t role)
 {
     sim_nsec least = SIM_NEVER;
 
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+    for (uint32_t k = 0; k < w->harmful_count; k++) {
+        uint32_t u = harmful(w)[k];
         const struct scenario_update *update = &w->scenario->updates[u];
 
         for (uint32_t i = 0; i < update->destabilize_count; i++) {

@@ -1,46 +1,58 @@
-/* Stores the marks that lock writes carry, and supplies the facts about them [SPEC 10].
- *
- * Like a standby, a mark is the same in all partitions. */
+/* Keeps the store of incidents for the simulated cluster, and supplies the facts about marks
+ * [SPEC 10]. Like a standby, the store is the same in all partitions. */
 #include "sim/world/truth.h"
 
 #include "core/services/evidence.h"
 
-static uint32_t service_id(const struct scenario *s, const char *name)
+struct cau_incidents sim_incidents(const struct sim_world *w)
 {
-    for (uint32_t i = 0; name != NULL && i < s->service_count; i++) {
-        if (strcmp(s->services[i].name, name) == 0) {
-            return s->services[i].id;
-        }
-    }
-    return 0;
+    return (struct cau_incidents){.list = incidents(w),
+                                  .suspects = suspects(w),
+                                  .marks = marks(w),
+                                  .states = suspect_states(w),
+                                  .node_count = w->scenario->node_count,
+                                  .update_count = w->scenario->update_count,
+                                  .stride = w->scenario->update_count};
 }
 
-void sim_marks_init(struct sim_world *w)
+bool sim_world_is_suspect(const struct sim_world *w, uint32_t node, uint32_t update)
 {
-    const struct scenario *s = w->scenario;
+    return suspect_states(w)[(size_t)node * w->scenario->update_count + update] != CAU_SUSPECT_NONE;
+}
 
-    for (uint32_t n = 0; n < s->node_count; n++) {
-        const struct scenario_node *given = &s->nodes[n];
+bool sim_world_is_likely_culprit(const struct sim_world *w, uint32_t update)
+{
+    const struct cau_incidents store = sim_incidents(w);
 
-        if (given->mark == CAU_WHY_NONE) {
-            continue;
-        }
-        w->marked_nodes++;
-        nodes(w)[n].mark =
-            (struct mark){.why = given->mark, .service = service_id(s, given->mark_service)};
-        nodes(w)[n].as_given = true;
-        for (uint32_t u = 0; u < s->update_count; u++) {
-            if (s->updates[u].suspect) {
-                sim_have_of(w, n)[u] |= HAVE_SUSPECT;
-                if (given->mark_state != MARK_UNDONE) {
-                    sim_have_of(w, n)[u] |= HAVE_INSTALLED | HAVE_STAGED;
-                }
-            }
+    return suspects(w)[update].incident != 0 && cau_suspect_is_likely(&store, update);
+}
+
+bool sim_world_has_no_tries(const struct sim_world *w, uint32_t update)
+{
+    uint8_t number = suspects(w)[update].incident;
+
+    return number != 0 && incidents(w)[number - 1].failures >= CAU_FAILURES_MAX;
+}
+
+/* A change of the store may change the facts of every marked node. */
+static void settle(struct sim_world *w)
+{
+    const struct cau_incidents store = sim_incidents(w);
+
+    cau_incidents_settle(&store);
+    w->has_suspects = true;
+    w->marked_nodes = 0;
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        if (sim_is_marked(w, n)) {
+            w->marked_nodes++;
+            sim_touch(w, n);
         }
     }
 }
 
-static struct mark *changes_of(const struct sim_world *w, uint32_t coordinator)
+/* ---- lock writes ---- */
+
+static struct cau_mark_change *changes_of(const struct sim_world *w, uint32_t coordinator)
 {
     return mark_changes(w) + (size_t)coordinator * w->scenario->node_count;
 }
@@ -49,40 +61,34 @@ void sim_marks_submit(struct sim_world *w, uint32_t coordinator, const struct ca
 {
     coords(w)[coordinator].run = sim_run_tag(a->lock_want.run);
     for (uint32_t i = 0; i < a->mark_count; i++) {
-        const struct cau_mark_change *change = &a->marks[i];
-
-        changes_of(w, coordinator)[change->node] =
-            (struct mark){.run = sim_run_tag(change->run),
-                          .service = change->service,
-                          .why = change->why,
-                          .checks = change->checks,
-                          .acquits = change->acquits,
-                          .doubtful = change->doubtful,
-                          .amends = change->amends,
-                          .undo_refused = change->undo_refused,
-                          .changed = true};
+        changes_of(w, coordinator)[a->marks[i].node] = a->marks[i];
     }
 }
 
+/* Lists the other services that have failed on the node. A new cause empties the list first. */
 static void list_other_failures(struct sim_world *w, uint32_t coordinator, uint32_t node,
-                                struct mark mark)
+                                uint32_t earlier_service)
 {
+    const struct cau_cause *cause = &marks(w)[node].cause;
+
     for (uint32_t i = 0; w->starts_can_fail && i < w->scenario->service_count; i++) {
         uint8_t *flags = &sim_failures_of(w, node)[i];
 
-        if (mark.why == CAU_WHY_NONE) {
+        if (cause->why == CAU_WHY_NONE ||
+            (earlier_service != 0 && cause->service != earlier_service)) {
             *flags &= (uint8_t)~LISTED_IN_MARK;
-        } else if (!cau_mark_is_about(mark.why, mark.service, w->scenario->services[i].id) &&
-                   sim_baseline_newly_failed(w, coordinator, i, node)) {
+        }
+        if (cause->why != CAU_WHY_NONE &&
+            !cau_mark_is_about(cause->why, cause->service, w->scenario->services[i].id) &&
+            sim_baseline_newly_failed(w, coordinator, i, node)) {
             *flags |= LISTED_IN_MARK;
-            sim_touch(w, node);
         }
     }
 }
 
 bool sim_mark_has_service(const struct sim_world *w, uint32_t node, uint32_t service)
 {
-    return nodes(w)[node].mark.service == w->scenario->services[service].id ||
+    return marks(w)[node].cause.service == w->scenario->services[service].id ||
            (w->starts_can_fail && (sim_failures_of(w, node)[service] & LISTED_IN_MARK));
 }
 
@@ -119,64 +125,86 @@ static bool had_no_score(const struct sim_world *w, uint32_t service, uint32_t n
     return false;
 }
 
-static bool has_failed_monitor(const struct sim_world *w, uint32_t node, struct mark mark)
+static bool has_failed_monitor(const struct sim_world *w, const struct cau_mark_change *change)
 {
-    for (uint32_t i = 0; mark.why == CAU_WHY_SERVICE_FAILED && i < w->scenario->service_count;
+    for (uint32_t i = 0; change->why == CAU_WHY_SERVICE_FAILED && i < w->scenario->service_count;
          i++) {
-        if (w->scenario->services[i].id == mark.service) {
-            return nodes(w)[node].mark.by_monitor ||
-                   sim_failure_kind(w, i, node) == CAU_FAILURE_MONITOR;
+        if (w->scenario->services[i].id == change->service) {
+            return sim_failure_kind(w, i, change->node) == CAU_FAILURE_MONITOR;
         }
     }
     return false;
 }
 
-static void store_mark(struct sim_world *w, uint32_t coordinator, uint32_t node, struct mark mark)
+static bool is_used(const struct scenario *s, const struct scenario_update *update,
+                    const struct cau_cause *cause)
 {
-    struct node *n = &nodes(w)[node];
-    uint16_t *flags = sim_have_of(w, node);
-    bool was_marked = n->mark.why != CAU_WHY_NONE, marked = mark.why != CAU_WHY_NONE;
-    /* If the run has only restarted the node, an earlier one has installed the cause. */
-    bool adds = mark.run == n->last_run ||
-                (!was_marked && mark.run == coords(w)[coordinator].run) ||
-                sim_rolls_back(w, coordinator);
-
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        was_suspect(w)[u] |= !marked && cau_mark_names_cause(n->mark.why) &&
-                             (flags[u] & HAVE_SUSPECT) && (flags[u] & HAVE_REPLACED);
-        if (!marked ||
-            (mark.acquits && (flags[u] & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED)) {
-            flags[u] &= (uint16_t)~HAVE_SUSPECT;
-        } else if (adds && !mark.acquits && !mark.amends && (flags[u] & HAVE_INSTALLED) &&
-                   sim_installed_in(w, node)[u] == n->last_run) {
-            flags[u] |= HAVE_SUSPECT;
+    for (uint32_t i = 0; i < update->used_by_count; i++) {
+        if (s->services[update->used_by[i]].id == cause->service) {
+            return true;
         }
     }
-    if (mark.why != n->mark.why || mark.service != n->mark.service ||
-        mark.checks != n->mark.checks || mark.doubtful != n->mark.doubtful ||
-        mark.undo_refused != n->mark.undo_refused || mark.acquits) {
-        sim_touch(w, node);
+    return cause->why == CAU_WHY_KERNEL_FAILED && update->restart;
+}
+
+static void add_suspects(struct sim_world *w, uint32_t coordinator,
+                         const struct cau_mark_change *change, struct cau_incident *incident,
+                         bool is_new)
+{
+    const struct cau_incidents store = sim_incidents(w);
+    uint32_t node = change->node, run = sim_run_tag(change->run), last = nodes(w)[node].last_run;
+    /* If the run has only restarted the node, an earlier one has installed the cause. */
+    bool adds_last = run == last || (is_new && run == coords(w)[coordinator].run);
+    bool blames = change->op == CAU_MARK_BLAME;
+
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        bool adds = change->op == CAU_MARK_ROLL_BACK
+                        ? sim_world_undo_offered(w, coordinator, node, u)
+                        : adds_last && sim_world_update_installed(w, node, u) &&
+                              sim_installed_in(w, node)[u] == last;
+
+        if (adds) {
+            cau_incidents_add(&store, incident, node, u,
+                              sim_have_of(w, node)[u] & HAVE_REPLACED ? CAU_SUSPECT_REPLACED
+                                                                      : CAU_SUSPECT_INSTALLED,
+                              blames);
+        }
+        if (blames && cau_incident_of(&store, u) == incident) {
+            suspects(w)[u].used |= is_used(w->scenario, &w->scenario->updates[u], &incident->cause);
+        }
     }
-    w->marked_nodes += (uint32_t)marked - (uint32_t)was_marked;
-    mark.by_monitor = mark.amends ? n->mark.by_monitor : has_failed_monitor(w, node, mark);
-    mark.since = was_marked ? n->mark.since : w->now;
-    mark.run = mark.acquits || mark.amends ? n->mark.run : mark.run;
-    n->mark = mark;
-    if (marked != was_marked) {
-        list_unscored(w, marked ? coordinator : NONE, node);
+}
+
+static void apply_change(struct sim_world *w, uint32_t coordinator,
+                         const struct cau_mark_change *change)
+{
+    const struct cau_incidents store = sim_incidents(w);
+    const struct cau_cause earlier = marks(w)[change->node].cause;
+    struct cau_incident *incident = cau_incidents_apply(
+        &store, change->node, change,
+        (struct cau_cause){.by_monitor = has_failed_monitor(w, change)}, w->now);
+    bool is_marked = sim_is_marked(w, change->node);
+
+    if (incident != NULL) {
+        add_suspects(w, coordinator, change, incident, earlier.why == CAU_WHY_NONE);
     }
-    if (!mark.amends) {
-        list_other_failures(w, coordinator, node, mark);
+    if (is_marked != (earlier.why != CAU_WHY_NONE)) {
+        list_unscored(w, is_marked ? coordinator : NONE, change->node);
+        sim_touch(w, change->node);
+    }
+    if (incident != NULL || !is_marked) {
+        list_other_failures(w, coordinator, change->node, earlier.service);
     }
 }
 
 void sim_marks_apply(struct sim_world *w, uint32_t coordinator)
 {
     for (uint32_t n = 0; n < w->scenario->node_count; n++) {
-        if (changes_of(w, coordinator)[n].changed) {
-            store_mark(w, coordinator, n, changes_of(w, coordinator)[n]);
+        if (changes_of(w, coordinator)[n].op != CAU_MARK_KEEP) {
+            apply_change(w, coordinator, &changes_of(w, coordinator)[n]);
         }
     }
+    settle(w);
 }
 
 static bool names_suspect(const struct sim_world *w, const char *name)
@@ -209,124 +237,124 @@ static bool is_released(const struct sim_world *w, uint32_t coordinator, uint32_
 
 void sim_marks_release(struct sim_world *w, uint32_t coordinator)
 {
-    for (uint32_t n = 0; w->marked_nodes > 0 && n < w->scenario->node_count; n++) {
-        struct mark *mark = &nodes(w)[n].mark;
+    const struct cau_incidents store = sim_incidents(w);
 
-        for (uint32_t u = 0;
-             mark->run != coords(w)[coordinator].run && u < w->scenario->update_count; u++) {
-            if (sim_world_is_suspect(w, n, u) && is_released(w, coordinator, u)) {
-                sim_have_of(w, n)[u] &= (uint16_t)~HAVE_SUSPECT;
-                mark->released = true;
-                sim_touch(w, n);
-            }
+    if (w->marked_nodes == 0) {
+        return;
+    }
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        const struct cau_incident *incident = cau_incident_of(&store, u);
+
+        if (incident == NULL || sim_run_tag(incident->run) == coords(w)[coordinator].run ||
+            !is_released(w, coordinator, u)) {
+            continue;
+        }
+        for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+            cau_incidents_release(&store, n, u);
         }
     }
+    settle(w);
 }
 
-/* A dry run stores no release. */
-static bool is_suspect_for(const struct sim_world *w, uint32_t coordinator, uint32_t node,
-                           uint32_t update)
+/* ---- installations and scans ---- */
+
+void sim_marks_on_version(struct sim_world *w, uint32_t node, uint32_t update)
 {
-    return sim_world_is_suspect(w, node, update) &&
-           !(w->scenario->coordinators[coordinator].options.what_if &&
-             is_released(w, coordinator, update));
+    const struct cau_incidents store = sim_incidents(w);
+    uint16_t flags = sim_have_of(w, node)[update];
+
+    cau_incidents_set_state(&store, node, update,
+                            flags & HAVE_REPLACED    ? CAU_SUSPECT_REPLACED
+                            : flags & HAVE_INSTALLED ? CAU_SUSPECT_INSTALLED
+                                                     : CAU_SUSPECT_UNDONE);
 }
 
-bool sim_world_is_suspect(const struct sim_world *w, uint32_t node, uint32_t update)
+void sim_marks_on_scan(struct sim_world *w, const struct op *o)
 {
-    return sim_have_of(w, node)[update] & HAVE_SUSPECT;
-}
+    const struct cau_incidents store = sim_incidents(w);
 
-/* Returns when the oldest mark that has the update was set, or SIM_NEVER. */
-static sim_nsec flag_suspect(const struct sim_world *w, const struct op *o, uint32_t update,
-                             struct cau_update *ret)
-{
-    sim_nsec since = SIM_NEVER;
-
-    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
-        if (is_suspect_for(w, o->coordinator, n, update)) {
-            ret->undone |= n == o->node;
-            ret->suspect |= n != o->node;
-            since = nodes(w)[n].mark.since < since ? nodes(w)[n].mark.since : since;
+    if (!w->has_suspects || sim_rolls_back(w, o->coordinator)) {
+        return;
+    }
+    for (uint32_t u = 0; sim_is_marked(w, o->node) && u < w->scenario->update_count; u++) {
+        if (sim_world_is_suspect(w, o->node, u) && w->scenario->updates[u].plugin == o->plugin) {
+            cau_incidents_on_scan(&store, o->node, u, sim_update_wanted(w, o->node, u));
+            sim_touch(w, o->node);
         }
     }
-    return since;
+    struct cau_retry retry = cau_incidents_choose_retry(&store);
+
+    w->retry_incident = retry.incident != NULL ? (uint8_t)(1 + (retry.incident - store.list)) : 0;
+    w->retries_likely = retry.likely;
 }
 
-/* Returns the time of the mark for which the update is withheld, or SIM_NEVER. Requirements have no
- * cycles. */
-static sim_nsec withheld_since(const struct sim_world *w, const struct op *o, uint32_t update)
+static void judge_offer(const struct sim_world *w, const struct op *o, uint32_t update,
+                        struct cau_update *ret)
+{
+    const struct cau_incidents store = sim_incidents(w);
+    const struct cau_retry retry = {
+        w->retry_incident != 0 ? &store.list[w->retry_incident - 1] : NULL, w->retries_likely};
+    /* A dry run stores no release. */
+    bool released = w->scenario->coordinators[o->coordinator].options.what_if &&
+                    is_released(w, o->coordinator, update);
+
+    cau_incidents_judge_offer(&store, retry, sim_is_marked(w, o->node) ? o->node : CAU_NO_NODE,
+                              released ? store.update_count : update, ret);
+}
+
+/* Finds the forbidden update that this one is or needs. Requirements have no cycles. */
+static bool find_forbidden(const struct sim_world *w, const struct op *o, uint32_t update,
+                           struct cau_update *ret)
 {
     const struct scenario_update *s = &w->scenario->updates[update];
-    struct cau_update flags = {0};
-    sim_nsec since = flag_suspect(w, o, update, &flags);
 
     if (!sim_update_wanted(w, o->node, update)) {
-        return SIM_NEVER;
+        return false;
     }
-    since = cau_update_is_forbidden(&flags, o->mode) ? since : SIM_NEVER;
-    for (uint32_t i = 0; since == SIM_NEVER && i < s->requires_count; i++) {
-        if (!(sim_have_of(w, o->node)[s->requires[i]] & (HAVE_INSTALLED | HAVE_REPLACED))) {
-            since = withheld_since(w, o, s->requires[i]);
-        }
+    *ret = (struct cau_update){0};
+    judge_offer(w, o, update, ret);
+    bool found = cau_update_is_forbidden(ret, o->mode);
+
+    for (uint32_t i = 0; !found && i < s->requires_count; i++) {
+        found = !(sim_have_of(w, o->node)[s->requires[i]] & (HAVE_INSTALLED | HAVE_REPLACED)) &&
+                find_forbidden(w, o, s->requires[i], ret);
     }
-    return since;
+    return found;
 }
 
 bool sim_marks_withhold(const struct sim_world *w, const struct op *o, uint32_t update)
 {
-    return w->marked_nodes > 0 && !coords(w)[o->coordinator].is_rival &&
+    return w->has_suspects && !coords(w)[o->coordinator].is_rival &&
            w->scenario->updates[update].plugin == o->plugin &&
-           withheld_since(w, o, update) != SIM_NEVER;
+           find_forbidden(w, o, update, &(struct cau_update){0});
 }
 
 void sim_marks_flag(const struct sim_world *w, const struct op *o, uint32_t update,
                     struct cau_update *ret)
 {
+    const struct cau_incidents store = sim_incidents(w);
     const struct scenario_update *s = &w->scenario->updates[update];
+    struct cau_update forbidden = {0};
 
-    flag_suspect(w, o, update, ret);
-    ret->left_out = sim_marks_withhold(w, o, update);
-    if (ret->left_out) {
-        ret->marked_at = sim_world_clock(w, o->coordinator, withheld_since(w, o, update));
+    if (sim_rolls_back(w, o->coordinator)) {
+        return;
     }
-    for (uint32_t i = 0; !ret->suspect && !ret->undone && i < s->replace_count; i++) {
-        ret->replaces_suspect |= is_suspect_for(w, o->coordinator, o->node, s->replaces[i]);
+    judge_offer(w, o, update, ret);
+    ret->left_out = !coords(w)[o->coordinator].is_rival && find_forbidden(w, o, update, &forbidden);
+    ret->marked_at = ret->left_out ? sim_world_clock(w, o->coordinator, forbidden.marked_at) : 0;
+    for (uint32_t i = 0; suspects(w)[update].incident == 0 && i < s->replace_count; i++) {
+        ret->replaces_suspect |= cau_suspect_wants_fix(&store, o->node, s->replaces[i]);
     }
 }
 
-static enum cau_suspects state_of_suspects(const struct sim_world *w, uint32_t coordinator,
-                                           uint32_t node)
-{
-    const uint16_t *flags = sim_have_of(w, node);
-    bool installed = false, replaced = nodes(w)[node].mark.released, undone = false;
-
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        if (!is_suspect_for(w, coordinator, node, u)) {
-            replaced |= sim_world_is_suspect(w, node, u);
-            continue;
-        }
-        undone |= !(flags[u] & (HAVE_INSTALLED | HAVE_REPLACED));
-        replaced |= (flags[u] & HAVE_REPLACED) != 0;
-        installed |= (flags[u] & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED;
-    }
-    if (undone) {
-        return installed ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
-    }
-    return replaced && !installed ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
-}
+/* ---- facts ---- */
 
 /* A capture omits the clone instance that has failed on a marked node. It is assumed to work once
- * all suspects are replaced, unless the scenario says that it does not. */
+ * the node has a fix, unless the scenario says that it does not. */
 static bool is_assumed_cured(const struct sim_world *w, uint32_t service, uint32_t node)
 {
     const struct scenario *s = w->scenario;
 
-    for (uint32_t u = 0; u < s->update_count; u++) {
-        if (s->updates[u].suspect && !(sim_have_of(w, node)[u] & HAVE_REPLACED)) {
-            return false;
-        }
-    }
     for (uint32_t i = 0; i < s->services[service].role_count; i++) {
         const struct scenario_role *role = &s->roles[s->services[service].roles[i]];
 
@@ -334,7 +362,8 @@ static bool is_assumed_cured(const struct sim_world *w, uint32_t service, uint32
             return false;
         }
     }
-    return s->nodes[node].mark != CAU_WHY_NONE && !sim_service_is_broken_on(w, service, node);
+    return s->nodes[node].mark != CAU_WHY_NONE && marks(w)[node].has_fix &&
+           !sim_service_is_broken_on(w, service, node);
 }
 
 static void add_evidence(struct sim_world *w, uint32_t coordinator, uint32_t service,
@@ -361,45 +390,21 @@ static void add_evidence(struct sim_world *w, uint32_t coordinator, uint32_t ser
                 w->starts_can_fail && (sim_failures_of(w, node)[service] & LISTED_IN_MARK)});
 }
 
-static bool has_fix(const struct sim_world *w, uint32_t node)
-{
-    const uint16_t *flags = sim_have_of(w, node);
-
-    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-        const struct scenario_update *update = &w->scenario->updates[u];
-
-        for (uint32_t i = 0; i < update->replace_count; i++) {
-            if ((flags[u] & (HAVE_INSTALLED | HAVE_SUSPECT | HAVE_REPLACED)) == HAVE_INSTALLED &&
-                (flags[update->replaces[i]] & HAVE_SUSPECT)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 void sim_marks_facts(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *ret)
 {
+    const struct cau_incidents store = sim_incidents(w);
     const struct node *n = &nodes(w)[ret->node];
 
-    ret->mark = n->mark.why;
-    ret->mark_service = n->mark.service;
-    ret->mark_checks = n->mark.checks;
-    ret->suspects = (uint8_t)state_of_suspects(w, coordinator, ret->node);
+    cau_mark_fill_facts(&store, ret->node, ret);
     if (n->as_given) {
         uint8_t state = w->scenario->nodes[ret->node].mark_state;
-        bool broken = state == MARK_BROKEN;
 
-        ret->evidence = broken                   ? CAU_EVIDENCE_FAILED
+        ret->evidence = state == MARK_BROKEN     ? CAU_EVIDENCE_FAILED
                         : state == MARK_UNPROVEN ? CAU_EVIDENCE_UNTRIED
                                                  : CAU_EVIDENCE_GOOD;
-        ret->evidence_service = ret->evidence != CAU_EVIDENCE_GOOD ? n->mark.service : 0;
+        ret->evidence_service = ret->evidence != CAU_EVIDENCE_GOOD ? ret->mark_service : 0;
         return;
     }
-    ret->fix_installed = has_fix(w, ret->node);
-    ret->mark_by_monitor = n->mark.by_monitor;
-    ret->mark_doubtful = n->mark.doubtful;
-    ret->mark_undo_refused = n->mark.undo_refused;
     cau_evidence_begin(ret);
     for (uint32_t i = 0; i < w->scenario->service_count; i++) {
         if (sim_service_exists(w, i)) {

@@ -8,32 +8,6 @@ bool sim_world_update_harms(const struct sim_world *w, uint32_t node, uint32_t u
     return (flags & (HAVE_INSTALLED | HAVE_DAMAGE)) && !(flags & HAVE_REPLACED);
 }
 
-/* A run that has gone well leaves a mark as it is, and is not what the mark asks to undo. */
-static bool last_run_is_suspect(const struct sim_world *w, uint32_t node)
-{
-    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
-        for (uint32_t u = 0; u < w->scenario->update_count; u++) {
-            if (sim_world_is_suspect(w, n, u) &&
-                sim_installed_in(w, n)[u] == nodes(w)[node].last_run) {
-                return true;
-            }
-        }
-    }
-    return nodes(w)[node].mark.run == nodes(w)[node].last_run;
-}
-
-bool sim_world_undo_offered(const struct sim_world *w, uint32_t coordinator, uint32_t node,
-                            uint32_t update)
-{
-    const struct node *n = &nodes(w)[node];
-    const struct scenario_coordinator *who = &w->scenario->coordinators[coordinator];
-    bool chosen = (n->mark.why != CAU_WHY_NONE && last_run_is_suspect(w, node)) ||
-                  (who->options.only_node_count > 0 && !who->automatic);
-
-    return chosen && (sim_have_of(w, node)[update] & HAVE_INSTALLED) &&
-           sim_installed_in(w, node)[update] == n->last_run;
-}
-
 /* The only updates that a scenario shows to be kernels are bad ones and their successors. */
 static bool is_running_kernel(const struct sim_world *w, uint32_t node,
                               const struct scenario_update *update)
@@ -70,7 +44,7 @@ static bool restores_former_suspect(const struct sim_world *w, uint32_t node, ui
     for (uint32_t i = 0; i < update->replace_count; i++) {
         uint32_t old = update->replaces[i];
 
-        if (was_suspect(w)[old] && (sim_have_of(w, node)[old] & HAVE_INSTALLED) &&
+        if (suspects(w)[old].former && (sim_have_of(w, node)[old] & HAVE_INSTALLED) &&
             !has_successor(w, node, old, index)) {
             return true;
         }
@@ -78,21 +52,106 @@ static bool restores_former_suspect(const struct sim_world *w, uint32_t node, ui
     return false;
 }
 
-bool sim_undo_is_refused(const struct sim_world *w, const struct op *o)
+/* Is the suspect installed, or replaced only by suspects, whose rollback would restore it? */
+static bool is_suspect_in_effect(const struct sim_world *w, uint32_t node, uint32_t index)
 {
-    for (uint32_t u = 0; sim_rolls_back(w, o->coordinator) && u < w->scenario->update_count; u++) {
-        const struct scenario_update *update = &w->scenario->updates[u];
-        bool final = update->undo == UNDO_UNAVAILABLE || update->feature_set != 0 ||
-                     (sim_have_of(w, o->node)[u] & HAVE_NO_WAY_BACK) ||
-                     is_running_kernel(w, o->node, update) ||
-                     restores_former_suspect(w, o->node, u);
+    if (!sim_world_is_suspect(w, node, index) || !(sim_have_of(w, node)[index] & HAVE_INSTALLED)) {
+        return false;
+    }
+    for (uint32_t u = index + 1; u < w->scenario->update_count; u++) {
+        const struct scenario_update *later = &w->scenario->updates[u];
 
-        if (final && update->plugin == o->plugin &&
-            sim_world_undo_offered(w, o->coordinator, o->node, u)) {
+        for (uint32_t i = 0; i < later->replace_count; i++) {
+            if (later->replaces[i] == index && (sim_have_of(w, node)[u] & HAVE_INSTALLED) &&
+                !sim_world_is_suspect(w, node, u)) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* A rollback undoes the runs that have left a suspect, or the last run of the nodes that it names.
+ */
+static bool is_to_undo(const struct sim_world *w, uint32_t coordinator, uint32_t node,
+                       uint32_t update)
+{
+    const struct scenario_coordinator *who = &w->scenario->coordinators[coordinator];
+    const uint32_t *runs = sim_installed_in(w, node);
+    bool has_suspect = false;
+
+    if ((sim_have_of(w, node)[update] & HAVE_INSTALLED) == 0) {
+        return false;
+    }
+    if ((sim_have_of(w, node)[update] & HAVE_REPLACED) != 0) {
+        return is_suspect_in_effect(w, node, update);
+    }
+    for (uint32_t u = 0; sim_is_marked(w, node) && u < w->scenario->update_count; u++) {
+        has_suspect |= sim_world_is_suspect(w, node, u) && runs[u] == nodes(w)[node].last_run;
+        if (runs[u] == runs[update] && is_suspect_in_effect(w, node, u)) {
             return true;
         }
     }
-    return false;
+    return who->options.only_node_count > 0 && !who->automatic && !has_suspect &&
+           runs[update] == nodes(w)[node].last_run;
+}
+
+static bool cannot_be_undone(const struct sim_world *w, uint32_t node, uint32_t index)
+{
+    const struct scenario_update *update = &w->scenario->updates[index];
+
+    return update->undo == UNDO_UNAVAILABLE || update->feature_set != 0 ||
+           (sim_have_of(w, node)[index] & HAVE_NO_WAY_BACK) || is_running_kernel(w, node, update);
+}
+
+/* An automatic rollback keeps what cannot be undone, and what that requires or has replaced
+ * [SPEC 10.7]. */
+static bool is_kept(const struct sim_world *w, uint32_t coordinator, uint32_t node, uint32_t index)
+{
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        const struct scenario_update *other = &w->scenario->updates[u];
+        bool is_tied = false;
+
+        for (uint32_t i = 0; i < other->requires_count; i++) {
+            is_tied |= other->requires[i] == index;
+        }
+        for (uint32_t i = 0; u > index && i < other->replace_count; i++) {
+            is_tied |= other->replaces[i] == index;
+        }
+        if (is_tied && is_to_undo(w, coordinator, node, u) && cannot_be_undone(w, node, u)) {
+            return true;
+        }
+    }
+    return cannot_be_undone(w, node, index);
+}
+
+bool sim_world_undo_offered(const struct sim_world *w, uint32_t coordinator, uint32_t node,
+                            uint32_t update)
+{
+    return is_to_undo(w, coordinator, node, update) &&
+           !(w->scenario->coordinators[coordinator].automatic &&
+             is_kept(w, coordinator, node, update));
+}
+
+bool sim_undo_is_refused(const struct sim_world *w, const struct op *o)
+{
+    bool any_kept = false, any_offered = false;
+
+    for (uint32_t u = 0; sim_rolls_back(w, o->coordinator) && u < w->scenario->update_count; u++) {
+        if (w->scenario->updates[u].plugin != o->plugin ||
+            !is_to_undo(w, o->coordinator, o->node, u)) {
+            continue;
+        }
+        if (!sim_world_undo_offered(w, o->coordinator, o->node, u)) {
+            any_kept = true;
+        } else if (cannot_be_undone(w, o->node, u) || restores_former_suspect(w, o->node, u)) {
+            return true;
+        } else {
+            any_offered = true;
+        }
+    }
+    /* The scan after the installation finds only what was kept. */
+    return any_kept && !any_offered && nodes(w)[o->node].undone_by != coords(w)[o->coordinator].run;
 }
 
 static bool has_crashing_update(const struct sim_world *w, uint32_t node)
@@ -173,9 +232,6 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
     }
     n->last_run = sim_installed_in(w, o->node)[index] = coords(w)[o->coordinator].run;
     flags[index] |= HAVE_INSTALLED;
-    if (n->mark.why != CAU_WHY_NONE && n->mark.run == n->last_run) {
-        flags[index] |= HAVE_SUSPECT;
-    }
     if (!w->scenario->coordinators[o->coordinator].options.keep_old_packages) {
         flags[index] |= HAVE_NO_WAY_BACK;
     }
@@ -207,8 +263,13 @@ void sim_version_change(struct sim_world *w, const struct op *o, uint32_t update
 {
     nodes(w)[o->node].as_given = false;
     if (sim_rolls_back(w, o->coordinator)) {
+        nodes(w)[o->node].undone_by = coords(w)[o->coordinator].run;
         undo(w, o->node, update);
     } else {
         install(w, o, update);
+    }
+    sim_marks_on_version(w, o->node, update);
+    for (uint32_t i = 0; i < w->scenario->updates[update].replace_count; i++) {
+        sim_marks_on_version(w, o->node, w->scenario->updates[update].replaces[i]);
     }
 }

@@ -1,0 +1,229 @@
+/* Changes the store of incidents. See incidents.h. */
+#include "core/services/incidents.h"
+
+#include <assert.h>
+#include <string.h>
+
+static uint8_t *state_at(const struct cau_incidents *store, uint32_t node, uint32_t update)
+{
+    return &store->states[(size_t)node * store->stride + update];
+}
+
+static bool is_listed(const struct cau_incidents *store, uint32_t update)
+{
+    for (uint32_t node = 0; node < store->node_count; node++) {
+        if (cau_suspect_state(store, node, update) != CAU_SUSPECT_NONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void cau_incidents_release(const struct cau_incidents *store, uint32_t node, uint32_t update)
+{
+    store->marks[node].released |= cau_suspect_state(store, node, update) != CAU_SUSPECT_NONE;
+    *state_at(store, node, update) = CAU_SUSPECT_NONE;
+}
+
+/* The node works with its installed suspects. If the incident's service runs there, that holds for
+ * every node, except those that have failed for something else [SPEC 10.4]. */
+static void acquit(const struct cau_incidents *store, uint32_t node)
+{
+    const struct cau_cause *proven = &store->marks[node].cause;
+    store->marks[node].unknown = false;
+    store->marks[node].released = true;
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        if (cau_suspect_state(store, node, update) != CAU_SUSPECT_INSTALLED) {
+            continue;
+        }
+        struct cau_incident *incident = cau_incident_of(store, update);
+        bool is_general = proven->service != 0 && proven->service == incident->cause.service;
+        incident->narrowed |= proven->why == CAU_WHY_UNCHECKED;
+        for (uint32_t other = 0; other < store->node_count; other++) {
+            const struct cau_cause *cause = &store->marks[other].cause;
+            bool is_alike = !cau_mark_names_cause(cause->why) || cause->service == proven->service;
+            if (other == node || (is_general && is_alike)) {
+                cau_incidents_release(store, other, update);
+            }
+        }
+    }
+}
+
+static void clear_mark(const struct cau_incidents *store, uint32_t node)
+{
+    acquit(store, node);
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        store->suspects[update].former |=
+            cau_suspect_state(store, node, update) >= CAU_SUSPECT_REPLACED &&
+            cau_incident_of(store, update)->cause.why != CAU_WHY_UNCHECKED &&
+            cau_suspect_is_likely(store, update);
+        *state_at(store, node, update) = CAU_SUSPECT_NONE;
+    }
+    store->marks[node] = (struct cau_mark){0};
+}
+
+static struct cau_incident *find_or_open(const struct cau_incidents *store, struct cau_guid run)
+{
+    struct cau_incident *incident = store->list;
+    while (incident < store->list + CAU_INCIDENTS_MAX - 1 && incident->cause.why != CAU_WHY_NONE &&
+           !cau_guid_equal(incident->run, run)) {
+        incident++;
+    }
+    if (incident->cause.why == CAU_WHY_NONE) {
+        *incident = (struct cau_incident){.cause.why = CAU_WHY_UNCHECKED};
+    }
+    incident->run = run;
+    return incident;
+}
+
+struct cau_incident *cau_incidents_apply(const struct cau_incidents *store, uint32_t node,
+                                         const struct cau_mark_change *change,
+                                         struct cau_cause seen, cau_msec now)
+{
+    struct cau_mark *mark = &store->marks[node];
+    bool is_marked = mark->cause.why != CAU_WHY_NONE;
+    if (!cau_mark_op_sets(change->op)) {
+        if (change->op == CAU_MARK_UNDO_REFUSED) {
+            mark->undo_refused = is_marked;
+        } else if (is_marked) {
+            (change->op == CAU_MARK_CLEAR ? clear_mark : acquit)(store, node);
+        }
+        return NULL;
+    }
+    assert(change->why != CAU_WHY_NONE);
+    bool was_unchecked = mark->cause.why == CAU_WHY_UNCHECKED;
+    bool same_service = change->service != 0 && change->service == mark->cause.service;
+    mark->since = is_marked ? mark->since : now;
+    mark->cause = (struct cau_cause){
+        .service = change->service,
+        .why = change->why,
+        .checks = change->checks,
+        .by_monitor = seen.by_monitor || (same_service && mark->cause.by_monitor),
+        .promotion = seen.promotion || (same_service && mark->cause.promotion)};
+    mark->released = mark->undo_refused = false;
+
+    struct cau_incident *incident = find_or_open(store, change->run);
+    bool had_cause = cau_mark_names_cause(incident->cause.why);
+    if (change->op == CAU_MARK_BLAME) {
+        mark->has_fix = false;
+        if (!had_cause || (incident->cause.service == 0 && change->service != 0)) {
+            incident->cause = mark->cause;
+        }
+        incident->doubtful = change->doubtful && (incident->doubtful || !had_cause);
+        incident->failures = had_cause ? incident->failures : 1;
+        for (uint32_t update = 0; was_unchecked && update < store->update_count; update++) {
+            if (cau_suspect_state(store, node, update) == CAU_SUSPECT_INSTALLED) {
+                cau_incidents_add(store, incident, node, update, CAU_SUSPECT_INSTALLED, true);
+            }
+        }
+    } else if (change->op == CAU_MARK_ROLL_BACK && !had_cause) {
+        incident->cause.why = CAU_WHY_ROLLED_BACK;
+    }
+    return incident;
+}
+
+/* The suspects that the try has left out are now the less likely ones. It counts against them too,
+ * because a cause that lies elsewhere would make every try fail [SPEC 10.9]. */
+static void count_failed_try(const struct cau_incidents *store, struct cau_incident *incident,
+                             struct cau_incident *tried)
+{
+    if (incident->failures > 1) {
+        return; /* another of its suspects has counted it */
+    }
+    incident->failures = (uint8_t)(tried->failures + (tried->failures < UINT8_MAX));
+    tried->ruled_out |= tried->cause.service == incident->cause.service;
+    for (struct cau_incident *other = store->list; other < incident; other++) {
+        if (other->failures > 0 && other->cause.service == tried->cause.service) {
+            other->failures = incident->failures;
+        }
+    }
+}
+
+void cau_incidents_add(const struct cau_incidents *store, struct cau_incident *incident,
+                       uint32_t node, uint32_t update, enum cau_suspect_state state, bool blamed)
+{
+    struct cau_incident *earlier = cau_incident_of(store, update);
+    if (blamed && earlier != NULL && earlier != incident && earlier->failures > 0) {
+        count_failed_try(store, incident, earlier);
+    }
+    if (earlier == NULL || blamed || earlier->cause.why == CAU_WHY_UNCHECKED) {
+        store->suspects[update].incident = (uint8_t)(1 + (incident - store->list));
+    }
+    if (cau_suspect_state(store, node, update) <= CAU_SUSPECT_UNCONFIRMED) {
+        *state_at(store, node, update) = (uint8_t)state;
+    }
+}
+
+void cau_incidents_set_state(const struct cau_incidents *store, uint32_t node, uint32_t update,
+                             enum cau_suspect_state state)
+{
+    enum cau_suspect_state old = cau_suspect_state(store, node, update);
+    struct cau_mark *mark = &store->marks[node];
+    bool is_absent = state == CAU_SUSPECT_UNDONE || state == CAU_SUSPECT_WITHDRAWN;
+    /* What was never seen installed is not undone. */
+    if (old == CAU_SUSPECT_NONE || (old == CAU_SUSPECT_UNCONFIRMED && is_absent)) {
+        return;
+    }
+    *state_at(store, node, update) = (uint8_t)state;
+    if (old == CAU_SUSPECT_INSTALLED && state != old) {
+        mark->has_fix |= cau_suspect_is_likely(store, update);
+    } else if (old == CAU_SUSPECT_UNDONE && state == CAU_SUSPECT_INSTALLED) {
+        /* It is tried again, so the node has to show that what failed with it works. */
+        mark->cause = cau_incident_of(store, update)->cause;
+        mark->cause.why = CAU_WHY_UNCHECKED;
+        mark->has_fix = true;
+    }
+}
+
+void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uint32_t update,
+                           bool offered)
+{
+    if (offered || cau_suspect_state(store, node, update) == CAU_SUSPECT_UNDONE) {
+        cau_incidents_set_state(store, node, update,
+                                offered ? CAU_SUSPECT_UNDONE : CAU_SUSPECT_WITHDRAWN);
+    }
+}
+
+static void assert_legal(const struct cau_incidents *store)
+{
+    for (uint32_t i = 0; i < CAU_INCIDENTS_MAX; i++) {
+        const struct cau_incident *incident = &store->list[i];
+        assert(cau_mark_names_cause(incident->cause.why) == (incident->failures > 0));
+        assert(i == 0 || incident->cause.why == CAU_WHY_NONE ||
+               store->list[i - 1].cause.why != CAU_WHY_NONE);
+        (void)incident;
+    }
+    for (uint32_t node = 0; node < store->node_count; node++) {
+        for (uint32_t update = 0; update < store->update_count; update++) {
+            assert(cau_suspect_state(store, node, update) == CAU_SUSPECT_NONE ||
+                   (store->marks[node].cause.why != CAU_WHY_NONE &&
+                    cau_incident_of(store, update) != NULL &&
+                    cau_incident_of(store, update)->cause.why != CAU_WHY_NONE));
+        }
+    }
+}
+
+void cau_incidents_settle(const struct cau_incidents *store)
+{
+    uint8_t numbers[1 + CAU_INCIDENTS_MAX] = {0}; /* the new number of each incident */
+    uint8_t count = 0;
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        struct cau_suspect *suspect = &store->suspects[update];
+        if (suspect->incident != 0 && is_listed(store, update)) {
+            numbers[suspect->incident] = 1;
+        } else {
+            *suspect = (struct cau_suspect){.former = suspect->former};
+        }
+    }
+    for (uint32_t i = 0; i < CAU_INCIDENTS_MAX; i++) {
+        if (numbers[1 + i] != 0) {
+            store->list[count] = store->list[i];
+            numbers[1 + i] = ++count;
+        }
+    }
+    memset(store->list + count, 0, (CAU_INCIDENTS_MAX - count) * sizeof *store->list);
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        store->suspects[update].incident = numbers[store->suspects[update].incident];
+    }
+    assert_legal(store);
+}

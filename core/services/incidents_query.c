@@ -1,0 +1,144 @@
+/* What follows from the store of incidents: which versions are withheld, and which are tried again.
+ * See incidents.h. */
+#include "core/services/incidents.h"
+
+static bool has_used_suspect(const struct cau_incidents *store, const struct cau_incident *incident)
+{
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        if (store->suspects[update].used && cau_incident_of(store, update) == incident) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cau_suspect_is_likely(const struct cau_incidents *store, uint32_t update)
+{
+    const struct cau_incident *incident = cau_incident_of(store, update);
+    return !incident->ruled_out &&
+           (store->suspects[update].used || !has_used_suspect(store, incident));
+}
+
+bool cau_suspect_wants_fix(const struct cau_incidents *store, uint32_t node, uint32_t update)
+{
+    return cau_suspect_state(store, node, update) != CAU_SUSPECT_NONE &&
+           cau_suspect_is_likely(store, update);
+}
+
+enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t node)
+{
+    const struct cau_mark *mark = &store->marks[node];
+    bool has[CAU_SUSPECT_WITHDRAWN + 1] = {false};
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        has[cau_suspect_state(store, node, update)] = true;
+    }
+    if (has[CAU_SUSPECT_UNDONE]) {
+        return has[CAU_SUSPECT_INSTALLED] ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
+    }
+    bool remains = has[CAU_SUSPECT_INSTALLED] || has[CAU_SUSPECT_UNCONFIRMED] || mark->unknown;
+    bool is_gone = has[CAU_SUSPECT_REPLACED] || has[CAU_SUSPECT_WITHDRAWN] || mark->released;
+    return is_gone && !remains ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
+}
+
+static bool is_doubtful(const struct cau_incident *incident)
+{
+    return incident->doubtful && incident->failures == 1;
+}
+
+bool cau_mark_is_doubtful(const struct cau_incidents *store, uint32_t node)
+{
+    const struct cau_incident *newest = NULL;
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        const struct cau_incident *incident = cau_incident_of(store, update);
+        if (cau_suspect_state(store, node, update) != CAU_SUSPECT_NONE && incident->failures > 0 &&
+            (newest == NULL || incident > newest)) {
+            newest = incident;
+        }
+    }
+    return newest != NULL && is_doubtful(newest);
+}
+
+void cau_mark_fill_facts(const struct cau_incidents *store, uint32_t node,
+                         struct cau_node_facts *facts)
+{
+    const struct cau_mark *mark = &store->marks[node];
+    facts->mark = mark->cause.why;
+    facts->mark_service = mark->cause.service;
+    facts->mark_checks = mark->cause.checks;
+    facts->mark_by_monitor = mark->cause.by_monitor;
+    facts->mark_doubtful = cau_mark_is_doubtful(store, node);
+    facts->suspects = (uint8_t)cau_mark_summarize(store, node);
+    facts->fix_installed = mark->has_fix;
+}
+
+/* Has some node a later version of the suspect, or is it no longer offered there? */
+static bool is_gone(const struct cau_incidents *store, uint32_t update)
+{
+    for (uint32_t node = 0; node < store->node_count; node++) {
+        if (cau_suspect_state(store, node, update) >= CAU_SUSPECT_REPLACED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A try must be able to teach something. That of the likely culprits does so only if the cause is
+ * in doubt, or if the culprit is as likely to be gone as not. */
+static struct cau_retry choose_in(const struct cau_incidents *store,
+                                  const struct cau_incident *incident)
+{
+    uint32_t others = 0, likely = 0, likely_gone = 0;
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        if (cau_incident_of(store, update) != incident) {
+            continue;
+        }
+        if (cau_suspect_is_likely(store, update)) {
+            (*(is_gone(store, update) ? &likely_gone : &likely))++;
+        } else {
+            others += !is_gone(store, update);
+        }
+    }
+    bool are_due = likely > 0 && (is_doubtful(incident) || likely_gone >= likely);
+    bool are_next = others == 0 || incident->narrowed;
+    return (struct cau_retry){others > 0 || are_due ? incident : NULL, are_due && are_next};
+}
+
+struct cau_retry cau_incidents_choose_retry(const struct cau_incidents *store)
+{
+    struct cau_retry retry = {0};
+    for (uint32_t i = CAU_INCIDENTS_MAX; i-- > 0 && retry.incident == NULL;) {
+        const struct cau_incident *incident = &store->list[i];
+        if (incident->cause.why != CAU_WHY_NONE && incident->cause.why != CAU_WHY_UNCHECKED &&
+            incident->failures < CAU_FAILURES_MAX) {
+            retry = choose_in(store, incident);
+        }
+    }
+    return retry;
+}
+
+void cau_incidents_judge_offer(const struct cau_incidents *store, struct cau_retry retry,
+                               uint32_t node, uint32_t update, struct cau_update *ret)
+{
+    bool is_known = update < store->update_count;
+    const struct cau_incident *incident = is_known ? cau_incident_of(store, update) : NULL;
+    /* Nodes whose installations were interrupted together would wait for each other. */
+    bool may_finish =
+        node != CAU_NO_NODE && incident != NULL && incident->cause.why == CAU_WHY_UNCHECKED;
+    cau_msec since = CAU_NEVER;
+    ret->suspect = is_known && incident == NULL && store->suspects[update].former;
+    for (uint32_t other = 0; other < store->node_count; other++) {
+        const struct cau_mark *mark = &store->marks[other];
+        enum cau_suspect_state state =
+            is_known ? cau_suspect_state(store, other, update) : CAU_SUSPECT_NONE;
+        if (state == CAU_SUSPECT_NONE && !mark->unknown) {
+            continue;
+        }
+        since = cau_msec_min(since, mark->since);
+        ret->suspect |= state == CAU_SUSPECT_UNDONE || (other != node && !may_finish);
+        ret->undone |= other == node && state == CAU_SUSPECT_UNDONE;
+        ret->on_trial |= other != node && state <= CAU_SUSPECT_INSTALLED;
+    }
+    ret->marked_at = ret->suspect && since != CAU_NEVER ? since : 0;
+    ret->retry = ret->suspect && incident != NULL && incident == retry.incident &&
+                 (retry.likely || !cau_suspect_is_likely(store, update));
+}

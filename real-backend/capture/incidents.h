@@ -1,0 +1,14 @@
+/* Writes the store of incidents into a scenario, so that a simulation decides as the next run. */
+#ifndef CAPTURE_INCIDENTS_H
+#define CAPTURE_INCIDENTS_H
+
+#include "core/util/json_write.h"
+#include "real-backend/coordinator/marks/marks.h"
+
+/* Appends the key "incidents", if there are any. */
+void capture_put_incidents(struct cau_text *text, const struct snapshot *snapshot);
+
+/* Adds the keys that describe a suspect, or a former one, to its entry in "updates". */
+void capture_put_suspect(struct json_writer *json, const struct marks *marks, uint32_t update);
+
+#endif

@@ -1,0 +1,189 @@
+/* The store of incidents: which suspects are withheld, acquitted and tried again [SPEC 10]. */
+#include "core/services/incidents.h"
+#include "tests/lib/unit.h"
+
+#include <string.h>
+
+enum { NODES = 2, UPDATES = 4, WEB = 7 };
+
+static struct {
+    struct cau_incident list[CAU_INCIDENTS_MAX];
+    struct cau_suspect suspects[UPDATES];
+    struct cau_mark marks[NODES];
+    uint8_t states[NODES * UPDATES];
+    uint64_t runs;
+} data;
+static const struct cau_incidents store = {data.list, data.suspects, data.marks, data.states,
+                                           NODES,     UPDATES,       UPDATES};
+
+/* `updates` and the results below have a letter from a to d for each update. */
+static void set(uint32_t node, const char *updates, enum cau_suspect_state state)
+{
+    for (; *updates != '\0'; updates++) {
+        cau_incidents_set_state(&store, node, (uint32_t)(*updates - 'a'), state);
+    }
+}
+
+/* Each change is applied twice, as by two lock writes. */
+static void apply(uint32_t node, enum cau_mark_op op, const char *updates, bool doubtful)
+{
+    const struct cau_mark_change change = {.run = {.lo = data.runs},
+                                           .op = (uint8_t)op,
+                                           .why = op == CAU_MARK_BLAME ? CAU_WHY_SERVICE_FAILED
+                                                                       : CAU_WHY_UNCHECKED,
+                                           .service = op == CAU_MARK_BLAME ? WEB : 0,
+                                           .doubtful = doubtful};
+    for (int write = 0; write < 2; write++) {
+        struct cau_incident *incident =
+            cau_incidents_apply(&store, node, &change, (struct cau_cause){0}, 1000);
+        for (const char *at = updates; *at != '\0'; at++) {
+            cau_incidents_add(&store, incident, node, (uint32_t)(*at - 'a'), CAU_SUSPECT_INSTALLED,
+                              op == CAU_MARK_BLAME);
+        }
+        cau_incidents_settle(&store);
+    }
+}
+
+/* A run installs the updates on node 0, web fails, and they are rolled back. */
+static void fail_with(const char *updates, bool doubtful)
+{
+    data.runs++;
+    set(0, updates, CAU_SUSPECT_INSTALLED);
+    apply(0, CAU_MARK_BLAME, updates, doubtful);
+    set(0, updates, CAU_SUSPECT_UNDONE);
+}
+
+static void begin(const char *used, bool doubtful)
+{
+    memset(&data, 0, sizeof data);
+    fail_with("abcd", doubtful);
+    for (; *used != '\0'; used++) {
+        data.suspects[*used - 'a'].used = true;
+    }
+}
+
+static const char *list(uint32_t node, bool retried)
+{
+    static char text[UPDATES + 1];
+    char *end = text;
+    for (uint32_t i = 0; i < UPDATES; i++) {
+        struct cau_update update = {0};
+        cau_incidents_judge_offer(&store, cau_incidents_choose_retry(&store), node, i, &update);
+        if (retried ? update.retry && cau_suspect_state(&store, 0, i) == CAU_SUSPECT_UNDONE
+                    : update.suspect) {
+            *end++ = (char)('a' + i);
+        }
+    }
+    *end = '\0';
+    return text;
+}
+#define WITHHELD(expected) CU_ASSERT_STRING_EQUAL(list(CAU_NO_NODE, false), expected)
+#define RETRIED(expected)  CU_ASSERT_STRING_EQUAL(list(0, true), expected)
+
+static void test_others_go_first(void)
+{
+    begin("ab", false);
+    WITHHELD("abcd");
+    set(0, "a", CAU_SUSPECT_REPLACED);
+    RETRIED("cd");
+    set(0, "cd", CAU_SUSPECT_INSTALLED);
+    CU_ASSERT(data.marks[0].cause.why == CAU_WHY_UNCHECKED && data.marks[0].cause.service == WEB);
+    apply(0, CAU_MARK_ACQUIT, "", false);
+    WITHHELD("ab");
+    RETRIED("b");
+}
+
+static void test_half_must_be_gone(void)
+{
+    begin("", false);
+    RETRIED("");
+    set(0, "a", CAU_SUSPECT_REPLACED);
+    RETRIED("");
+    cau_incidents_on_scan(&store, 0, 1, false);
+    RETRIED("cd");
+    cau_incidents_on_scan(&store, 0, 1, true); /* the mirror has caught up */
+    RETRIED("");
+}
+
+static void test_doubt_has_one_try(void)
+{
+    begin("", true);
+    RETRIED("abcd");
+    fail_with("abcd", true);
+    RETRIED("");
+}
+
+static void test_two_failed_tries(void)
+{
+    begin("a", false);
+    fail_with("bcd", false);
+    RETRIED("a");
+    fail_with("a", false);
+    set(0, "bc", CAU_SUSPECT_REPLACED);
+    RETRIED("");
+    WITHHELD("abcd");
+}
+
+static void test_acquittal_is_shared(void)
+{
+    begin("a", false);
+    apply(1, CAU_MARK_SET, "abcd", false);
+    apply(1, CAU_MARK_ACQUIT, "", false); /* web has not run there */
+    WITHHELD("abcd");
+    apply(1, CAU_MARK_SET, "abcd", false);
+    set(0, "d", CAU_SUSPECT_INSTALLED);
+    apply(0, CAU_MARK_ACQUIT, "", false);
+    WITHHELD("abc");
+}
+
+static void test_culprits_are_remembered(void)
+{
+    begin("a", false);
+    set(0, "abcd", CAU_SUSPECT_WITHDRAWN);
+    CU_ASSERT_EQUAL(cau_mark_summarize(&store, 0), CAU_SUSPECTS_REPLACED);
+    apply(0, CAU_MARK_CLEAR, "", false);
+    CU_ASSERT_EQUAL(data.list[0].cause.why, CAU_WHY_NONE);
+    WITHHELD("a");
+}
+
+static void test_unchecked_fix(void)
+{
+    memset(&data, 0, sizeof data);
+    apply(0, CAU_MARK_BLAME, "a", false);
+    set(0, "a", CAU_SUSPECT_REPLACED);
+    data.runs++;
+    apply(0, CAU_MARK_SET, "b", false);
+    CU_ASSERT(data.marks[0].has_fix);
+    CU_ASSERT_STRING_EQUAL(list(0, false), "");
+    WITHHELD("ab");
+    apply(0, CAU_MARK_BLAME, "b", false);
+    CU_ASSERT(!data.marks[0].has_fix);
+}
+
+static void test_last_slot_is_shared(void)
+{
+    begin("", false);
+    for (uint32_t i = 1; i < CAU_INCIDENTS_MAX; i++) {
+        data.list[i] = data.list[0];
+    }
+    const struct cau_mark_change change = {
+        .run = {.lo = 99}, .op = CAU_MARK_SET, .why = CAU_WHY_UNCHECKED};
+    CU_ASSERT_PTR_EQUAL(cau_incidents_apply(&store, 1, &change, (struct cau_cause){0}, 0),
+                        &data.list[CAU_INCIDENTS_MAX - 1]);
+}
+
+static const struct unit_test tests[] = {
+    {"the suspects that the service does not use are tried first", test_others_go_first},
+    {"likely culprits are tried once half of them are gone", test_half_must_be_gone},
+    {"a doubtful incident has one try at once", test_doubt_has_one_try},
+    {"after two failed tries nothing is tried", test_two_failed_tries},
+    {"only the failed service acquits for all nodes", test_acquittal_is_shared},
+    {"likely culprits stay withheld after their incident", test_culprits_are_remembered},
+    {"a fix that was not checked is still a fix", test_unchecked_fix},
+    {"a full store merges the newest incidents", test_last_slot_is_shared},
+};
+
+int main(void)
+{
+    return UNIT_MAIN("incidents", tests);
+}
