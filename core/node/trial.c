@@ -84,6 +84,8 @@ static void release_suspects(struct cau_core *core, struct cau_node *node, enum 
     cau_mark_replace(core, node, mark);
     core->notes |= clears && core->plan.mode == CAU_MODE_RUN ? CAU_NOTE_MARK_CLEARED : 0u;
     core->acquitted |= cau_has_suspect_installed(node);
+    /* Without a mark, a further turn is an ordinary one. */
+    node->local.on_trial &= !(clears && node->epoch.awaits_verdict);
 }
 
 /* The node has passed its checks. Its installed suspects are acquitted if what had failed works
