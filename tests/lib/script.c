@@ -385,6 +385,8 @@ static void on_mark(const struct cau_mark_change *change)
     trigger(entry);
     append_reason(entry, change->why, change->service);
     append(entry, "%s", change->op == CAU_MARK_ACQUIT ? ",acquits" : "");
+    bool keeps_cause = change->op == CAU_MARK_SET && cau_mark_names_cause(change->why);
+    append(entry, "%s", keeps_cause ? ",no_blame" : "");
     append(entry, "%s", change->doubtful ? ",doubtful" : "");
     append(entry, "%s", change->op == CAU_MARK_UNDO_REFUSED ? ",undo_refused" : "");
     if (change->checks != 0) {

@@ -1,8 +1,8 @@
 /* Runs the scripts of tests/unit/core/traces, and compares each whole trace with the one stored
  * below its script. `unit.core_traces --update` writes the traces anew.
  *
- * Each title cites its rule. Marks are tested in marks.txt [SPEC 10.1, 10.2, 10.6] and trials.txt
- * [SPEC 10.3, 10.4, 10.5]. */
+ * Each title cites its rule. Marks are tested in marks.txt [SPEC 10.1, 10.2, 10.6], trials.txt
+ * [SPEC 10.3, 10.4, 10.5] and tries.txt [SPEC 10.8, 10.9]. */
 #include "tests/lib/script.h"
 #include "tests/lib/unit.h"
 

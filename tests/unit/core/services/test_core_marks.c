@@ -91,14 +91,15 @@ static void test_services(void)
         CHECK_ROW(facts.evidence_service == (rows[i].evidence == GOOD ? 0 : rows[i].service.id));
     }
 
-    /* A listed service is named in place of the mark's own, unless that one is worse. */
+    /* A listed service is named only if its evidence is worse than that of the mark's own. */
     for (int failed = 0; failed <= 1; failed++) {
         struct cau_node_facts facts = marked_node(BROKE);
         cau_evidence_add_service(&facts, &(struct cau_service){WEB(MARKED)},
-                                 &(struct cau_service_evidence){.failure = failed ? START : 0});
-        cau_evidence_add_service(&facts, &(struct cau_service){WEB(OTHER)},
-                                 &(struct cau_service_evidence){.also_failed = true});
-        CU_ASSERT_EQUAL(facts.evidence_service, failed ? MARKED : OTHER);
+                                 &(struct cau_service_evidence){0});
+        cau_evidence_add_service(
+            &facts, &(struct cau_service){WEB(OTHER)},
+            &(struct cau_service_evidence){.failure = failed ? START : 0, .also_failed = true});
+        CU_ASSERT_EQUAL(facts.evidence_service, failed ? OTHER : MARKED);
     }
 }
 
