@@ -28,8 +28,27 @@ static bool observe(struct cau_core *core, struct cau_node *node, struct cau_act
     return true;
 }
 
+/* The turn before may have acquitted this node's suspects, and only a later view shows that. */
+static bool waits_for_view(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
+{
+    cau_msec end = node->since + CAU_PROOF_MS;
+    if (!core->acquitted || core->view_at >= node->since || core->now >= end ||
+        cau_trial_verdict(core, node) != CAU_WHY_REPAIR_UNPROVEN) {
+        return false;
+    }
+    if (node->step.phase != CAU_PHASE_PROOF) {
+        node->step.phase = CAU_PHASE_PROOF;
+        cau_emit_observe(core, ret);
+    }
+    node->step.limit = end;
+    return true;
+}
+
 bool cau_trial_waits(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
+    if (node->local.on_trial && waits_for_view(core, node, ret)) {
+        return true;
+    }
     if (node->local.on_trial && cau_trial_evidence(core, node) == CAU_EVIDENCE_GOOD) {
         return observe(core, node, ret);
     }
