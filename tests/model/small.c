@@ -457,9 +457,13 @@ static bool describe_update(const struct small_cluster *cluster, const struct sm
     if (op->kind == CAU_ACT_SCAN) {
         ret->outcome = CAU_UPDATE_OFFERED;
         ret->restart_required = true;
+        /* A marked node may finish an Unchecked installation [SPEC 10.2]. */
         for (uint32_t i = 0; i < SMALL_NODES; i++) {
-            ret->suspect |= cluster->nodes[i].suspect;
+            const struct small_node *other = &cluster->nodes[i];
+            bool may_finish = node->mark != CAU_WHY_NONE && other->mark == CAU_WHY_UNCHECKED;
+            ret->suspect |= other->suspect && !may_finish;
         }
+        ret->on_trial = ret->suspect;
     }
     return true;
 }
