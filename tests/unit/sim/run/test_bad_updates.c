@@ -218,15 +218,22 @@ static void test_rollback_fails(void)
     }
 }
 
-/* The second run has installed something else on the marked node, and only that is undone. */
-static void test_rollback_of_another_run(void)
+/* The second run installs a later version that is bad too. The rollback undoes both runs. */
+static void test_rollback_of_two_runs(void)
 {
-    const struct row row = {"'nodes':3", "'fate':'falls_back','restart':true", "", 1, false};
-    struct scenario *scenario = load(&row, ",{'id':'other','appears':'1d'}", "", ROLLBACK);
+    struct scenario *scenario =
+        load(rows, ",{'id':'v3','replaces':['bad'],'appears':'1d','breaks':['web']}", "", ROLLBACK);
     struct result r = simulate(scenario, 0);
 
-    expect(&row, &r, "------", r.harmed == 1 && r.fixed == 0);
+    expect(rows, &r, "--SSSS", r.harmed == 0 && r.fixed == 0 && r.drains == 3);
     scenario_free(scenario);
+}
+
+static void test_broken_node_gets_only_a_fix(void)
+{
+    struct result r = simulate_row(rows, ",{'id':'other','appears':'1d'}", "");
+
+    expect(rows, &r, "------", r.harmed == 1 && r.fixed == 0 && r.drains == 1);
 }
 
 static void test_repair(void)
@@ -292,7 +299,8 @@ static const struct unit_test tests[] = {
     {"another bad version reaches only the marked node", test_later_version_is_bad_too},
     {"what was rolled back does not return", test_rollback},
     {"a rollback that cannot help does not succeed", test_rollback_fails},
-    {"nor does one that leaves a suspect installed", test_rollback_of_another_run},
+    {"a rollback undoes every run that has left a suspect", test_rollback_of_two_runs},
+    {"a broken node gets no unrelated update", test_broken_node_gets_only_a_fix},
     {"a repair needs no option", test_repair},
     {"only retry_suspects overrides a mark", test_retry},
     {"other updates are installed after a rollback", test_rest_is_installed},
