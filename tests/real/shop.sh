@@ -11,11 +11,13 @@ shop_bed_up() { # MANAGER [OPTION]...
     bed_up "$work/scenario.json" --packages "$@"
 }
 
+# With $payload, the package also has the program or library $work/NAME, under that path below /usr.
 build_package() { # NAME VERSION [LINE of its configuration]
     local tree=$work/tree script='while [ -e /run/hold ]; do touch /run/held; sleep 1; done'
     rm -rf "$tree"
     mkdir -p "$tree/DEBIAN" "$tree/usr/share/$1" "$work/repo"
     printf '%s\n' 'Port 2200' 'PidFile /run/shop.pid' 'HostKey /etc/ssh/ssh_host_ed25519_key' "${3-}" >"$tree/usr/share/$1/config"
+    [ -z "${payload-}" ] || install -D "$work/$1" "$tree$payload"
     if [ "$manager" = apt ]; then
         printf '%s\n' "Package: $1" "Version: $2" 'Architecture: all' 'Maintainer: Test <test@example.invalid>' \
             'Description: a service' >"$tree/DEBIAN/control"
@@ -24,8 +26,10 @@ build_package() { # NAME VERSION [LINE of its configuration]
         dpkg-deb --root-owner-group -Znone -b "$tree" "$work/repo" >/dev/null
     else
         printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: a service' 'License: none' 'BuildArch: noarch' \
-            %description %install "cp -r $tree/usr %{buildroot}" %post "$script" %files "/usr/share/$1" >"$tree/spec"
+            'AutoReqProv: no' %description %install "cp -r $tree/usr %{buildroot}" %post "$script" \
+            %files "/usr/share/$1" "${payload-}" >"$tree/spec"
         rpmbuild -bb --quiet -D "_topdir $tree" -D "_dbpath $tree" -D "_rpmdir $work/repo" -D '__os_install_post %nil' \
+            -D '_binaries_in_noarch_packages_terminate_build 0' -D '_build_id_links none' \
             -D '_build_name_fmt %{NVRA}.rpm' "$tree/spec" >/dev/null
     fi
 }
@@ -43,8 +47,8 @@ publish_packages() {
     done
 }
 
-prepare_node() {
-    on "$1" sh -es "$manager" <<'END'
+prepare_node() { # NODE; $server may name a copy of sshd
+    on "$1" sh -es "$manager" "${server-/usr/sbin/sshd}" <<'END'
 repository='[shop]\nname=shop\nbaseurl=file:///var/local/repo\ngpgcheck=0\n'
 case $1 in
 apt) echo 'deb [trusted=yes] copy:/var/local/repo ./' >/etc/apt/sources.list.d/shop.list ;;
@@ -62,6 +66,7 @@ stop) [ ! -e /run/shop.pid ] || kill "$(cat /run/shop.pid)"; rm -f /run/shop.pid
 monitor) [ -e /run/shop.pid ] || exit 7 ;;
 esac
 AGENT
+sed -i "s|/usr/sbin/sshd|$2|" /usr/lib/ocf/resource.d/test/shop
 chmod 755 /usr/lib/ocf/resource.d/test/shop
 END
 }
