@@ -36,14 +36,16 @@ notified ' Succeeded'
 head -qn 1 "$tmp"/runs/*/journal.ndjson | jq 'select(.plan.policy.rollback) | .plan' >"$tmp/out"
 is '[.policy.stop_after_ms < 3600000, (.windows | length), .nodes[0].turn_ms, .nodes[2].excluded]' '[true,1,60000,true]'
 
-echo "the suspects get one try for each replacement"
+echo "the suspects are tried again once half of them are replaced"
 automatic 1
 app_went
 release tls 3
 automatic 1
 app_went n1:2 n1:1
+versions_are tls '1 1 1'
 automatic 1
 app_went
+versions_are tls '3 3 3'
 is_placed web@n1 web@n2 web@n3
 release app 3
 automatic 0
@@ -69,9 +71,10 @@ app_went n1:5
 notified 'Failed.*RollbackRefused'
 want "only the update and one rollback may start" [ "$(grep -c '@desk ' "$tmp/notices")" = 2 ]
 
-echo "the next run does not wait for that rollback"
+echo "an update that is no fix does not reach the broken node"
 release tls 9
 automatic 1
-want "n1 must get and keep the other update: $(cat "$paper/updated")" [ "$(xargs <"$paper/updated")" = n1:tls=9 ]
+want "nothing may be installed: $(cat "$paper/updated")" [ ! -s "$paper/updated" ]
+notified 'Failed.*StillBroken'
 
 finish "$checks checks"

@@ -189,7 +189,8 @@ static bool is_offered(const struct real_backend *backend, const struct op *op, 
 {
     const struct marks *marks = real_view_marks(backend->view);
     for (uint32_t i = 0; i < op->update_count; i++) {
-        const struct wire_update *update = describe(backend, &op->updates[i]);
+        const struct wire_update *update =
+            real_texts_get_for_node(backend->options.texts, op->action.node, op->updates[i].id);
         if (op->updates[i].outcome == CAU_UPDATE_OFFERED && !update_is_completion(update) &&
             marks_find_update(marks, plugin_of(backend, op), update) == suspect) {
             return true;
@@ -236,7 +237,8 @@ static void judge_offers(struct real_backend *backend, struct op *op, bool succe
     struct cau_retry retry = cau_incidents_choose_retry(marks_store(marks));
     for (struct cau_update *update = op->updates; update < op->updates + op->update_count;
          update++) {
-        const struct wire_update *offer = describe(backend, update);
+        const struct wire_update *offer =
+            real_texts_get_for_node(backend->options.texts, op->action.node, update->id);
         if (update->outcome != CAU_UPDATE_OFFERED) {
             continue;
         }
