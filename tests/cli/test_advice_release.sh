@@ -37,4 +37,36 @@ for age in 60:1 90000:0; do
     is '.Next | map(select(test("--cleanup"))) | length' "${age#*:}"
 done
 
+echo "a withdrawn update leaves no node behind, and stays withheld if it returns"
+offer 1 4
+night 0 --profile "$tmp/profile.json"
+ends 0 status root@n1 --format json
+is '[.Marks, (.Nodes | map(.Update.State))]' '[[],["Complete","Complete"]]'
+offer 2 4
+night 1
+versions_are app '1 1'
+printed '^Next .*--retry-suspects. installs app=2$'
+ends 0 status root@n1
+followed RETRY_SUSPECTS "$tmp/out" 0
+versions_are app '2 2'
+
+echo "with --auto-rollback, a try that is due needs only the next run"
+cluster_with_undo 1
+offer 3 3
+# The marks that 0.5.0 has left after several bad nights. tls 2 has been replaced since.
+updates=$(jq -nc '[["app", 2], ["tls", 2], ["app", 3]] | map({plugin: "zypper", id: join("="), name: .[0], version: "\(.[1])"})')
+marks=$(echo "{\"version\": 1, \"updates\": $updates,
+    \"marks\": [{\"node\": \"n1\", \"reason\": \"ServiceFailed\", \"service\": \"web\", \"states\": \"uuu\"}]}" | base64 -w0)
+night 0 --cau-plugin-arguments Query=none
+crm_attribute --set-name caucus-lock --id caucus-lock-marks --name caucus-marks --update "$marks"
+night 1
+versions_are app 1
+versions_are tls 3
+touch "$paper/n1/offline"
+night 1 --auto-rollback
+rm "$paper/n1/offline"
+not_printed '^Next .*-suspects'
+followed TRY_AGAIN "$tmp/out" 0
+versions_are app 3
+
 finish "$checks checks"

@@ -48,4 +48,13 @@ not_printed '^Next .*caucus rollback'
 rm "$paper/n1/full"
 followed ROLL_BACK "$tmp/status" 0
 
+echo "after the second failed try, a person decides"
+night 1 --profile "$tmp/profile.json" --node-order n1,n2 --retry-suspects --auto-rollback
+versions_are app '1 1'
+printed "^Next  *$(advice_pattern AFTER_ROLLBACK_OF_SEVERAL)\$"
+ends 0 status root@n1
+: >"$tmp/bad"
+followed RETRY_SUSPECTS "$tmp/out" 0
+versions_are app '2 2'
+
 finish "$checks checks"

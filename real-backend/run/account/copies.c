@@ -55,28 +55,41 @@ static void add_installs(cJSON *copies, const struct cau_report *report,
     }
 }
 
-static void set_involved(cJSON *past, const struct cau_node_result *node)
+/* Adds the former suspects that the node's scan has left out. The list of runs has them only in
+ * the messages. */
+static void add_former(struct strv *ids, const struct cau_node_result *node,
+                       const struct marks *marks)
 {
-    cJSON *entry = (cJSON *)past_node(past, node->name);
-    if (entry == NULL) {
-        return;
+    STRV words = {0};
+    JSON_FOR_EACH (omission, json_get_array(node->json, "LeftOut")) {
+        if (streq(get(omission, "Kind"), "suspect")) {
+            strv_split(&words, get(omission, "Message"), ", ");
+        }
     }
-    cJSON *ids = json_set(entry, "Involved", cJSON_CreateObject());
-    JSON_FOR_EACH (install, json_get_array(node->json, "InstallResults")) {
-        json_set(ids, get(install, "UpdateId"), cJSON_CreateTrue());
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (marks->store->suspects[i].former && strv_contains(&words, marks->updates[i].id)) {
+            strv_add_once(ids, marks->updates[i].id);
+        }
     }
 }
 
 void copies_add_report(cJSON *past, const struct cau_report *report, const struct marks *marks)
 {
     cJSON *copies = cJSON_GetObjectItemCaseSensitive(past, "Copies");
-    for (size_t i = 0; cJSON_IsArray(copies) && i < report->node_count; i++) {
+    if (!cJSON_IsArray(copies)) {
+        return;
+    }
+    STRV former = {0};
+    for (size_t i = 0; i < report->node_count; i++) {
         const struct mark *mark = marks_find(marks, report->nodes[i].name);
         if (mark == NULL || mark_is_only_unchecked(mark)) { /* that mark may soon be gone */
             add_installs(copies, report, &report->nodes[i], marks);
-        } else if (streq(mark->run, report->run_id)) {
-            set_involved(past, &report->nodes[i]);
         }
+        add_former(&former, &report->nodes[i], marks);
+    }
+    cJSON *ids = json_set(past, "Former", cJSON_CreateArray());
+    for (uint32_t i = 0; i < former.count; i++) {
+        json_append(ids, cJSON_CreateString(former.list[i]));
     }
 }
 

@@ -3,14 +3,14 @@
  *     {"Options": see commands.h, "TakeOverOptions": " ...", "RunId": of those options,
  *      "Command": "caucus run ...",
  *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
- *                       LockedOut, RollbackFailed, Before, Involved, LastUpdate}},
+ *                       LockedOut, RollbackFailed, Before, LastUpdate}},
  *      "Failing": [{Node, Service, Last, RunId, Plugin}],
- *      "Copies": [{Node, RunId, UpdateId, Package, Installed}]}
+ *      "Copies": [{Node, RunId, UpdateId, Package, Installed}], "Former": [UpdateId]}
  *
  * Only a run has "Command", which repeats it. "Before" has a LastComplete for each run that
  * installed something, to which a rollback returns. "Copies" are the suspects that nodes without a
- * failure have; "Installed" counts all that their run installed there. "Involved" has the updates
- * that a marked node got in the run of its mark.
+ * failure have; "Installed" counts all that their run installed there. "Former" has the former
+ * suspects that the last run has withheld.
  *
  * "Failing" has the services that keep failing on unmarked nodes, with the time of the last
  * failure. Its "RunId" is the update after which that began, or ""; "Plugin" is set if it can be
@@ -91,7 +91,7 @@ void failing_advise(struct cau_items *items, const cJSON *past, const struct mar
 
 /* ---- copies.c ---- */
 
-/* Updates "Copies" and "Involved" with the next report, which must have its InstallResults. */
+/* Updates "Copies" and "Former" with the next report, which must have its InstallResults. */
 void copies_add_report(cJSON *past, const struct cau_report *report, const struct marks *marks);
 
 /* Does the node have one of the copies? */

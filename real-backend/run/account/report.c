@@ -136,8 +136,9 @@ int run_write_report(struct run *run)
     int code = fold_report(run, &findings, &why);
     /* During a run marks come and go, and the commands that clear them are refused. An automatic
      * rollback has advice of its own. */
-    if (marks->count > 0 && status.status != CAU_STATUS_NONE && status.why != CAU_WHY_LOCKED &&
-        status.why != CAU_WHY_LOCK_LOST && (status.notes & CAU_NOTE_ROLLBACK_DUE) == 0) {
+    if (marks->count + marks->update_count > 0 && status.status != CAU_STATUS_NONE &&
+        status.why != CAU_WHY_LOCKED && status.why != CAU_WHY_LOCK_LOST &&
+        (status.notes & CAU_NOTE_ROLLBACK_DUE) == 0) {
         advise_on_marks(&advice, run, &request);
         run_add_fail_counts(&failures, snapshot, marks, &request.options);
         code = fold_report(run, &findings, &why);

@@ -27,27 +27,27 @@ static bool awaits_check(const struct mark *mark)
            (row->has_fix || mark_summarize(mark) == CAU_SUSPECTS_REPLACED);
 }
 
-static bool has_several_packages(const struct marks *marks, const struct mark *mark)
+static bool has_several_packages(const struct marks *marks, const struct mark *mark,
+                                 enum wire_suspect state)
 {
     STRV names = {0};
     for (uint32_t i = 0; i < marks->update_count && names.count < 2; i++) {
-        if (mark_state(mark, i) != WIRE_SUSPECT_NONE) {
+        if (mark_state(mark, i) == state) {
             strv_add_once(&names, marks->updates[i].name);
         }
     }
     return names.count > 1;
 }
 
-/* Lists the packages that newer versions have replaced since they took part in the node's last
- * failure. If it has failed again without them, releasing the others has been tried in vain. */
-static void list_replaced(const struct adviser *adviser, const struct mark *mark, struct strv *ret)
+/* Lists the suspects that the next run would try on the node, if it has auto_rollback. */
+static void list_next_try(const struct marks *marks, const struct mark *mark, struct strv *ret)
 {
-    const cJSON *involved = json_get(past_node(adviser->past, mark->node), "Involved");
-    for (uint32_t i = 0; is_undone(mark) && i < adviser->marks->update_count; i++) {
-        const struct suspect *suspect = &adviser->marks->updates[i];
-        if (mark_state(mark, i) == WIRE_SUSPECT_REPLACED &&
-            json_get(involved, suspect->id) != NULL) {
-            strv_add_once(ret, suspect->name);
+    const struct cau_retry retry = cau_incidents_choose_retry(marks->store);
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        struct cau_update offer = {0};
+        cau_incidents_judge_offer(marks->store, retry, mark->index, i, &offer);
+        if (offer.undone && offer.retry) {
+            strv_add(ret, marks->updates[i].id);
         }
     }
 }
@@ -86,7 +86,8 @@ static bool advise_rollback(const struct adviser *adviser, const struct mark *fi
     for (const struct mark *mark = first; mark < first + count; mark++) {
         const char *own = find_undoing_plugin(adviser, mark);
         plugin = own != NULL ? own : plugin;
-        several |= own != NULL && has_several_packages(adviser->marks, mark);
+        several |=
+            own != NULL && has_several_packages(adviser->marks, mark, WIRE_SUSPECT_INSTALLED);
     }
     if (plugin == NULL) {
         return false;
@@ -120,7 +121,6 @@ static void advise_on_copies(const struct adviser *adviser, const struct copy_gr
 static enum cau_item_id choose_update(const struct adviser *adviser, const struct mark *mark)
 {
     bool failed_since = (mark_row(mark)->cause.checks & CAU_CHECK_AFTER_UNDO) != 0;
-    bool retries_itself = json_get_bool(adviser->options, "AutoRollback");
     if (mark->has_left) {
         return CAU_ADVICE_NODE_HAS_LEFT;
     }
@@ -133,9 +133,12 @@ static enum cau_item_id choose_update(const struct adviser *adviser, const struc
     if (!is_undone(mark) || failed_since) {
         return mark->moves.count > 0 ? CAU_ADVICE_PROVE_REPAIR : CAU_ADVICE_AFTER_REPAIR;
     }
-    STRV replaced = {0};
-    list_replaced(adviser, mark, &replaced);
-    return has_several_packages(adviser->marks, mark) && !retries_itself && replaced.count == 0
+    STRV tried = {0};
+    list_next_try(adviser->marks, mark, &tried);
+    if (tried.count > 0 && json_get_bool(adviser->options, "AutoRollback")) {
+        return CAU_ADVICE_TRY_AGAIN;
+    }
+    return tried.count == 0 && has_several_packages(adviser->marks, mark, WIRE_SUSPECT_UNDONE)
                ? CAU_ADVICE_AFTER_ROLLBACK_OF_SEVERAL
                : CAU_ADVICE_AFTER_ROLLBACK;
 }
@@ -144,26 +147,74 @@ static void advise_update(const struct adviser *adviser, const struct mark *mark
                           const char *prefix)
 {
     enum cau_item_id step = choose_update(adviser, mark);
-    bool proves = step == CAU_ADVICE_PROVE_REPAIR;
-    CAU_OWNED char *moves = strv_join(&mark->moves, "; crm_resource --move ");
-    CAU_OWNED char *clears = strv_join(&mark->moves, "; crm_resource --clear ");
-    const char *remark = is_undone(mark) ? "; a service has failed since the rollback" : NULL;
-    CAU_ADD(adviser->items, step, .node = mark->node, .condition = prefix,
-            .detail = proves ? moves : remark, .extra = proves ? clears : NULL);
+    bool has_failed_since = step == CAU_ADVICE_AFTER_REPAIR && is_undone(mark);
+    CAU_OWNED char *detail = NULL, *extra = NULL;
+    if (step == CAU_ADVICE_PROVE_REPAIR) {
+        detail = strv_join(&mark->moves, "; crm_resource --move ");
+        extra = strv_join(&mark->moves, "; crm_resource --clear ");
+    } else if (step == CAU_ADVICE_TRY_AGAIN) {
+        STRV tried = {0};
+        list_next_try(adviser->marks, mark, &tried);
+        detail = marks_join_ids(&tried);
+    } else if (has_failed_since) {
+        detail = xstrdup("; a service has failed since the rollback");
+    }
+    CAU_ADD(adviser->items, step, .node = mark->node, .condition = prefix, .detail = detail,
+            .extra = extra);
 }
 
-/* The vendor may have fixed the faulty package, while the innocent ones keep their versions. */
-static void advise_release(const struct adviser *adviser, const struct mark *mark)
+static const char *name_of(const struct suspect *suspect)
 {
-    STRV replaced = {0};
-    list_replaced(adviser, mark, &replaced);
-    if (replaced.count == 0 || choose_update(adviser, mark) != CAU_ADVICE_AFTER_ROLLBACK) {
-        return;
+    return *suspect->name != '\0' ? suspect->name : suspect->id;
+}
+
+/* Advises the tries that no run makes by itself: it lacks auto_rollback, or two have failed
+ * [SPEC 10.5, 10.9]. */
+static void advise_decision(const struct adviser *adviser, const struct mark *mark)
+{
+    const struct marks *marks = adviser->marks;
+    STRV tried = {0}, released = {0}, kept = {0};
+    bool tries_used_up = false;
+    list_next_try(marks, mark, &tried);
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (mark_state(mark, i) != WIRE_SUSPECT_UNDONE) {
+            continue;
+        }
+        tries_used_up |= cau_incident_of(marks->store, i)->failures >= CAU_FAILURES_MAX;
+        if (strv_contains(&tried, marks->updates[i].id) ||
+            !cau_suspect_is_likely(marks->store, i)) {
+            strv_add(&released, name_of(&marks->updates[i]));
+        }
     }
-    CAU_OWNED char *names = strv_join(&replaced, ",");
-    CAU_TEXT(argument);
-    cau_text_word(&argument, names);
-    CAU_ADD(adviser->items, CAU_ADVICE_KEEP_SUSPECTS, .detail = argument.data);
+    for (uint32_t i = 0; released.count > 0 && i < marks->update_count; i++) {
+        const char *name = name_of(&marks->updates[i]);
+        if (cau_incident_of(marks->store, i) != NULL && !strv_contains(&released, name)) {
+            strv_add_once(&kept, name);
+        }
+    }
+    if (kept.count > 0) {
+        CAU_OWNED char *names = strv_join(&kept, ","), *listed = marks_join_ids(&kept);
+        CAU_TEXT(argument);
+        cau_text_word(&argument, names);
+        CAU_ADD(adviser->items, CAU_ADVICE_KEEP_SUSPECTS, .detail = argument.data, .extra = listed);
+    }
+    if (tries_used_up || (released.count > 0 && kept.count == 0)) {
+        CAU_ADD(adviser->items, CAU_ADVICE_RETRY_SUSPECTS,
+                .detail = tries_used_up ? "all suspects; two tries have failed, so no further one "
+                                          "is automatic"
+                                        : "all suspects");
+    }
+}
+
+/* A former suspect stays withheld without a mark, for example if a mirror offers it again. */
+static void advise_on_former(const struct adviser *adviser)
+{
+    STRV ids = cau_context_lines(adviser->past, "Former");
+    CAU_OWNED char *listed = marks_join_ids(&ids);
+    if (ids.count > 0) {
+        CAU_ADD(adviser->items, CAU_ADVICE_AFTER_ROLLBACK, 0);
+        CAU_ADD(adviser->items, CAU_ADVICE_RETRY_SUSPECTS, .detail = listed);
+    }
 }
 
 /* One run serves all marks, so it is advised once, with the condition that comes first in
@@ -180,7 +231,10 @@ static void advise_updates(const struct adviser *adviser, const struct mark *fir
         chosen = advice < choose_update(adviser, chosen) ? mark : chosen;
     }
     advise_update(adviser, chosen, prefix);
-    advise_release(adviser, chosen);
+    enum cau_item_id step = choose_update(adviser, chosen);
+    if (step == CAU_ADVICE_AFTER_ROLLBACK || step == CAU_ADVICE_AFTER_ROLLBACK_OF_SEVERAL) {
+        advise_decision(adviser, chosen);
+    }
 }
 
 /* ---- all of it ---- */
@@ -192,6 +246,10 @@ static void advise(struct adviser adviser, const struct mark *first, uint32_t co
     CAU_OWNED char *run = run_update_command(cluster, adviser.options);
     cau_items_set_commands(adviser.items, cluster, run,
                            json_get_string(adviser.options, "Run", NULL));
+    if (count == 0) {
+        advise_on_former(&adviser);
+        return;
+    }
     bool rolls_back = advise_rollback(&adviser, first, count);
     COPY_GROUPS copies = copies_group(adviser.past, adviser.marks);
     for (size_t i = 0; i < copies.count; i++) {
@@ -208,7 +266,7 @@ void marks_advise(struct cau_items *items, const struct marks *marks,
                                     .options = json_get_object(past, "Options"),
                                     .after_rollback = request->options.policy.rollback,
                                     .items = items};
-    if (marks->count > 0) {
+    if (marks->count > 0 || json_count(json_get_array(past, "Former")) > 0) {
         advise(adviser, marks->list, marks->count, request);
     }
 }
