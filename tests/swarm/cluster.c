@@ -450,7 +450,9 @@ static void put_updates(struct draft *d)
                    : "'fails_gate':true|'fate':'falls_back','restart':true|"
                      "'fate':'kills','restart':true|'impairs':'units'");
         put(d, "||||,'undo':'unavailable'|,'undo':'stays_broken'");
+        put(d, "||,'used_by':['r1']|,'used_by':['db']|,'withdrawn':'<10-40>h'");
         put(d, "|},{'id':'app3','replaces':['app2'],'restart':true,'appears':'<10-40>h'");
+        put(d, "|},{'id':'lib'|},{'id':'lib','undo':'unavailable','restart':true");
         put(d, "|},{'id':'tls','appears':'<10-40>h'|},{'id':'addon','requires':['app2']");
     }
     put(d, "}]");

@@ -18,8 +18,8 @@
  */
 #define MONTH  (6 * DAY)
 
-const char *const year_series_names[YEAR_SERIES] = {"noise", "bad", "rollback", "typical",
-                                                    "spread"};
+const char *const year_series_names[YEAR_SERIES] = {"noise",  "bad",     "rollback",
+                                                    "canary", "typical", "spread"};
 
 /* The pool of packages: the kernel, the shared libraries, one for each service, and the rest. */
 #define KERNEL         0u
@@ -222,7 +222,7 @@ static void draw_defects(struct draft *d)
     static const enum year_defect older[] = {YEAR_FAILS, YEAR_BREAKS, YEAR_FALLS_BACK, YEAR_KILLS,
                                              YEAR_CRASHES};
 
-    if (d->series == YEAR_BAD || d->series == YEAR_ROLLBACK) {
+    if (d->series >= YEAR_BAD && d->series <= YEAR_CANARY) {
         for (unsigned month = between(&d->dice, 0, 4); month < 9;
              month += between(&d->dice, 4, 9)) {
             add_defect(d, month, undoable[roll(&d->dice) % ARRAY_SIZE(undoable)]);
@@ -470,7 +470,11 @@ char *year_generate(enum year_series series, uint64_t number)
     } else if (series != YEAR_SPREAD) {
         put_noise(d);
     }
-    PUT("%s,'coordinators':[", series == YEAR_ROLLBACK ? ",'policy':{'auto_rollback':true}" : "");
+    PUT("%s,'coordinators':[",
+        series == YEAR_ROLLBACK ? ",'policy':{'auto_rollback':true}"
+        : series == YEAR_CANARY
+            ? ",'policy':{'auto_rollback':true,'canary':'auto','canary_soak':'6m'}"
+            : "");
     for (unsigned month = 0; month < d->months; month++) {
         separate(d);
         PUT("{'name':'month%u','start':'%ud'}", month + 1, run_start(month) / DAY);

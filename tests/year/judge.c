@@ -21,6 +21,8 @@ const char *const year_finding_names[YEAR_FINDINGS] = {
     [YEAR_BANNED] = "a service is banned",
     [YEAR_DEAD_NODE] = "a node is dead",
     [YEAR_IRREVERSIBLE] = "a bad update cannot be undone",
+    [YEAR_NO_INSTALL] = "an update does not install",
+    [YEAR_UNNOTICED] = "a bad update went unnoticed in its first run",
     [YEAR_TRIES_USED] = "the tries are used up",
     [YEAR_STUCK] = "the cluster is stuck",
     [YEAR_BROKEN] = "a node stays broken",
@@ -52,6 +54,7 @@ struct history {
     uint32_t breaks;    /* runs in which it broke a service */
     bool broke;         /* in this month */
     bool was_suspect;   /* when this month's run started, and a node was blamed */
+    bool unnoticed;     /* a run has left it on a node without making it a suspect */
     bool seen;          /* an earlier run has tried it */
 };
 
@@ -408,6 +411,8 @@ static void count_break(struct year *year, struct history *history)
         return;
     }
     counts->breaks++;
+    counts->unnoticed_breaks += history->unnoticed;
+    counts->unnoticed += history->unnoticed && history->breaks == 0;
     if (history->breaks++ == 0) {
         counts->breakers++;
         year->month.has_new_breaker = true;
@@ -450,7 +455,7 @@ static bool update_broken_nodes(struct year *year, const struct sim_world *world
     return broken;
 }
 
-/* Returns what has hindered the run and is beyond its power, or YEAR_FINE. */
+/* Returns what has hindered the run, or YEAR_FINE. */
 static enum year_finding find_obstacle(const struct year *year, const struct sim_world *world)
 {
     if (count_down(world) > 0) {
@@ -462,9 +467,20 @@ static enum year_finding find_obstacle(const struct year *year, const struct sim
             return YEAR_IRREVERSIBLE;
         }
     }
-    return year->month.had_ban && cau_reason_has(year->month.cause, CAU_REASON_DRAIN_REFUSED)
-               ? YEAR_BANNED
-               : YEAR_FINE;
+    if (year->month.had_ban && cau_reason_has(year->month.cause, CAU_REASON_DRAIN_REFUSED)) {
+        return YEAR_BANNED;
+    }
+    for (uint32_t i = 0; i < year->bad_count; i++) {
+        const struct history *history = &year->updates[year->bad[i]];
+
+        if (history->unnoticed && on_any_node(world, year->bad[i], sim_world_update_harms)) {
+            return YEAR_UNNOTICED;
+        }
+        if (year->scenario->updates[year->bad[i]].fate == FATE_FAILS && history->tried_on != 0) {
+            return YEAR_NO_INSTALL;
+        }
+    }
+    return YEAR_FINE;
 }
 
 /* Returns the latest obstacle of the last `runs` runs, or `finding` if they had none. */
@@ -496,7 +512,7 @@ static enum year_finding find_need(struct year *year, const struct sim_world *wo
     year->obstacles[0] = (uint8_t)find_obstacle(year, world);
     if (has_failed_try(year, world) && ++year->failed_tries >= TRIES &&
         lacks_good_update(world, true)) {
-        need = YEAR_TRIES_USED;
+        need = explain(year, STUCK_RUNS, YEAR_TRIES_USED);
     }
     if (year->behind_runs >= STUCK_RUNS && !had_fault) {
         need = graver(need, explain(year, STUCK_RUNS, YEAR_STUCK));
@@ -557,17 +573,22 @@ static void judge_month(struct year *year, const struct sim_world *world)
     }
     count_timely(year, world);
     for (uint32_t i = 0; i < year->bad_count; i++) {
+        struct history *history = &year->updates[year->bad[i]];
+
+        history->unnoticed |= !history->seen &&
+                              on_any_node(world, year->bad[i], sim_world_update_harms) &&
+                              !on_any_node(world, year->bad[i], sim_world_is_suspect);
         count_spread(year, year->bad[i]);
-        count_break(year, &year->updates[year->bad[i]]);
+        count_break(year, history);
+        if (history->breaks > YEAR_BREAKS_MOST && !history->unnoticed &&
+            year->scenario->coordinators[month->coordinator].options.policy.auto_rollback) {
+            report(year, YEAR_TOO_OFTEN);
+        }
     }
     enum year_finding need = find_need(year, world);
 
     track_incident(year, world, need);
     report(year, need);
-    if (counts->most_breaks > YEAR_BREAKS_MOST &&
-        year->scenario->coordinators[month->coordinator].options.policy.auto_rollback) {
-        report(year, YEAR_TOO_OFTEN);
-    }
     report(year, !month->ended ? YEAR_ENDLESS : month->missed ? YEAR_MISSED : YEAR_FINE);
 }
 

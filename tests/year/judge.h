@@ -14,11 +14,13 @@ enum year_finding {
     YEAR_DEAD_NODE,
     YEAR_IRREVERSIBLE,
     /* An incident needs a person for another reason: */
+    YEAR_NO_INSTALL, /* an update fails to install, which stops each run until it is excluded */
+    YEAR_UNNOTICED,  /* the run that installed a bad update has not seen it fail */
     YEAR_TRIES_USED, /* two tries of suspects have failed, and a good update is still withheld */
     YEAR_STUCK,  /* three runs without a fault have left a node behind, and none has caught up */
     YEAR_BROKEN, /* after two runs in a row, a node has an update that made a service fail there */
     /* Never acceptable: */
-    YEAR_TOO_OFTEN, /* with auto_rollback, an update broke a service in too many runs */
+    YEAR_TOO_OFTEN, /* with auto_rollback, a suspect broke a service in too many runs */
     YEAR_MISSED,    /* exit code 0, although an update's failures repeated during the run */
     YEAR_ENDLESS,   /* a run did not end within two days */
     YEAR_FINDINGS
@@ -53,9 +55,10 @@ struct year_counts {
     uint32_t repeats;      /* runs during which an update's failures repeated */
     uint32_t missed;       /* those of them with the exit code 0 */
     uint32_t breakers;     /* bad updates that broke a service */
-    uint32_t breaks, most_breaks; /* the runs in which they did: the sum, and the maximum */
-    uint32_t good;                /* good updates that appeared before the last run but one */
-    uint32_t timely;              /* those of them that every node had after two runs */
+    uint32_t breaks, most_breaks;         /* the runs in which they did: the sum, and the maximum */
+    uint32_t unnoticed, unnoticed_breaks; /* of these, those that their first run did not blame */
+    uint32_t good;   /* good updates that appeared before the last run but one */
+    uint32_t timely; /* those of them that every node had after two runs */
     uint32_t incidents[YEAR_BROKEN + 1]; /* by their gravest finding */
     struct year_spread spread[YEAR_DEFECTS];
 };

@@ -88,6 +88,8 @@ static void add_counts(struct year_counts *sum, const struct year_counts *counts
     if (counts->most_breaks > sum->most_breaks) {
         sum->most_breaks = counts->most_breaks;
     }
+    sum->unnoticed += counts->unnoticed;
+    sum->unnoticed_breaks += counts->unnoticed_breaks;
     sum->good += counts->good;
     sum->timely += counts->timely;
     for (size_t i = 0; i < ARRAY_SIZE(sum->incidents); i++) {
@@ -170,12 +172,15 @@ static void print_series(const struct series *series)
     printf("%s: %u years, %u runs\n", year_series_names[series->kind], series->years, counts->runs);
     printf("  bad updates that broke a service: %u, in %.2f runs on average and %u at most\n",
            counts->breakers, ratio(counts->breaks, counts->breakers), counts->most_breaks);
+    printf("    unnoticed in their first run: %u, in %.2f runs; the others in %.2f\n",
+           counts->unnoticed, ratio(counts->unnoticed_breaks, counts->unnoticed),
+           ratio(counts->breaks - counts->unnoticed_breaks, counts->breakers - counts->unnoticed));
     printf("  good updates: %u, of which %.2f %% reached every node within two runs\n",
            counts->good, 100 * ratio(counts->timely, counts->good));
     printf("  incidents: %u\n", count_incidents(counts, YEAR_FINE, YEAR_BROKEN));
     print_needs(counts, "for a ban, a dead node or an update that cannot be undone", YEAR_BANNED,
                 YEAR_IRREVERSIBLE);
-    print_needs(counts, "for another reason", YEAR_TRIES_USED, YEAR_BROKEN);
+    print_needs(counts, "for another reason", YEAR_NO_INSTALL, YEAR_BROKEN);
     printf("  runs that blamed an update: %u, of which %u had no bad one\n", counts->blames,
            counts->false_blames);
     printf("    of those, after the first node with the updates had died: %u\n",
@@ -327,6 +332,6 @@ int main(int argc, char **argv)
     if (has_year && argc == 4 && parse_number(argv[3], &last) && first <= last) {
         return !run_series(kind, first, (uint32_t)(last - first + 1));
     }
-    fprintf(stderr, "usage: %s [noise|bad|rollback|typical|spread FIRST [LAST]]\n", argv[0]);
+    fprintf(stderr, "usage: %s [noise|bad|rollback|canary|typical|spread FIRST [LAST]]\n", argv[0]);
     return 64;
 }
