@@ -35,7 +35,7 @@ enum cau_retry_phase cau_retry_next_phase(const struct cau_core *core, const str
     enum cau_retry_phase phase = (enum cau_retry_phase)node->local.retry;
     bool is_broken = node->local.on_trial && node->facts.evidence == CAU_EVIDENCE_FAILED;
     if (phase == CAU_RETRY_NOT_BEGUN && core->plan.policy.auto_rollback && !is_broken &&
-        cau_has_row(core, node, CAU_ROW_RETRY)) {
+        !cau_node_was_updated(core, node) && cau_has_row(core, node, CAU_ROW_RETRY)) {
         return CAU_RETRY_ACTIVE;
     }
     /* The suspects that are due may all need another update. */

@@ -1,4 +1,4 @@
-/* A soak counts for a service only while that runs on an updated node [SPEC 2.12].
+/* A soak counts for a service only while that runs on an updated node [SPEC 2.1].
  *
  * In an active/passive cluster the first nodes have their soak without the service. So the last
  * node waits after its drain, while it can still take the service back with the old version. */

@@ -145,14 +145,12 @@ static bool has_updates_of(const struct cau_core *core, const struct cau_node *o
     return all;
 }
 
-/* May the service that has failed on `broken` fail on this node too? Only if it is a clone that
- * could not start has the node's own return shown otherwise. */
-static bool may_fail_alike(const struct cau_core *core, const struct cau_node *node,
-                           const struct cau_node *broken)
+/* May the service that has failed on `broken` fail on the other updated nodes too? Their returns
+ * have shown otherwise only for a clone that could not start. */
+static bool may_fail_elsewhere(const struct cau_node *broken)
 {
     const struct cau_node_mark *mark = &broken->mark;
-    if (mark->op != CAU_MARK_BLAME || mark->why != CAU_WHY_SERVICE_FAILED ||
-        !has_updates_of(core, node, broken) || !has_updates_of(core, broken, node)) {
+    if (mark->op != CAU_MARK_BLAME || mark->why != CAU_WHY_SERVICE_FAILED) {
         return false;
     }
     bool by_monitor =
@@ -160,10 +158,10 @@ static bool may_fail_alike(const struct cau_core *core, const struct cau_node *n
     return by_monitor || broken->facts.instance_lost != mark->service;
 }
 
-static bool may_fail_too(const struct cau_core *core, const struct cau_node *node)
+static bool may_fail_too(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        if (may_fail_alike(core, node, cau_node_at(core, i))) {
+        if (may_fail_elsewhere(cau_node_at(core, i))) {
             return true;
         }
     }
@@ -188,7 +186,7 @@ static bool needs_mark(const struct cau_core *core, const struct cau_node *node,
     if (node->status == CAU_STATUS_SUCCEEDED) {
         /* The rollback covers only marked nodes. */
         bool is_undone_too =
-            verdict.any_broke && core->plan.policy.auto_rollback && may_fail_too(core, node);
+            verdict.any_broke && core->plan.policy.auto_rollback && may_fail_too(core);
         return is_undone_too || (verdict.canary_failed && cau_node_lost(core, node));
     }
     /* A loss within the limits is an accident if other nodes have survived the update. */

@@ -1,5 +1,5 @@
-/* Rules that span runs: S62, S63, S75, S76 and S79. What is bad comes from the scenario, not from
- * the marks. */
+/* Rules that span runs: S62, S63, S75, S76, S79 and S89. What is bad comes from the scenario, not
+ * from the marks. */
 #include "sim/checker/state.h"
 
 #include <string.h>
@@ -168,7 +168,13 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
         is_suspect |= sim_world_is_suspect(world, n, event->value);
     }
     if (!policy_of(c, event->coordinator)->auto_rollback || !is_suspect) {
+        c->nodes[event->node].got_new_at = c->any_marked ? event->at : 0;
         return false;
+    }
+    if (harm->undone && c->run.lockings == 1 && !was_released(c, event->value) &&
+        violates(c, RULE_S89, c->nodes[event->node].got_new_at > c->run.began_at)) {
+        checker_violation(c, event->at, "S89: %s gets the suspect %s together with new updates",
+                          node_name(c, event->node), c->scenario->updates[event->value].id);
     }
     if (is_known_to(c, event->coordinator, event->value)) {
         harm->tries++;

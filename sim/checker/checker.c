@@ -56,6 +56,7 @@ static void on_suspended(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event)
 {
     check_gate_is_fresh(c, world, event);
+    checker_note_drain(c, world, event);
     if (c->has_clones) {
         check_instances_left(c, world, event);
     }
@@ -64,15 +65,28 @@ static void on_suspended(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
+static void on_installing(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *event)
+{
+    check_installation(c, world, event);
+    check_service_soaked(c, world, event);
+}
+
 /* Rules that only the core has to keep. */
 static void (*const core_checks[SIM_EVENTS])(struct sim_checker *, const struct sim_world *,
                                              const struct sim_event *) = {
-    [SIM_ACCEPTED] = checker_turns_event,        [SIM_SUSPENDED] = on_suspended,
-    [SIM_INSTALLING] = check_installation,       [SIM_FAILBACK] = checker_note_failback,
-    [SIM_ROLE_STOPPED] = checker_note_role_stop, [SIM_LEVEL_RAISED] = check_level_raised,
-    [SIM_COORDINATOR_ENDED] = check_lock_freed,  [SIM_SERVICE_CHANGED] = check_primary_stays,
-    [SIM_INSTALLED] = check_bad_update,          [SIM_LOCK_CHANGED] = checker_note_marks,
-    [SIM_CLEANED_UP] = checker_note_cleanup,     [SIM_COORDINATOR_STARTED] = check_rollback_is_due,
+    [SIM_ACCEPTED] = checker_turns_event,
+    [SIM_SUSPENDED] = on_suspended,
+    [SIM_INSTALLING] = on_installing,
+    [SIM_FAILBACK] = checker_note_failback,
+    [SIM_ROLE_STOPPED] = checker_note_role_stop,
+    [SIM_LEVEL_RAISED] = check_level_raised,
+    [SIM_COORDINATOR_ENDED] = check_lock_freed,
+    [SIM_SERVICE_CHANGED] = check_primary_stays,
+    [SIM_INSTALLED] = check_bad_update,
+    [SIM_LOCK_CHANGED] = checker_note_marks,
+    [SIM_CLEANED_UP] = checker_note_cleanup,
+    [SIM_COORDINATOR_STARTED] = check_rollback_is_due,
 };
 
 static void note_lost_messages(struct sim_checker *c, const struct sim_world *world)

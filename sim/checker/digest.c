@@ -25,6 +25,8 @@ static void list_node_times(const struct sim_checker *c, uint32_t node, struct s
                          &history->ineligible_at,
                          &history->standby_ended_at,
                          &history->incident_at,
+                         &history->got_new_at,
+                         &history->drained_at,
                          &history->lost_at,
                          &turn->attempt.gate_answered_at,
                          &turn->attempt.storage_wait_at,

@@ -34,6 +34,9 @@ struct node_history {
     bool install_failed;   /* or was canceled: the risk that the last old member has to take */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
+    sim_nsec got_new_at;          /* it last installed an update that was no suspect */
+    sim_nsec drained_at;          /* last */
+    uint32_t drained_role;        /* 1 + a service with one instance that it had then, or 0 */
     sim_nsec ineligible_at;       /* by a fault */
     sim_nsec standby_ended_at;    /* an administrator's */
     sim_nsec incident_at;         /* a monitor failed on it, or a ban began or ended */
@@ -478,6 +481,10 @@ void checker_note_update_result(struct sim_checker *c, uint32_t coordinator,
 void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *event);
 void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *outcome);
+void checker_note_drain(struct sim_checker *c, const struct sim_world *world,
+                        const struct sim_event *event);
+void check_service_soaked(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_event *event);
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
                         const struct sim_event *event);
 void checker_note_cleanup(struct sim_checker *c, const struct sim_world *world,

@@ -694,7 +694,7 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
     d.unstable = number % 5 == 3;
     d.failure_keys = failure_keys[number % 11 < 4 ? number % 11 : 4];
     d.nights = number % 8 == 7;
-    d.rolls_back = number % 24 == 23 || number % 24 == 4;
+    d.rolls_back = number % 16 == 15 || number % 24 == 4;
     d.theme = !d.tolerant && chance(&d.dice, 25)
                   ? &themes[roll(&d.dice) % (sizeof themes / sizeof themes[0])]
                   : &no_theme;

@@ -349,6 +349,8 @@ WITH_ACTIONS(no_conditions, a->kind == CAU_ACT_RECORD, a->record.conditions &= C
 WITH_ACTIONS(all_down, a->kind == CAU_ACT_RECORD && a->record.conditions != 0,
              a->record.conditions |= CAU_CONDITION_DOWN)
 WITH_ACTIONS(never_observes, RESULT(CLUSTER), a->record.notes |= CAU_NOTE_NOT_OBSERVED)
+WITH_ACTIONS(mixes_try, a->kind == CAU_ACT_SCAN || a->kind == CAU_ACT_STAGE,
+             a->mode &= (uint8_t)~CAU_ALLOW_NO_OTHERS)
 WITH_ACTIONS(no_marks, a->kind == CAU_ACT_LOCK_WRITE, a->mark_count = 0)
 WITH_ACTIONS(blames_limit, RESULT(CLUSTER) && a->record.why != CAU_WHY_NONE,
              a->record.cause = a->record.why)
@@ -501,6 +503,8 @@ const struct mutant mutants[] = {
     {"blind to failed monitors", "S77", init, step_no_monitor_failed, false},
     {"stops for one failed monitor", "S78", init, step_blames_monitor, false},
     {"directs services to any node", "S79", init, step_directs_to_first_node, false},
+    {"tries suspects together with new updates", "S89", init, step_mixes_try, false},
+    {"soaks only nodes", "S90", init, step_no_services, false},
     {"blind to failed migrations", "S85", init, step_no_migration_failed, false},
     {"stops for an old failed migration", "S86", init, step_old_migration, false},
     {"waits through many windows", "L8", init_waits_for_storage, step, false},
