@@ -147,6 +147,17 @@ static bool is_used(const struct scenario *s, const struct scenario_update *upda
     return cause->why == CAU_WHY_KERNEL_FAILED && update->restart;
 }
 
+static bool is_being_installed(const struct sim_world *w, uint32_t node, uint32_t update)
+{
+    for (uint32_t op = nodes(w)[node].ops; op != NONE; op = ops(w)[op].node_next) {
+        if (ops(w)[op].kind == CAU_ACT_INSTALL && ops(w)[op].state == OP_RUNNING &&
+            !sim_rolls_back(w, ops(w)[op].coordinator) && sim_op_outcomes(w, op)[update] == TO_DO) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_suspects(struct sim_world *w, uint32_t coordinator,
                          const struct cau_mark_change *change, struct cau_incident *incident,
                          bool is_new)
@@ -168,6 +179,8 @@ static void add_suspects(struct sim_world *w, uint32_t coordinator,
                               sim_have_of(w, node)[u] & HAVE_REPLACED ? CAU_SUSPECT_REPLACED
                                                                       : CAU_SUSPECT_INSTALLED,
                               blames);
+        } else if (is_being_installed(w, node, u)) {
+            cau_incidents_add(&store, incident, node, u, CAU_SUSPECT_UNCONFIRMED, false);
         }
         if (blames && cau_incident_of(&store, u) == incident) {
             suspects(w)[u].used |= is_used(w->scenario, &w->scenario->updates[u], &incident->cause);
