@@ -264,7 +264,8 @@ static bool may_be_released_late(const struct sim_checker *c, const struct sim_w
     }
     bool limited = options->window_count > 0 || options->policy.begin_until_ms != CAU_NEVER ||
                    options->policy.stop_after_ms != CAU_NEVER || c->scenario->request_count > 0;
-    return (ended && limited) || c->run.lockings > 1;
+    /* A try is kept apart from new updates [SPEC 10.9]. */
+    return ((ended || options->policy.auto_rollback) && limited) || c->run.lockings > 1;
 }
 
 bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32_t node,
