@@ -171,7 +171,6 @@ static void await_further_turn(struct cau_core *core, struct cau_node *node,
     core->lock.tell = true;
     cau_node_requeue(core, node, CAU_WHY_NONE, ret);
     cau_trial_conclude(core, node);
-    node->local.on_trial &= cau_mark_of(node).why != CAU_WHY_NONE;
 }
 
 void cau_node_end_attempt(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)

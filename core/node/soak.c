@@ -18,7 +18,10 @@ static uint64_t services_on_updated_nodes(const struct cau_core *core)
 
 void cau_soak_record(struct cau_core *core)
 {
-    core->soaked_services |= services_on_updated_nodes(core);
+    /* The drain of another node may have moved a service only just now. */
+    if (core->turn_count == 1) {
+        core->soaked_services |= services_on_updated_nodes(core);
+    }
 }
 
 static bool is_last_unchanged(const struct cau_core *core, const struct cau_node *node)
@@ -29,7 +32,10 @@ static bool is_last_unchanged(const struct cau_core *core, const struct cau_node
             return false;
         }
     }
-    return !cau_node_was_updated(core, node);
+    uint32_t succeeded, failed;
+    bool retryable;
+    cau_count_rows(core, node, &succeeded, &failed, &retryable);
+    return succeeded + node->restarts == 0;
 }
 
 bool cau_soak_delays_install(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)

@@ -48,13 +48,15 @@ static bool waits_for_trial(const struct cau_core *core, const struct cau_node *
 }
 
 /* Further turns go one at a time, once the verdict is there or no other drain can bring it. The
- * other nodes wait for a canary, so it cannot wait for them [SPEC 10.8]. */
+ * node waits for none that waits for it, as all do for a canary, and later sites [SPEC 10.8]. */
 static bool waits_for_verdict(const struct cau_core *core, const struct cau_node *node)
 {
+    uint32_t site = cau_plan_node_at(core, cau_index(core, node))->site_order;
     bool may_come = cau_verdict_is_pending(core) && !cau_canary_is(core, node);
     for (uint32_t i = 0; may_come && i < core->plan.node_count; i++) {
         const struct cau_node *other = cau_node_at(core, i);
-        if (!cau_final(other->state) && !other->epoch.awaits_verdict) {
+        if (!cau_final(other->state) && !other->epoch.awaits_verdict &&
+            cau_plan_node_at(core, i)->site_order <= site) {
             return true;
         }
     }

@@ -7,13 +7,17 @@
  * log. */
 #include "core/run/run.h"
 
-/* Returns the first node in the order that has not had its turn. There must be one. */
-static uint32_t first_unfinished(struct cau_core *core)
+/* Returns the first node in the order that has no result. There must be one. A marked node that
+ * waits for a further turn leads the order, and is passed over unless its site is an earlier one.
+ */
+static uint32_t first_unfinished(struct cau_core *core, const struct cau_node *waiter)
 {
+    uint32_t site = cau_plan_node_at(core, cau_index(core, waiter))->site_order;
     cau_order_skip_finished(core);
     const uint32_t *next = cau_order(core) + core->order_next;
     while (cau_final(cau_node_at(core, *next)->state) ||
-           cau_node_at(core, *next)->epoch.awaits_verdict) {
+           (cau_node_at(core, *next)->epoch.awaits_verdict &&
+            cau_plan_node_at(core, *next)->site_order >= site)) {
         next++;
     }
     return *next;
@@ -27,14 +31,14 @@ static bool is_blocked(struct cau_core *core, const struct cau_node *node)
         node->epoch.awaits_verdict) {
         return false;
     }
-    return cau_plan_node_at(core, first_unfinished(core))->site_order <
+    return cau_plan_node_at(core, first_unfinished(core, node))->site_order <
            cau_plan_node_at(core, cau_index(core, node))->site_order;
 }
 
 static void report_wait(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     core->site_waiter = cau_index(core, node);
-    core->site_blocker = first_unfinished(core);
+    core->site_blocker = first_unfinished(core, node);
     node->why = CAU_WHY_SITE_ORDER;
     cau_emit_status(core, ret, node, node->state, node->why, false);
     cau_lock_write_later(core);
@@ -62,7 +66,7 @@ void cau_site_update_wait(struct cau_core *core, struct cau_actions *ret)
     if (!is_blocked(core, node)) {
         cau_node_unblock(core, node, ret);
         cau_lock_write_later(core);
-    } else if (first_unfinished(core) != core->site_blocker) {
+    } else if (first_unfinished(core, node) != core->site_blocker) {
         report_wait(core, node, ret);
     }
 }

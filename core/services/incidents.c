@@ -76,6 +76,21 @@ static struct cau_incident *find_or_open(const struct cau_incidents *store, stru
     return incident;
 }
 
+/* A fix or a rollback has not helped, which counts against the suspects that are still there. */
+static void count_failed_fix(const struct cau_incidents *store, uint32_t node)
+{
+    bool counted[CAU_INCIDENTS_MAX] = {false};
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        struct cau_incident *incident = cau_incident_of(store, update);
+        if (cau_suspect_state(store, node, update) == CAU_SUSPECT_INSTALLED &&
+            incident->failures > 0 && incident->failures < CAU_FAILURES_MAX &&
+            !counted[incident - store->list]) {
+            counted[incident - store->list] = true;
+            incident->failures++;
+        }
+    }
+}
+
 struct cau_incident *cau_incidents_apply(const struct cau_incidents *store, uint32_t node,
                                          const struct cau_mark_change *change,
                                          struct cau_cause seen, cau_msec now)
@@ -105,6 +120,9 @@ struct cau_incident *cau_incidents_apply(const struct cau_incidents *store, uint
     struct cau_incident *incident = find_or_open(store, change->run);
     bool had_cause = cau_mark_names_cause(incident->cause.why);
     if (change->op == CAU_MARK_BLAME) {
+        if (mark->has_fix && !was_unchecked) {
+            count_failed_fix(store, node);
+        }
         mark->has_fix = false;
         if (!had_cause || (incident->cause.service == 0 && change->service != 0)) {
             incident->cause = mark->cause;

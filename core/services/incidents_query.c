@@ -69,6 +69,13 @@ void cau_mark_fill_facts(const struct cau_incidents *store, uint32_t node,
     facts->mark_doubtful = cau_mark_is_doubtful(store, node);
     facts->suspects = (uint8_t)cau_mark_summarize(store, node);
     facts->fix_installed = mark->has_fix;
+    /* If every try has failed beside a suspect that the rollbacks kept, that may be the culprit. */
+    for (uint32_t update = 0; mark->has_fix && update < store->update_count; update++) {
+        if (cau_suspect_state(store, node, update) == CAU_SUSPECT_INSTALLED &&
+            cau_incident_of(store, update)->failures >= CAU_FAILURES_MAX) {
+            facts->mark_checks |= CAU_CHECK_AFTER_UNDO;
+        }
+    }
 }
 
 /* Has some node a later version of the suspect, or is it no longer offered there? */

@@ -208,7 +208,7 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
-/* The node has a later version of one of its suspects, and no failure on record. It keeps its mark
+/* The node has a later version of a suspect or has lost a likely culprit, and has no failure on record. It keeps its mark
  * until a drain has brought the service to it [SPEC 10.4]. */
 static bool has_untried_fix(const struct sim_checker *c, const struct sim_world *world,
                             uint32_t node)
@@ -216,6 +216,10 @@ static bool has_untried_fix(const struct sim_checker *c, const struct sim_world 
     for (uint32_t u = 0; !actual_node(world, node).has_failures && u < c->scenario->update_count;
          u++) {
         const struct scenario_update *fix = &c->scenario->updates[u];
+        if (sim_world_is_likely_culprit(world, u) && sim_world_is_suspect(world, node, u) &&
+            !sim_world_update_installed(world, node, u)) {
+            return true;
+        }
         for (uint32_t i = 0; i < fix->replace_count; i++) {
             if (sim_world_is_suspect(world, node, fix->replaces[i]) &&
                 sim_world_update_installed(world, node, u)) {

@@ -74,10 +74,7 @@ static void check_site_order(struct sim_checker *c, uint32_t node)
         const struct turn_state *other = &c->turns[n];
         bool unseen =
             other->state == CAU_NODE_STATES && c->scenario->coordinators[c->run.holder].resumes;
-        /* It may wait for a further turn [SPEC 10.8]. */
-        bool has_passed = other->had_turn && other->state == CAU_NODE_WAITING &&
-                          !other->had_error && c->any_marked;
-        if (other->site_rank < site && violates_unless(c, RULE_S33, !other->finished && !has_passed,
+        if (other->site_rank < site && violates_unless(c, RULE_S33, !other->finished,
                                                        exempt_if(unseen, EXEMPT_JOURNAL_REPLAY))) {
             checker_violation(c, c->now,
                               "S33: %s begins before %s, of an earlier site, has a result",

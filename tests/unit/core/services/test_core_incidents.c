@@ -160,6 +160,22 @@ static void test_unchecked_fix(void)
     CU_ASSERT(!data.marks[0].has_fix);
 }
 
+static void test_kept_suspect(void)
+{
+    memset(&data, 0, sizeof data);
+    apply(0, CAU_MARK_BLAME, "ab", false);
+    for (const char *undone = "b\0c\0d\0"; *undone != '\0'; undone += 2) {
+        struct cau_node_facts facts = {0};
+        data.runs++;
+        if (*undone != 'b') {
+            apply(0, CAU_MARK_BLAME, undone, false);
+        }
+        set(0, undone, CAU_SUSPECT_UNDONE);
+        cau_mark_fill_facts(&store, 0, &facts);
+        CU_ASSERT_EQUAL((facts.mark_checks & CAU_CHECK_AFTER_UNDO) != 0, *undone == 'd');
+    }
+}
+
 static void test_last_slot_is_shared(void)
 {
     begin("", false);
@@ -180,6 +196,7 @@ static const struct unit_test tests[] = {
     {"only the failed service acquits for all nodes", test_acquittal_is_shared},
     {"likely culprits stay withheld after their incident", test_culprits_are_remembered},
     {"a fix that was not checked is still a fix", test_unchecked_fix},
+    {"a kept suspect needs evidence after two further failures", test_kept_suspect},
     {"a full store merges the newest incidents", test_last_slot_is_shared},
 };
 
