@@ -27,7 +27,7 @@ request=$(cat)
 ask() { printf '%s\n' "$request" | jq -cr --slurpfile have "$here/have" "$@"; }
 case $(ask .verb) in
 Capabilities) ask '{capabilities: {verbs: ["Capabilities", "Scan", "Install"],
-    arguments: ["Undo", "UndoPartly", "Query", "Exclude", "LockWait", "Token" | {name: .}]}}' ;;
+    arguments: ["Undo", "UndoPartly", "UndoRuns", "Query", "Exclude", "LockWait", "Token" | {name: .}]}}' ;;
 Scan)
     [ ! -e "$here/offline" ] || { echo "the archive is away" >&2 && exit 1; }
     ask --slurpfile want "$(ask "if .arguments.Undo then \"$here/before-\(.arguments.Undo)\" else \"$paper/offers\" end")" '

@@ -87,9 +87,9 @@ for bad in 4 5; do
     publish $bad
     expect 1 GateStopped run --gate "$gate"
 done
-expect 1 'Next  *.caucus rollback.* still installed' rollback
-follow ROLL_BACK "$said" 0
-holds "repeated rollbacks undo two bad runs" has app 1 installed
+expect 0 'restore app 1' rollback --what-if
+expect 0 'rolled back and left out: .*app=4, app=5' rollback
+holds "one rollback undoes two bad runs" has app 1 installed
 
 package old lib 1
 inside dpkg -i /srv/old/lib_1_all.deb >/dev/null

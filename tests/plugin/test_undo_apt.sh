@@ -16,6 +16,7 @@ automatic() { inside apt-mark showauto; }
 pending() { given "$1" && build "$1" 2 && publish; }
 
 cases_of_partial_undo
+cases_of_merged_undo
 cases_of_selection
 cases_of_undo withdraw
 cases_of_approval

@@ -8,7 +8,7 @@ store() { echo "$root/var/lib/caucus/undo/$(run_id "$1")"; }
 # Sends what a coordinator would. Stage and Install get the updates of the last Scan.
 send() { # VERB RUN ARGUMENTS; by variable: packages
     [ "$1" != Scan ] || echo '[]' >"$BOX/offered"
-    printf '{"protocol":1,"verb":"%s","run":"%s","arguments":{"NeedRestart":"false",%s},"packages":{%s},"updates":%s}\n' \
+    printf '{"protocol":1,"verb":"%s","node":"here","run":"%s","arguments":{"NeedRestart":"false",%s},"packages":{%s},"updates":%s}\n' \
         "$1" "${2:+$(run_id "$2")}" "$3" "${packages-\"keep_old\":true}" "$(cat "$BOX/offered")" |
         inside caucus-node plugin "$manager" >"$said"
     [ "$1" != Scan ] || jq -sc '[.[].update // empty]' "$said" >"$BOX/offered"
@@ -210,6 +210,36 @@ cases_of_partial_undo() {
     refuses "whereas another one is refused" "cannot be undone"
 
     if [ "$manager" = apt ]; then inside dpkg -P $running >/dev/null; else inside rpm -e $running 2>/dev/null; fi
+    withdraw
+}
+
+# Runs 41 and 43 are undone together. Run 42, between them, is not.
+cases_of_merged_undo() {
+    nights() { echo "\"UndoRuns\":\"$(for each; do printf '%s@here,' "$(run_id "$each")"; done)$(run_id 42)@there\""; }
+    packages='"keep_old":true,"keep_earlier":true'
+    given twice thrice once between
+    needs=added build twice 2
+    for each in added thrice once; do build $each 2; done
+    publish
+    upgrade 41
+    for each in thrice between; do build $each 3; done
+    publish
+    upgrade 42
+    needs=added build twice 4
+    for each in added thrice; do build $each 4; done
+    publish
+    upgrade 43
+
+    backward Scan 43 "$(nights 43 41)"
+    offers "several runs are undone at once, but not what came between them" "added=4-1- once=1 thrice=3 twice=1"
+    backward Scan 43 "$(nights 43 7)"
+    refuses "a run whose record is lost is refused" "no record of it"
+    backward Scan 43 "$(nights 43 7),\"UndoPartly\":\"true\""
+    offers "or left alone" "added=2 thrice=3 twice=2"
+    notes "and named" no-undo "no record of it"
+    rollback 43 "$(nights 43 41)"
+    holds "one transaction takes files from both" eval 'is twice 1 && is once 1 && is thrice 3 && is between 3 && absent added'
+    unset packages
     withdraw
 }
 

@@ -13,6 +13,7 @@ mark_automatic() { inside dnf -q --disablerepo='*' mark remove "$@"; }
 automatic() { inside dnf -q repoquery --installed --qf '%{name} %{reason}' | sed -n 's/ dependency//p'; }
 
 cases_of_partial_undo
+cases_of_merged_undo
 cases_of_selection
 cases_of_undo true
 cases_of_approval

@@ -13,6 +13,7 @@ mark_automatic() { printf '%s\n' "$@" >"$root/var/lib/zypp/AutoInstalled"; }
 automatic() { grep -v '^#' "$root/var/lib/zypp/AutoInstalled"; }
 
 cases_of_partial_undo
+cases_of_merged_undo
 cases_of_selection
 cases_of_undo true
 cases_of_approval

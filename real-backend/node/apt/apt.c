@@ -16,6 +16,7 @@ static const struct plugin_argument arguments[] = {
     {PLUGIN_UNDO, "", UNDO_HELP, false},
     {"UndoAnyway", "", UNDO_ANYWAY_HELP, false},
     {UNDO_PARTLY, "false", UNDO_PARTLY_HELP, false},
+    {UNDO_RUNS, "", UNDO_RUNS_HELP, false},
 };
 
 static const char *const verbs[] = {"Capabilities", "Scan", "Stage", "Install", "Probe"};

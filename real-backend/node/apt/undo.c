@@ -61,14 +61,12 @@ static bool any_present(const struct apt_state *state, const struct undo_list *p
     return false;
 }
 
-static char *list_installed(void *context, struct undo_list *ret)
+static char *list_installed(void *context, const struct undo_record *record, struct undo_list *ret)
 {
     struct apt_work *work = context;
-    UNDO_RECORD record; /* empty outside a rollback */
-    undo_record_load(&record, plugin_argument(work->request, PLUGIN_UNDO, ""));
     apt_state_done(&work->state);
     char *why = apt_state_read(&work->state);
-    bool updated = any_present(&work->state, &record.after);
+    bool updated = any_present(&work->state, &record->after);
     for (uint32_t i = 0; i < work->state.count; i++) {
         const struct apt_package *package = &work->state.list[i];
         if (apt_is_present(package)) {
@@ -76,7 +74,7 @@ static char *list_installed(void *context, struct undo_list *ret)
                 ret, (struct undo_package){.name = package->name,
                                            .version = package->version,
                                            .size = package->installed,
-                                           .unfinished = is_unfinished(&record, package, updated)});
+                                           .unfinished = is_unfinished(record, package, updated)});
         }
     }
     return why;

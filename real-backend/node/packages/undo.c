@@ -37,7 +37,8 @@ static char *find_difference(struct rollback *rollback)
     struct undo_plan *plan = &rollback->plan;
     const struct undo_list *before = &plan->record.before, *installed = &rollback->installed;
     clear_difference(rollback);
-    char *why = rollback->undo->manager->list(rollback->undo->context, &rollback->installed);
+    char *why =
+        rollback->undo->manager->list(rollback->undo->context, &plan->record, &rollback->installed);
     rollback->query_failed = why != NULL;
     if (why != NULL) {
         return why;
@@ -453,10 +454,15 @@ static void find_alternative(struct rollback *rollback, const struct strv *unwan
 
 /* ---- the verbs ---- */
 
+static bool is_partial(const struct rollback *rollback)
+{
+    return streq(plugin_argument(rollback->undo->request, UNDO_PARTLY, ""), "true");
+}
+
 static char *plan_selection(struct rollback *rollback)
 {
     const struct plugin_request *request = rollback->undo->request;
-    bool partly = streq(plugin_argument(request, UNDO_PARTLY, ""), "true");
+    bool partly = is_partial(rollback);
     STRV unwanted = {0};
     if (partly && request->verb != PLUGIN_SCAN) {
         select_requested(rollback);
@@ -485,7 +491,8 @@ static bool is_unchanged(struct rollback *rollback)
     return unchanged;
 }
 
-static char *make_plan(struct rollback *rollback)
+/* Loads the record of plan->run. Clears *installed if the run has installed nothing here. */
+static char *load_record(struct rollback *rollback, bool *installed)
 {
     struct undo_plan *plan = &rollback->plan;
     int rc = undo_record_load(&plan->record, plan->run);
@@ -500,8 +507,13 @@ static char *make_plan(struct rollback *rollback)
         !plugin_kept_changes(plan->run, rollback->undo->plugin)) {
         bool only_restarted = plugin_kept_any(plan->run, rollback->undo->plugin);
         bool only_staged = rc == 0 && plan->record.after.count > 0 && is_unchanged(rollback);
-        plugin_say_note(only_restarted || only_staged ? "undo" : PLUGIN_NO_RECORD,
+        bool lost = !only_restarted && !only_staged;
+        if (lost && !streq(plan->run, plugin_argument(rollback->undo->request, PLUGIN_UNDO, ""))) {
+            return xstrdup("the node has no record of it"); /* the coordinator checks only Undo */
+        }
+        plugin_say_note(lost ? PLUGIN_NO_RECORD : "undo",
                         "this node has no record of an installation in run %.8s", plan->run);
+        *installed = false;
         return NULL;
     }
     if (rc == -ENOENT) {
@@ -515,8 +527,60 @@ static char *make_plan(struct rollback *rollback)
         return xasprintf("%s/record.json is damaged, or from a newer version of Caucus",
                          plan->record.directory);
     }
-    if (plan->record.obstacle != NULL) {
-        return xstrdup(plan->record.obstacle);
+    return plan->record.obstacle != NULL ? xstrdup(plan->record.obstacle) : NULL;
+}
+
+/* Lists the runs that the request undoes on this node, newest first. */
+static void list_runs(const struct plugin_request *request, struct strv *ret)
+{
+    STRV items = {0};
+    pkg_argument_list(&items, request, UNDO_RUNS);
+    for (uint32_t i = 0; i < items.count; i++) {
+        char *node = items.list[i];
+        const char *run = strsep(&node, "@");
+        if (streq(node, request->node)) {
+            strv_add(ret, run);
+        }
+    }
+    if (ret->count == 0) {
+        strv_add(ret, plugin_argument(request, PLUGIN_UNDO, ""));
+    }
+}
+
+/* Merges the records of the runs into the plan. After an error, plan->run is the run concerned. */
+static char *merge_records(struct rollback *rollback, const struct strv *runs)
+{
+    struct undo_plan *plan = &rollback->plan;
+    struct undo_record merged = {0};
+    char *why = NULL;
+    for (uint32_t i = 0; why == NULL && i < runs->count; i++) {
+        bool installed = true;
+        plan->run = runs->list[i];
+        why = load_record(rollback, &installed);
+        if (why == NULL && installed) {
+            undo_record_merge(&merged, &plan->record);
+            strv_add(&plan->runs, plan->run);
+        }
+        undo_record_clear(&plan->record);
+        bool has_others = plan->runs.count > 0 || i + 1 < runs->count;
+        if (why != NULL && !rollback->query_failed && is_partial(rollback) && has_others) {
+            plugin_say_note("no-undo", "not undone: run %.8s: %s", plan->run, why);
+            cau_replace(&why, NULL);
+        }
+    }
+    plan->record = merged;
+    if (why == NULL && plan->runs.count > 0) {
+        plan->run = plan->runs.list[0];
+    }
+    return why;
+}
+
+static char *make_plan(struct rollback *rollback, const struct strv *runs)
+{
+    struct undo_plan *plan = &rollback->plan;
+    char *why = merge_records(rollback, runs);
+    if (why != NULL || plan->runs.count == 0) {
+        return why;
     }
     undo_list_names(&plan->record, &rollback->names);
     why = undo_select(rollback->undo, rollback->options, plan);
@@ -613,10 +677,11 @@ bool undo_is_requested(const struct plugin_request *request)
 void undo_answer(const struct undo *undo, const struct pkg_options *options)
 {
     const struct plugin_request *request = undo->request;
-    struct rollback rollback = {
-        .undo = undo, .options = options, .plan.run = plugin_argument(request, PLUGIN_UNDO, "")};
+    struct rollback rollback = {.undo = undo, .options = options};
+    STRV runs = {0};
+    list_runs(request, &runs);
     bool restart = false;
-    CAU_OWNED char *why = make_plan(&rollback);
+    CAU_OWNED char *why = make_plan(&rollback, &runs);
     bool attempted = why == NULL && request->verb == PLUGIN_INSTALL;
     if (attempted) {
         why = apply_plan(&rollback, &restart);
@@ -646,6 +711,7 @@ void undo_answer(const struct undo *undo, const struct pkg_options *options)
     clear_difference(&rollback);
     free(rollback.alternative);
     strv_clear(&rollback.names);
+    strv_clear(&rollback.plan.runs);
     strv_clear(&rollback.plan.skipped);
     undo_record_clear(&rollback.plan.record);
 }

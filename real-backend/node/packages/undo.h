@@ -3,7 +3,8 @@
  * With the argument Undo=RUN, a scan offers the difference between the node and that run's record,
  * and an installation applies it in one transaction. Both start from what is installed, so they can
  * be repeated. Query and Exclude narrow the difference. With UndoPartly=true, the node keeps what
- * it cannot undo instead of refusing. Functions that return a string return NULL or a malloc'd
+ * it cannot undo instead of refusing. A node that UndoRuns names merges the records of its runs
+ * there, and undoes those instead of RUN. Functions that return a string return NULL or a malloc'd
  * message. */
 #ifndef NODE_UNDO_H
 #define NODE_UNDO_H
@@ -15,10 +16,13 @@
     "patterns, separated by commas: downgrade these against their vendor's advice"
 #define UNDO_PARTLY      "UndoPartly"
 #define UNDO_PARTLY_HELP "true: keep the packages that cannot be restored, and restore the rest"
+#define UNDO_RUNS        "UndoRuns"
+#define UNDO_RUNS_HELP   "RUN@NODE, separated by commas and newest first: undo these runs together"
 
-/* The transaction that undoes a run. */
+/* The transaction that undoes one run or several. */
 struct undo_plan {
-    const char *run;
+    struct strv runs; /* newest first */
+    const char *run;  /* the newest; its directory holds the state of the rollback */
     struct undo_record record;
     struct undo_list restore, remove;
     struct strv skipped; /* names in the record that the selection leaves as they are */
@@ -29,8 +33,9 @@ struct undo_manager {
     const char *extension;
     const char *provides[4];     /* a command that prints what a package file provides */
     const char *kernel_paths[4]; /* a kernel has one of these plus its release; NULL-terminated */
-    /* Lists the installed packages. The strings are valid until the next call. */
-    char *(*list)(void *context, struct undo_list *ret);
+    /* Lists the installed packages. The strings are valid until the next call. `record` is what a
+     * rollback undoes, and empty otherwise. */
+    char *(*list)(void *context, const struct undo_record *record, struct undo_list *ret);
     /* Adds the names of the packages that are marked as automatically installed. */
     char *(*automatic)(void *context, struct strv *ret);
     /* Writes the undo_file of as many `wanted` packages as it can, and no incomplete ones. */

@@ -199,7 +199,7 @@ static char *query_packages(const struct undo *undo, struct undo_list *installed
                             struct strv *automatic)
 {
     for (uint32_t failures = 0;;) {
-        char *why = undo->manager->list(undo->context, installed);
+        char *why = undo->manager->list(undo->context, &(struct undo_record){0}, installed);
         if (why == NULL) {
             why = undo->manager->automatic(undo->context, automatic);
         }
@@ -305,7 +305,9 @@ void undo_report_removals(const struct undo *undo)
             undo_list_add(&planned, record.before.items[i]);
         }
     }
-    CAU_OWNED char *why = planned.count > 0 ? undo->manager->list(undo->context, &installed) : NULL;
+    CAU_OWNED char *why =
+        planned.count > 0 ? undo->manager->list(undo->context, &(struct undo_record){0}, &installed)
+                          : NULL;
     if (why != NULL) {
         plugin_say_note("undo", "the report may lack removed packages: %s", why);
         return;

@@ -101,13 +101,68 @@ void undo_record_clear(struct undo_record *record)
     cau_pool_done(&record->pool);
 }
 
+static const char *copy_to_pool(struct undo_record *record, const char *text)
+{
+    if (text == NULL) {
+        return NULL;
+    }
+    char *copy = xstrdup(text);
+    cau_pool_add(&record->pool, copy);
+    return copy;
+}
+
+static void add_copy(struct undo_record *record, struct undo_list *list,
+                     struct undo_package package, const char *directory)
+{
+    package.name = copy_to_pool(record, package.name);
+    package.version = copy_to_pool(record, package.version);
+    package.digest = copy_to_pool(record, package.digest);
+    package.directory = copy_to_pool(record, directory);
+    undo_list_add(list, package);
+}
+
+void undo_record_merge(struct undo_record *record, const struct undo_record *earlier)
+{
+    uint32_t count = 0;
+    record->extension = copy_to_pool(record, earlier->extension);
+    for (uint32_t i = 0; i < record->before.count; i++) {
+        const struct undo_package old = record->before.items[i];
+        if (undo_find(&earlier->after, old.name, old.version) == NULL) {
+            record->before.items[count++] = old;
+        }
+    }
+    record->before.count = count;
+    for (uint32_t i = 0; i < earlier->before.count; i++) {
+        const struct undo_package *old = &earlier->before.items[i];
+        if (undo_find(&record->before, old->name, old->coexists ? old->version : NULL) == NULL) {
+            add_copy(record, &record->before, *old, earlier->directory);
+        }
+    }
+    for (uint32_t i = 0; i < earlier->after.count; i++) {
+        const struct undo_package *new = &earlier->after.items[i];
+        if (undo_find(&record->after, new->name, new->version) == NULL) {
+            add_copy(record, &record->after, *new, NULL);
+        }
+    }
+    /* a later run may have installed a version again that an earlier one had removed */
+    count = 0;
+    for (uint32_t i = 0; i < record->after.count; i++) {
+        const struct undo_package new = record->after.items[i];
+        if (undo_find(&record->before, new.name, new.version) == NULL) {
+            record->after.items[count++] = new;
+        }
+    }
+    record->after.count = count;
+}
+
 char *undo_file(const struct undo_record *record, const struct undo_package *package)
 {
     CAU_OWNED char *name = xasprintf("%s_%s", package->name, package->version);
     for (char *at; (at = strpbrk(name, ":/")) != NULL;) { /* the tools would parse these */
         *at = '_';
     }
-    return xasprintf("%s/%s.%s", record->directory, name, record->extension);
+    const char *directory = package->directory != NULL ? package->directory : record->directory;
+    return xasprintf("%s/%s.%s", directory, name, record->extension);
 }
 
 char *undo_digest(const char *path)

@@ -18,11 +18,12 @@
 /* One version of a package. */
 struct undo_package {
     const char *name, *version;
-    const char *digest; /* of its kept file; NULL: there is none */
-    uint64_t size;      /* when installed; 0 = unknown */
-    bool automatic;     /* installed only as a dependency */
-    bool coexists;      /* other versions can be installed beside it, as with rpm's kernels */
-    bool unfinished;    /* not stored */
+    const char *digest;    /* of its kept file; NULL: there is none */
+    uint64_t size;         /* when installed; 0 = unknown */
+    bool automatic;        /* installed only as a dependency */
+    bool coexists;         /* other versions can be installed beside it, as with rpm's kernels */
+    bool unfinished;       /* not stored */
+    const char *directory; /* in a merged record, that of its own run; not stored */
 };
 
 /* It does not own the strings. */
@@ -54,6 +55,11 @@ struct undo_record {
 int undo_record_load(struct undo_record *ret, const char *run);
 int undo_record_save(struct undo_record *record); /* 0 or -errno */
 void undo_record_clear(struct undo_record *record);
+
+/* Adds an earlier run to a record that is empty or was made by this function. The result leads back
+ * to the state before both, but a package that something else changed between them only goes back
+ * to its version before the later run. */
+void undo_record_merge(struct undo_record *record, const struct undo_record *earlier);
 
 /* The path of a package's kept file, malloc'd. */
 char *undo_file(const struct undo_record *record, const struct undo_package *package);

@@ -240,7 +240,7 @@ const char *rpm_script_failure(const char *said, const struct rpm_package *packa
 /* ---- the plug-in ---- */
 
 #define RPM_VERBS     5
-#define RPM_ARGUMENTS 14 /* the first is only for dnf, and the last only for zypper */
+#define RPM_ARGUMENTS 15 /* the first is only for dnf, and the last only for zypper */
 extern const char *const rpm_verbs[RPM_VERBS];
 extern const struct plugin_argument rpm_arguments[RPM_ARGUMENTS];
 

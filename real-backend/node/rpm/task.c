@@ -32,6 +32,7 @@ const struct plugin_argument rpm_arguments[] = {
     {PLUGIN_UNDO, "", UNDO_HELP, false},
     {"UndoAnyway", "", UNDO_ANYWAY_HELP, false},
     {UNDO_PARTLY, "false", UNDO_PARTLY_HELP, false},
+    {UNDO_RUNS, "", UNDO_RUNS_HELP, false},
     {"AgreeToLicenses", "false", "true: agree to the licences that updates ask for", false},
 };
 

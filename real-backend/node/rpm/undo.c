@@ -25,8 +25,9 @@ static void add_package(struct rpm_list *list, const struct undo_package *packag
     rpm_add_id(list, id);
 }
 
-static char *list_installed(void *context, struct undo_list *ret)
+static char *list_installed(void *context, const struct undo_record *record, struct undo_list *ret)
 {
+    (void)record;
     struct rpm_state *state = &((struct rpm_task *)context)->state;
     char *why = rpm_state_read(state);
     why = why != NULL ? why : rpm_find_multiversion(state);
@@ -189,8 +190,12 @@ static bool set_default(struct rpm_task *task, const char *release)
 /* Returns the default before the run, malloc'd, or NULL. Earlier versions did not save it; where
  * installations change the default, the running kernel stands in for it. If neither image is found,
  * grubby decides whether the saved one exists. */
-static char *find_earlier_default(const char *run)
+static char *find_earlier_default(const struct undo_plan *plan)
 {
+    const char *run = plan->run;
+    for (uint32_t i = 0; i < plan->runs.count; i++) { /* the oldest that changed a kernel */
+        run = node_has(UNDO_ROOT "/%s/" BEFORE_RUN, plan->runs.list[i]) ? plan->runs.list[i] : run;
+    }
     char *release = load_default(run, BEFORE_RUN);
     if (release != NULL || !bootloader_can_set_default()) {
         return release;
@@ -217,7 +222,7 @@ static bool vacate_default(struct rpm_task *task, const struct undo_plan *plan)
     }
     for (uint32_t i = 0; i < files.count; i++) {
         if (ends_with(files.list[i], now)) {
-            CAU_OWNED char *earlier = find_earlier_default(plan->run);
+            CAU_OWNED char *earlier = find_earlier_default(plan);
             return set_default(task, earlier);
         }
     }
@@ -225,10 +230,11 @@ static bool vacate_default(struct rpm_task *task, const struct undo_plan *plan)
 }
 
 /* The default stays, unless the rollback has removed it. */
-static bool restore_default(struct rpm_task *task, const char *run)
+static bool restore_default(struct rpm_task *task, const struct undo_plan *plan)
 {
+    const char *run = plan->run;
     CAU_OWNED char *kept = load_default(run, BEFORE_ROLLBACK);
-    CAU_OWNED char *wanted = kept != NULL ? xstrdup(kept) : find_earlier_default(run);
+    CAU_OWNED char *wanted = kept != NULL ? xstrdup(kept) : find_earlier_default(plan);
     if (!set_default(task, wanted)) {
         return false;
     }
@@ -268,7 +274,7 @@ static bool run_transaction(struct rpm_task *task, const struct undo_plan *plan,
             (task->manager->restore(task, &transaction, NULL) && check_scripts(task, &packages))) &&
            (unfinished.count == 0 ||
             (reinstall(task, &unfinished) && check_scripts(task, &packages))) &&
-           (!kernels || restore_default(task, plan->run)) &&
+           (!kernels || restore_default(task, plan)) &&
            rpm_note_begun(task, &packages, &(struct rpm_list){0});
 }
 
@@ -335,7 +341,8 @@ static char *apply(void *context, const struct undo_plan *plan, bool *ret_restar
     if (!list_configuration(task, plan, &configuration) || !run_transaction(task, plan, NULL)) {
         return take_error(task);
     }
-    restore_configuration(&configuration, undo_phase_began(plan->run, UNDO_INSTALLING));
+    const char *oldest = plan->runs.list[plan->runs.count - 1];
+    restore_configuration(&configuration, undo_phase_began(oldest, UNDO_INSTALLING));
     for (uint32_t i = 0; i < plan->restore.count; i++) {
         const struct undo_package *old = &plan->restore.items[i];
         *ret_restart |= !old->coexists && wants_restart(task, old->name);

@@ -1,15 +1,18 @@
 /* `caucus rollback` is a run whose plug-in has the argument Undo=RUNID. This file chooses that run,
- * the nodes and the plug-in, and writes them into the options. */
+ * the nodes and the plug-in, and writes them into the options. If there are several runs, Undo
+ * names the newest, and the argument UndoRuns says which of them each node undoes. */
 #include "core/auto_rollback.h"
 #include "core/driver/exit.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
 #include "real-backend/run/holder.h"
+#include "real-backend/run/marks/suspect_runs.h"
 
 #include <strings.h>
 
 #define UNDO        "Undo"
 #define UNDO_PARTLY "UndoPartly"
+#define UNDO_RUNS   "UndoRuns"
 
 struct rollback {
     struct run *run;
@@ -18,6 +21,7 @@ struct rollback {
     struct history history;
     const char *target; /* a RunId */
     struct strv nodes;
+    struct run_pairs runs; /* RunId -> node, newest first; a node without any undoes the target */
     struct cau_table inherited; /* the arguments of the unfinished rollback that it continues */
     bool continues;
 };
@@ -27,6 +31,7 @@ static void rollback_clear(struct rollback *rollback)
     marks_clear(&rollback->marks);
     history_done(&rollback->history);
     strv_clear(&rollback->nodes);
+    run_pairs_done(&rollback->runs);
     cau_table_done(&rollback->inherited);
 }
 
@@ -51,7 +56,7 @@ const char *rollback_target(const struct cau_options *options)
 }
 
 /* The arguments that only this file may set. */
-static const char *const reserved[] = {UNDO, UNDO_PARTLY};
+static const char *const reserved[] = {UNDO, UNDO_PARTLY, UNDO_RUNS};
 
 static bool is_selection(const char *argument)
 {
@@ -61,7 +66,7 @@ static bool is_selection(const char *argument)
 /* Does a successor need the argument, besides Undo, to continue the same rollback? */
 static bool is_inherited(const char *argument)
 {
-    return is_selection(argument) || streq(argument, UNDO_PARTLY);
+    return is_selection(argument) || streq(argument, UNDO_PARTLY) || streq(argument, UNDO_RUNS);
 }
 
 /* Returns the arguments that `filter` accepts as one text, malloc'd; NULL if there are none. */
@@ -187,44 +192,6 @@ static int choose_named_run(struct rollback *rollback, const char *prefix)
     return 0;
 }
 
-static bool has_installed_suspect(struct rollback *rollback, const struct mark *mark,
-                                  const char *id)
-{
-    MARKS changes = {0};
-    run_add_stored_suspects(rollback->run, &changes, marks_add(&changes, mark->node, 0), id);
-    for (uint32_t i = 0; i < rollback->marks.update_count; i++) {
-        const struct suspect *suspect = &rollback->marks.updates[i];
-        bool remains =
-            mark_state(mark, i) == WIRE_SUSPECT_INSTALLED && plugin_can_undo(suspect->plugin);
-        for (uint32_t k = 0; remains && k < changes.update_count; k++) {
-            if (streq(changes.updates[k].id, suspect->id)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* Returns the newest run that has left a suspect installed. The mark's own run goes first until a
- * later one has scanned the node, since a failed installation leaves the suspects' states stale. */
-static const char *find_suspect_run(struct rollback *rollback, const struct mark *mark)
-{
-    const struct history *history = &rollback->history;
-    const struct history_run *own = find_run(history, mark->run);
-    bool scanned = false;
-    for (uint32_t i = history->count; own != NULL && &history->runs[--i] != own;) {
-        scanned |= cau_report_node(&history->runs[i].result, mark->node)->attempts > 0;
-    }
-    for (uint32_t i = history->count; scanned && i-- > 0;) {
-        const struct history_run *past = &history->runs[i];
-        if ((past == own || run_has_updated(past, mark->node)) &&
-            has_installed_suspect(rollback, mark, past->id)) {
-            return past->id;
-        }
-    }
-    return mark->run;
-}
-
 /* Does no mark of the selected nodes, which all have one, name the selected run? */
 static bool is_innocent(const struct rollback *rollback)
 {
@@ -236,21 +203,28 @@ static bool is_innocent(const struct rollback *rollback)
     return rollback->nodes.count > 0;
 }
 
-/* Prefers the run of a mark that is not undone yet. */
+/* Selects the runs that have left suspects installed on the marked nodes. The newest is the target,
+ * and is also undone on the other nodes that it has updated and that list_nodes() accepts. */
+static void choose_suspect_runs(struct rollback *rollback, bool only_marked)
+{
+    const struct history *history = &rollback->history;
+    suspect_runs_find(rollback->run, rollback->answer, &rollback->marks, history, &rollback->runs);
+    if (rollback->runs.count == 0) {
+        return;
+    }
+    const char *newest = rollback->runs.list[0].name;
+    list_nodes(rollback, newest, find_run(history, newest), only_marked);
+    for (uint32_t i = 0; i < rollback->runs.count; i++) {
+        strv_add_once(&rollback->nodes, rollback->runs.list[i].value);
+    }
+}
+
+/* Prefers the runs of the marks that are not undone yet. */
 static int choose_last_run(struct rollback *rollback)
 {
     const struct run_request *request = rollback->run->request;
     bool only_marked = request->options.only_node_count == 0;
-    for (uint32_t i = rollback->marks.count; i-- > 0 && rollback->nodes.count == 0;) {
-        const struct mark *mark = &rollback->marks.list[i];
-        const struct snapshot_node *node =
-            snapshot_find_node(&rollback->answer->snapshot, mark->node);
-        if (node != NULL && run_takes_part(node, &request->options) &&
-            mark_summarize(mark) != CAU_SUSPECTS_UNDONE) {
-            const char *id = find_suspect_run(rollback, mark);
-            list_nodes(rollback, id, find_run(&rollback->history, id), only_marked);
-        }
-    }
+    choose_suspect_runs(rollback, only_marked);
     if (rollback->nodes.count > 0) {
         return 0;
     }
@@ -272,6 +246,35 @@ static int choose_last_run(struct rollback *rollback)
                           "`caucus recover` first"
                         : "no stored run has updated the selected nodes");
     return CAU_EXIT_REFUSED;
+}
+
+static bool undoes(const struct rollback *rollback, const char *node, const char *id)
+{
+    for (uint32_t i = 0; i < rollback->runs.count; i++) {
+        if (streq(rollback->runs.list[i].value, node)) {
+            return run_pairs_have(&rollback->runs, id, node);
+        }
+    }
+    return streq(id, rollback->target);
+}
+
+static void log_selected_runs(const struct rollback *rollback)
+{
+    STRV ids = {0};
+    strv_add(&ids, rollback->target);
+    for (uint32_t i = 0; i < rollback->runs.count; i++) {
+        strv_add_once(&ids, rollback->runs.list[i].name);
+    }
+    for (uint32_t i = 0; i < ids.count; i++) {
+        CAU_TEXT(nodes);
+        for (uint32_t k = 0; k < rollback->nodes.count; k++) {
+            if (undoes(rollback, rollback->nodes.list[k], ids.list[i])) {
+                cau_text_item(&nodes, ", ", "%s", rollback->nodes.list[k]);
+            }
+        }
+        run_say(rollback->run->request, "selected run %s on %s%s", ids.list[i], nodes.data,
+                i + 1 == ids.count ? "; only packages are restored, not data" : "");
+    }
 }
 
 static int choose_run_and_nodes(struct rollback *rollback)
@@ -300,9 +303,7 @@ static int choose_run_and_nodes(struct rollback *rollback)
                     options->only_nodes[i], rollback->target);
         }
     }
-    CAU_OWNED char *nodes = strv_join(&rollback->nodes, ", ");
-    run_say(run->request, "selected run %s on %s; only packages are restored, not data",
-            rollback->target, nodes);
+    log_selected_runs(rollback);
     return set_names(run, "nodes", &rollback->nodes);
 }
 
@@ -408,6 +409,21 @@ static int filter_arguments(const struct rollback *rollback, const struct cau_ta
     return 0;
 }
 
+/* Adds the argument UndoRuns, unless the target is the only run. */
+static void add_runs(const struct rollback *rollback, struct cau_table *table)
+{
+    CAU_TEXT(items);
+    bool several = false;
+    for (uint32_t i = 0; i < rollback->runs.count; i++) {
+        cau_text_item(&items, ",", "%s@%s", rollback->runs.list[i].name,
+                      rollback->runs.list[i].value);
+        several |= !streq(rollback->runs.list[i].name, rollback->target);
+    }
+    if (several) {
+        cau_table_add(table, UNDO_RUNS, items.data);
+    }
+}
+
 /* Keeps the user's arguments for that plug-in, and drops the other plug-ins of a profile. */
 static int set_plugin(struct rollback *rollback, const struct strv *plugin)
 {
@@ -429,6 +445,7 @@ static int set_plugin(struct rollback *rollback, const struct strv *plugin)
     if (!rollback->continues && cau_auto_rollback_is(&options->policy)) {
         cau_table_add(&table, UNDO_PARTLY, "true");
     }
+    add_runs(rollback, &table);
     cau_table_add(&table, UNDO, rollback->target);
     const struct cau_value arguments = {.kind = CAU_VALUE_TABLES, .tables = &table, .count = 1};
     int code = set_names(rollback->run, "cau_plugin_name", plugin);
