@@ -2,9 +2,11 @@
 #include "real-backend/node/suspects.h"
 
 #include "real-backend/node/apt/apt.h"
+#include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/rpm/rpm.h"
 
-/* Both of these append a line for each NAME=VERSION, and return NULL or an error message. */
+/* Both of these append a line for each NAME=VERSION, and return NULL or an error message. A suspect
+ * counts as installed until its downgrade or removal is complete. */
 
 static char *append_debs(struct cau_text *lines, const struct strv *ids)
 {
@@ -21,6 +23,8 @@ static char *append_debs(struct cau_text *lines, const struct strv *ids)
             found = WIRE_SUSPECT_REPLACED;
         } else if (apt_is_present(now) && !apt_older(now->version, wire_text(version))) {
             return xasprintf("dpkg cannot compare %s with version %s", ids->list[i], now->version);
+        } else if (apt_is_present(now) && dpkg_unfinished(now->status)) {
+            found = WIRE_SUSPECT_INSTALLED;
         }
         cau_text_printf(lines, "%c%s\n", (char)found, ids->list[i]);
     }
@@ -35,9 +39,10 @@ static char *append_rpms(struct cau_text *lines, const struct rpm_list *packages
         const struct rpm_package *suspect = &packages->list[i];
         const struct rpm_package *now = rpm_newest(&state.installed, suspect);
         int order = now != NULL ? rpm_compare(now->version, suspect->version) : -1;
-        enum wire_suspect found = order == 0  ? WIRE_SUSPECT_INSTALLED
-                                  : order > 0 ? WIRE_SUSPECT_REPLACED
-                                              : WIRE_SUSPECT_UNDONE;
+        bool unfinished = order < 0 && now != NULL && rpm_has(&state.unfinished, now->id);
+        enum wire_suspect found = order == 0 || unfinished ? WIRE_SUSPECT_INSTALLED
+                                  : order > 0              ? WIRE_SUSPECT_REPLACED
+                                                           : WIRE_SUSPECT_UNDONE;
         cau_text_printf(lines, "%c%s\n", (char)found, suspect->id);
     }
     return error;

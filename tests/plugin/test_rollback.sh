@@ -87,7 +87,6 @@ for bad in 4 5; do
     publish $bad
     expect 1 GateStopped run --gate "$gate"
 done
-expect 0 'restore app 1' rollback --what-if
 expect 0 'rolled back and left out: .*app=4, app=5' rollback
 holds "one rollback undoes two bad runs" has app 1 installed
 

@@ -113,6 +113,22 @@ backward Scan 7
 refuses "keep_old_packages=false" " 1-1"
 record_said
 
+# ---- a failed downgrade ----
+
+postinst='test ! -e /srv/obstacle' given stubborn
+build stubborn 2
+publish
+upgrade 35
+touch "$root/srv/obstacle"
+rollback 35
+holds "a failed downgrade leaves a package half-configured" has stubborn 1-1 half-configured
+rollback 35
+fails "the next attempt names the same cause" "post-installation"
+rm "$root/srv/obstacle"
+rollback 35
+succeeds "without the obstacle, it completes the downgrade"
+holds "and the package is configured" is stubborn 1
+
 # ---- files that dpkg does not bring back ----
 
 # COMMAND is as for cases_of_undo. Without CONFFILE, the giver loses its only file.

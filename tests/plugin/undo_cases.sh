@@ -346,4 +346,14 @@ cases_of_rpm_suspects() {
     by_hand daemon 10
     night fixed
     holds "a manual upgrade clears the mark" has_no_mark
+
+    inside rpm -e daemon 2>/dev/null
+    postinst='test ! -e /srv/fail' given daemon
+    header='Epoch: 2' build daemon 2
+    publish
+    night worse
+    touch "$root/srv/fail"
+    subcommand=rollback run unfinished --max-retries-per-node 1
+    rm "$root/srv/fail"
+    holds "a suspect counts as installed while its downgrade is unfinished" eval 'is daemon 1 && has_state i'
 }

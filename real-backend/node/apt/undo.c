@@ -2,6 +2,7 @@
 #include "real-backend/node/apt/undo.h"
 
 #include "core/util/file.h"
+#include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/inventory.h"
 
 #include <sys/stat.h>
@@ -233,6 +234,13 @@ static bool read_metadata(const struct apt_work *work, struct apt_changes *chang
 
 /* ---- restoring them ---- */
 
+/* apt configures such a package in any transaction, but fails if asked to reinstall it. */
+static bool only_needs_configuring(const struct apt_work *work, const struct undo_package *old)
+{
+    const struct apt_package *now = apt_state_find(&work->state, old->name);
+    return old->unfinished && dpkg_unfinished(now->status) && !streq(now->status, "half-installed");
+}
+
 static void run_transaction(struct node_tool *ret, const struct apt_work *work,
                             const struct undo_plan *plan, const char *command)
 {
@@ -242,8 +250,10 @@ static void run_transaction(struct node_tool *ret, const struct apt_work *work,
     strv_split(&argv, command, " ");
     for (uint32_t i = 0; i < plan->restore.count; i++) {
         CAU_OWNED char *path = undo_file(&plan->record, &plan->restore.items[i]);
-        apt_inventory_exclude_deleted(&argv, path);
-        strv_add(&argv, path);
+        if (!only_needs_configuring(work, &plan->restore.items[i])) {
+            apt_inventory_exclude_deleted(&argv, path);
+            strv_add(&argv, path);
+        }
     }
     for (uint32_t i = 0; i < plan->remove.count; i++) {
         strv_addf(&argv, "%s-", plan->remove.items[i].name);

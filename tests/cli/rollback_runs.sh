@@ -1,0 +1,41 @@
+#!/bin/sh
+# One rollback undoes the runs that have left a suspect installed, and no other. Uses real apt.
+. tests/cli/paper_apt.sh
+
+echo "a suspect that was undone and released does not bring its run back"
+cluster_with_apt 2
+release app 2 broken
+release tls 2
+night 1
+ends 0 rollback root@n1 --force
+night 1 --keep-suspects app
+versions_are tls '2 2'
+
+echo "a bad update and its bad fix are undone together"
+release app 3 broken
+night 1
+release app 4 broken
+night 1
+versions_are app '4 1'
+: >"$paper/updated"
+ends 0 rollback root@n1 --force
+want "one transaction is wanted: $(cat "$paper/updated" "$tmp/err")" [ "$(xargs <"$paper/updated")" = n1:app=1 ]
+want "two runs are wanted: $(cat "$tmp/err")" [ "$(grep -c 'selected run' "$tmp/err")" = 2 ]
+versions_are tls '2 2'
+
+echo "a half-configured package is not undone"
+cluster_with_apt 2
+echo "[ ! -e $tmp/obstacle ]" >>"$paper/n1/apt/dpkg/info/app.postinst"
+"$paper/n1/enter" apt-get clean # so that the kept package is rebuilt with that script
+release app 2 broken
+night 1
+touch "$tmp/obstacle"
+ends 1 rollback root@n1 --force --max-retries-per-node 1
+ends 0 status root@n1 --format json
+is '.Marks[0].Undone' false
+rm "$tmp/obstacle"
+ends 0 rollback root@n1 --force
+want "app must be configured" [ "$(dpkg-query --admindir="$paper/n1/apt/dpkg" -Wf '${db:Status-Status}' app)" = installed ]
+versions_are app '1 1'
+
+finish "$checks checks"
