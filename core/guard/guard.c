@@ -218,6 +218,25 @@ static enum cau_reason guard_out(const struct cau_core *core, const struct cau_n
     return CAU_WHY_NONE;
 }
 
+/* A drain costs no vote. So a rollback may drain a broken node that could not be restarted, if no
+ * other node is out. The service guard still protects what runs there [SPEC 10.6]. */
+static enum cau_reason guard_drain(const struct cau_core *core, const struct cau_node *node,
+                                   bool admit)
+{
+    enum cau_reason why = guard_out(core, node, admit);
+    if (why != CAU_WHY_QUORUM_WOULD_BE_LOST || !core->plan.policy.rollback ||
+        !cau_mark_names_cause(cau_mark_of(node).why) || cau_install_stops_stack(core, node)) {
+        return why;
+    }
+    for (uint32_t i = 0; i < core->active_count; i++) {
+        const struct cau_node *other = cau_node_at(core, cau_active(core)[i]);
+        if (other != node && (other->epoch.in_turn || cau_is_suspended(other))) {
+            return why;
+        }
+    }
+    return CAU_WHY_NONE;
+}
+
 /* Slots in use: nodes in their turn, and those that wait for a retry while they are still out. One
  * that is dead keeps none, as long as so many nodes may fail [SPEC 5.11]. Nodes that are out
  * already do not block each other: none of them would ever get its retry or its result. */
@@ -250,7 +269,7 @@ enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_no
     if (slots_without(core, node) >= core->plan.policy.max_parallel_nodes) {
         return CAU_WHY_PARALLEL_LIMIT;
     }
-    enum cau_reason why = guard_out(core, node, true);
+    enum cau_reason why = guard_drain(core, node, true);
     if (why == CAU_WHY_NONE && node->attempt.install_unknown && node->facts.busy) {
         why = CAU_WHY_NODE_BUSY; /* the installer of the last attempt may still ask for a restart */
     }
@@ -282,7 +301,7 @@ enum cau_reason cau_guard_suspend(const struct cau_core *core, const struct cau_
     if (cau_stopping(core)) {
         return CAU_WHY_STOPPING;
     }
-    enum cau_reason why = guard_out(core, node, false);
+    enum cau_reason why = guard_drain(core, node, false);
     if (why == CAU_WHY_NONE && core->now < core->overdue_at && any_restart_pending(core)) {
         why = CAU_WHY_NO_VIEW; /* that node may be lost, which may stop the run [SPEC 5.10] */
     }

@@ -260,6 +260,19 @@ static struct cau_record *emit_result(struct cau_core *core, struct cau_node *no
     return record;
 }
 
+/* Counts the nodes that were down or broken before a rollback, and still are. They do not keep it
+ * from repairing the others [SPEC 10.6]. */
+static uint32_t count_earlier_failures(const struct cau_core *core)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; core->plan.policy.rollback && i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        count += cau_result_counts_as_failed(node) &&
+                 (node->why == CAU_WHY_OFFLINE_AT_START || node->why == CAU_WHY_STILL_BROKEN);
+    }
+    return count;
+}
+
 /* Counts a new result against max_failed_nodes, if it is a failure. */
 static void count_failure(struct cau_core *core, struct cau_node *node)
 {
@@ -267,7 +280,7 @@ static void count_failure(struct cau_core *core, struct cau_node *node)
     if (!cau_result_counts_as_failed(node)) {
         return;
     }
-    if (++core->failed_count > core->plan.policy.max_failed_nodes) {
+    if (++core->failed_count > core->plan.policy.max_failed_nodes + count_earlier_failures(core)) {
         cau_run_stop(core, CAU_WHY_MAX_FAILED_NODES_EXCEEDED);
     }
 }

@@ -365,6 +365,9 @@ static void on_node_result(struct sim_checker *c, uint32_t coordinator,
         failed = false; /* the run goes on under another coordinator, or was recovered */
     }
     failed &= record->why != CAU_WHY_OLD_KERNEL;
+    if (policy_of(c, coordinator)->rollback) {
+        failed &= record->why != CAU_WHY_OFFLINE_AT_START && record->why != CAU_WHY_STILL_BROKEN;
+    }
     c->nodes[record->node].has_result = true;
     result->count += !record->revised;
     result->left_suspended = record->left_suspended;

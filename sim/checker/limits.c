@@ -117,7 +117,11 @@ void check_suspend(struct sim_checker *c, const struct sim_world *world,
     c->nodes[event->node].suspended_in = state->run;
     c->nodes[event->node].has_result = false;
     c->nodes[event->node].suspended = true;
-    check_quorum(c, world, event, event->owner, "suspend");
+    /* A rollback may drain a broken node without a vote to spare [SPEC 10.6]. */
+    if (out > 0 || !policy_of(c, event->coordinator)->rollback ||
+        !cau_mark_names_cause(actual_node(world, event->node).mark)) {
+        check_quorum(c, world, event, event->owner, "suspend");
+    }
 }
 
 /* A node that was worked on ends its turn, so the repair that the others wait for may be new. */
