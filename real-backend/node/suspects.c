@@ -3,6 +3,7 @@
 
 #include "real-backend/node/apt/apt.h"
 #include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/packages/missing.h"
 #include "real-backend/node/rpm/rpm.h"
 
 /* Both of these append a line for each NAME=VERSION, and return NULL or an error message. A suspect
@@ -48,19 +49,39 @@ static char *append_rpms(struct cau_text *lines, const struct rpm_list *packages
     return error;
 }
 
+static void list_suspects(const struct wire_request *request, struct strv *debs,
+                          struct rpm_list *rpms)
+{
+    for (uint32_t i = 0; i < request->suspect_count; i++) {
+        const struct wire_pair *suspect = &request->suspects[i];
+        if (streq(suspect->name, "apt")) {
+            strv_add(debs, wire_text(suspect->value));
+        } else if (streq(suspect->name, "dnf") || streq(suspect->name, "zypper")) {
+            rpm_add_id(rpms, wire_text(suspect->value));
+        }
+    }
+}
+
+/* An unmarked node is sent the versions that other nodes have rolled back. Its mirror may never get
+ * them. If a run installs one again, it pins it, and the node records it anew. */
+static void forget_missing(const struct wire_request *request)
+{
+    STRV debs = {0}, ids = {0};
+    RPM_LIST rpms = {0};
+    list_suspects(request, &debs, &rpms);
+    for (uint32_t i = 0; i < rpms.count; i++) {
+        strv_addf(&ids, "%s=%s", rpms.list[i].name, rpms.list[i].version);
+    }
+    pkg_missing_forget("apt", &debs);
+    pkg_missing_forget("rpm", &ids);
+}
+
 static char *report_suspects(struct node_job *job)
 {
     STRV debs = {0};
     RPM_LIST rpms = {0};
     CAU_TEXT(lines);
-    for (uint32_t i = 0; i < job->request->suspect_count; i++) {
-        const struct wire_pair *suspect = &job->request->suspects[i];
-        if (streq(suspect->name, "apt")) {
-            strv_add(&debs, wire_text(suspect->value));
-        } else if (streq(suspect->name, "dnf") || streq(suspect->name, "zypper")) {
-            rpm_add_id(&rpms, wire_text(suspect->value));
-        }
-    }
+    list_suspects(job->request, &debs, &rpms);
     char *error = append_debs(&lines, &debs);
     if (error == NULL) {
         error = append_rpms(&lines, &rpms);
@@ -77,6 +98,8 @@ void node_scan(struct node_job *job)
             node_say_end(job, CAU_RC_FAILED, 0, "cannot look up the suspect updates: %s", error);
             return;
         }
+    } else if (*wire_text(job->request->run) != '\0') {
+        forget_missing(job->request);
     }
     node_plugin(job);
 }

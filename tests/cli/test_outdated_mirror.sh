@@ -86,4 +86,15 @@ versions_are tls '3 2'
 states_are '["Complete", "Complete"]'
 expect_json "$tmp/out" '[.LeftOut[].Kind] | unique == ["held"]'
 
+echo "a version that was rolled back and withdrawn is no longer missing"
+"$paper/n2/enter" apt-mark unhold app
+"$paper/n2/enter" dpkg -i "$paper/archive/app_5_all.deb" >/dev/null
+release app 6 broken
+night 1
+want "n2 must record it" grep -qx app=6 "$paper/n2/var/lib/caucus/apt-missing"
+ends 0 rollback root@n1 --force
+release app 5
+night 0
+want "and forget it" [ ! -e "$paper/n2/var/lib/caucus/apt-missing" ]
+
 finish "$checks checks"

@@ -214,6 +214,16 @@ void marks_on_refusal(struct real_backend *backend)
 
 /* ---- plug-ins ---- */
 
+static bool is_undone_somewhere(const struct marks *marks, uint32_t update)
+{
+    for (uint32_t i = 0; i < marks->count; i++) {
+        if (mark_state(&marks->list[i], update) == WIRE_SUSPECT_UNDONE) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct wire_pair *marks_prepare_scan(const struct real_backend *backend, const struct op *op,
                                      struct wire_request *request)
 {
@@ -225,8 +235,10 @@ struct wire_pair *marks_prepare_scan(const struct real_backend *backend, const s
     const struct mark *mark = request->verb == WIRE_SCAN ? mark_of(backend, op->action.node) : NULL;
     struct wire_pair *suspects = NULL;
     request->marked = mark != NULL || op->unrecorded.count > 0;
-    for (uint32_t i = 0; mark != NULL && i < marks->update_count; i++) {
-        if (mark_state(mark, i) != WIRE_SUSPECT_NONE) {
+    bool forgets = request->verb == WIRE_SCAN && !request->marked; /* see node/suspects.c */
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (mark != NULL ? mark_state(mark, i) != WIRE_SUSPECT_NONE
+                         : forgets && is_undone_somewhere(marks, i)) {
             *ARRAY_APPEND(suspects, request->suspect_count) =
                 (struct wire_pair){marks->updates[i].plugin, marks->updates[i].id};
         }

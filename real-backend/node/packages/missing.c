@@ -39,17 +39,30 @@ static bool is_selected(const struct pkg_options *options, const char *name, con
            !pkg_is_version_excluded(options, name, version);
 }
 
-static void save(const struct strv *ids, const char *path)
+/* Returns 0 or -errno. */
+static int save(const struct strv *ids, const char *path)
 {
     if (ids->count == 0) {
         node_unlink(path);
-        return;
+        return 0;
     }
     CAU_OWNED char *lines = strv_join(ids, "\n"), *text = xasprintf("%s\n", lines);
-    int error = node_write(path, text);
-    if (error != 0) {
-        plugin_say_note("blocked", "cannot record the missing versions in %s: %s", path,
-                        strerror(-error));
+    return node_write(path, text);
+}
+
+void pkg_missing_forget(const char *manager, const struct strv *ids)
+{
+    CAU_OWNED char *path = xasprintf(NODE_STATE "/%s-missing", manager);
+    CAU_OWNED char *stored = node_read("%s", path);
+    STRV all = {0}, remaining = {0};
+    strv_split(&all, wire_text(stored), " \t\r\n");
+    for (uint32_t i = 0; i < all.count; i++) {
+        if (!strv_contains(ids, all.list[i])) {
+            strv_add(&remaining, all.list[i]);
+        }
+    }
+    if (remaining.count < all.count) {
+        save(&remaining, path); /* after a failure, the scan goes on reporting them */
     }
 }
 
@@ -83,7 +96,9 @@ void pkg_missing_track(const struct pkg_drift *drift, const struct pkg_versions 
     CAU_OWNED char *label = xasprintf(
         "the repositories still lack what other nodes were offered earlier (see %s)", path);
     pkg_say_names("blocked", label, &reported);
-    if (*wire_text(request->run) != '\0') {
-        save(&remaining, path);
+    int error = *wire_text(request->run) != '\0' ? save(&remaining, path) : 0;
+    if (error != 0) {
+        plugin_say_note("blocked", "cannot record the missing versions in %s: %s", path,
+                        strerror(-error));
     }
 }

@@ -28,4 +28,7 @@ void pkg_missing_add(struct pkg_drift *drift, const char *name, const char *pin)
 void pkg_missing_track(const struct pkg_drift *drift, const struct pkg_versions *versions,
                        const struct plugin_request *request, const struct pkg_options *options);
 
+/* Removes these NAME=VERSION from the file of a manager. */
+void pkg_missing_forget(const char *manager, const struct strv *ids);
+
 #endif
