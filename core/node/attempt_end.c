@@ -260,15 +260,16 @@ static struct cau_record *emit_result(struct cau_core *core, struct cau_node *no
     return record;
 }
 
-/* Counts the nodes that were down or broken before a rollback, and still are. They do not keep it
- * from repairing the others [SPEC 10.6]. */
+/* Counts the nodes that were down or broken before a rollback, or that it leaves alone. They do not
+ * keep it from repairing the others [SPEC 10.6]. */
 static uint32_t count_earlier_failures(const struct cau_core *core)
 {
     uint32_t count = 0;
     for (uint32_t i = 0; core->plan.policy.rollback && i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
         count += cau_result_counts_as_failed(node) &&
-                 (node->why == CAU_WHY_OFFLINE_AT_START || node->why == CAU_WHY_STILL_BROKEN);
+                 (node->why == CAU_WHY_OFFLINE_AT_START || node->why == CAU_WHY_STILL_BROKEN ||
+                  node->why == CAU_WHY_ROLLBACK_REFUSED);
     }
     return count;
 }

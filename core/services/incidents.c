@@ -21,8 +21,18 @@ static bool is_listed(const struct cau_incidents *store, uint32_t update)
 
 void cau_incidents_release(const struct cau_incidents *store, uint32_t node, uint32_t update)
 {
-    store->marks[node].released |= cau_suspect_state(store, node, update) != CAU_SUSPECT_NONE;
+    struct cau_mark *mark = &store->marks[node];
+    enum cau_suspect_state state = cau_suspect_state(store, node, update);
+    mark->released |= state != CAU_SUSPECT_NONE;
     *state_at(store, node, update) = CAU_SUSPECT_NONE;
+    if (state >= CAU_SUSPECT_UNDONE && cau_mark_names_cause(mark->cause.why)) {
+        /* That an innocent update has left the node is no fix. */
+        bool any_left = false;
+        for (uint32_t other = 0; other < store->update_count; other++) {
+            any_left |= cau_suspect_state(store, node, other) >= CAU_SUSPECT_UNDONE;
+        }
+        mark->has_fix &= any_left;
+    }
 }
 
 /* The node works with its installed suspects. If the incident's service runs there, that holds for

@@ -366,7 +366,8 @@ static void on_node_result(struct sim_checker *c, uint32_t coordinator,
     }
     failed &= record->why != CAU_WHY_OLD_KERNEL;
     if (policy_of(c, coordinator)->rollback) {
-        failed &= record->why != CAU_WHY_OFFLINE_AT_START && record->why != CAU_WHY_STILL_BROKEN;
+        failed &= record->why != CAU_WHY_OFFLINE_AT_START && record->why != CAU_WHY_STILL_BROKEN &&
+                  record->why != CAU_WHY_ROLLBACK_REFUSED;
     }
     c->nodes[record->node].has_result = true;
     result->count += !record->revised;

@@ -223,7 +223,7 @@ void sim_role_migration_ended(struct sim_world *w, uint32_t role, bool ok);
 /* Leaves away what was drained from there, unless cau_failback_returns() it. */
 void sim_roles_release(struct sim_world *w, uint32_t node, uint8_t failback, uint8_t policy);
 
-/* role_loss.c */
+/* services/role_loss.c */
 void sim_roles_of_node_down(struct sim_world *w, uint32_t node);    /* power lost or hung */
 void sim_roles_of_node_missed(struct sim_world *w, uint32_t node);  /* its loss was noticed */
 void sim_roles_of_node_leaving(struct sim_world *w, uint32_t node); /* orderly shutdown */

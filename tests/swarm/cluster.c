@@ -444,6 +444,7 @@ static void put_updates(struct draft *d)
         }
     }
     if (d->nights) {
+        put(d, "|},{'id':'fix','appears':'6h'");
         put(d, "},{'id':'app2',");
         put(d, d->services && chance(&d->dice, 70)
                    ? "'breaks':['db']|'breaks':['web']|'breaks':['pair']|'breaks':['r1']"

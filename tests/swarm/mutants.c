@@ -132,6 +132,32 @@ static void step_withholds_all(void *state, const struct cau_event *event, struc
     cau_step(state, &changed, ret);
 }
 
+/* The plug-ins offer new updates during a try, and the core takes them for suspects. */
+static void step_mixes_try(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    struct cau_event changed = *event;
+    struct cau_update updates[16];
+    if (event->kind == CAU_EV_RESULT && event->result.update_count <= 16) {
+        bool tries = false;
+        for (uint32_t i = 0; i < event->result.update_count; i++) {
+            tries |= event->result.updates[i].retry && !event->result.updates[i].left_out;
+        }
+        for (uint32_t i = 0; i < event->result.update_count; i++) {
+            updates[i] = event->result.updates[i];
+            if (tries && !updates[i].left_out) {
+                updates[i].suspect = updates[i].retry = true;
+            }
+        }
+        changed.result.updates = updates;
+    }
+    cau_step(state, &changed, ret);
+    for (uint32_t i = 0; i < ret->count; i++) {
+        if (ret->list[i].kind == CAU_ACT_SCAN || ret->list[i].kind == CAU_ACT_STAGE) {
+            ret->list[i].mode &= (uint8_t)~CAU_ALLOW_NO_OTHERS;
+        }
+    }
+}
+
 static void step_no_lock(void *state, const struct cau_event *event, struct cau_actions *ret)
 {
     struct cau_event changed = *event;
@@ -349,8 +375,6 @@ WITH_ACTIONS(no_conditions, a->kind == CAU_ACT_RECORD, a->record.conditions &= C
 WITH_ACTIONS(all_down, a->kind == CAU_ACT_RECORD && a->record.conditions != 0,
              a->record.conditions |= CAU_CONDITION_DOWN)
 WITH_ACTIONS(never_observes, RESULT(CLUSTER), a->record.notes |= CAU_NOTE_NOT_OBSERVED)
-WITH_ACTIONS(mixes_try, a->kind == CAU_ACT_SCAN || a->kind == CAU_ACT_STAGE,
-             a->mode &= (uint8_t)~CAU_ALLOW_NO_OTHERS)
 WITH_ACTIONS(no_marks, a->kind == CAU_ACT_LOCK_WRITE, a->mark_count = 0)
 WITH_ACTIONS(blames_limit, RESULT(CLUSTER) && a->record.why != CAU_WHY_NONE,
              a->record.cause = a->record.why)

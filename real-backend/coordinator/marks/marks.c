@@ -305,7 +305,9 @@ void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin
         if (is_same_update(&marks->updates[i], plugin, update)) {
             set_state(mark, i, CAU_SUSPECT_INSTALLED);
         } else if (is_same_package(&marks->updates[i], update)) {
-            set_state(mark, i, rollback ? CAU_SUSPECT_UNDONE : CAU_SUSPECT_REPLACED);
+            bool is_older = update_is_completion(update) &&
+                            !suspect_is_older(&marks->updates[i], update->name, update->version);
+            set_state(mark, i, rollback || is_older ? CAU_SUSPECT_UNDONE : CAU_SUSPECT_REPLACED);
         }
     }
     marks_settle(marks);

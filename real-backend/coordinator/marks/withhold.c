@@ -6,6 +6,7 @@
 #include "real-backend/coordinator/backend.h"
 #include "real-backend/coordinator/marks/marks.h"
 
+#include <fnmatch.h>
 #include <strings.h>
 
 static const struct wire_update *describe(const struct real_backend *backend,
@@ -199,15 +200,26 @@ static bool is_offered(const struct real_backend *backend, const struct op *op, 
     return is_unapproved(op, &marks->updates[suspect]);
 }
 
-/* Does the scan look only at some packages? */
-static bool is_selective(const struct real_backend *backend, const struct op *op)
+/* May an argument of the scan have hidden the package? */
+static bool is_hidden(const struct real_backend *backend, const struct op *op, const char *name)
 {
     const struct real_options *options = &backend->options;
     uint8_t plugin = op->action.plugin;
+    STRV excluded = {0};
     for (uint32_t i = 0; options->arguments != NULL && i < options->argument_counts[plugin]; i++) {
         const struct wire_pair *argument = &options->arguments[plugin][i];
-        if (*wire_text(argument->value) != '\0' && (strcasecmp(argument->name, "Query") == 0 ||
-                                                    strcasecmp(argument->name, "Advisory") == 0)) {
+        if (strcasecmp(argument->name, "Exclude") == 0) {
+            strv_split(&excluded, wire_text(argument->value), ", ");
+        } else if (*wire_text(argument->value) != '\0' &&
+                   (strcasecmp(argument->name, "Query") == 0 ||
+                    strcasecmp(argument->name, "Advisory") == 0)) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < excluded.count; i++) { /* a pattern may omit the architecture */
+        CAU_OWNED char *pattern =
+            xasprintf("%.*s*", (int)strcspn(excluded.list[i], "="), excluded.list[i]);
+        if (fnmatch(pattern, name, 0) == 0) {
             return true;
         }
     }
@@ -223,7 +235,12 @@ static void record_offers(struct real_backend *backend, const struct op *op, boo
     const char *plugin = plugin_of(backend, op);
     for (uint32_t i = 0; own != NULL && !streq(plugin, "exec") && i < marks->update_count; i++) {
         bool offered = mark_state(own, i) != WIRE_SUSPECT_NONE && is_offered(backend, op, i);
-        if (offered || (is_complete && streq(marks->updates[i].plugin, plugin))) {
+        bool is_gone = !offered && is_complete && streq(marks->updates[i].plugin, plugin) &&
+                       !is_hidden(backend, op, marks->updates[i].name);
+        /* The node's report stands: a suspect is offered while its downgrade is unfinished. */
+        CAU_OWNED char *installed =
+            xasprintf("%c%s\n", WIRE_SUSPECT_INSTALLED, marks->updates[i].id);
+        if ((offered || is_gone) && strstr(wire_text(op->suspect_states), installed) == NULL) {
             cau_incidents_on_scan(marks->store, own->index, i, offered);
         }
     }
@@ -233,7 +250,7 @@ static void judge_offers(struct real_backend *backend, struct op *op, bool succe
 {
     struct marks *marks = real_view_marks(backend->view);
     const char *plugin = plugin_of(backend, op);
-    record_offers(backend, op, succeeded && op->first_offer == NULL && !is_selective(backend, op));
+    record_offers(backend, op, succeeded && op->first_offer == NULL);
     struct cau_retry retry = cau_incidents_choose_retry(marks_store(marks));
     for (struct cau_update *update = op->updates; update < op->updates + op->update_count;
          update++) {
