@@ -132,10 +132,12 @@ for service in web worker; do
     cibadmin --delete --xml-text "<rsc_location id='$service-on-n2'/>"
 done
 
-echo "an offer of the installed version is a repair, whatever its title"
+echo "an offer of the installed version does not make it count as rolled back"
 : >"$paper/n2/installed"
 echo 4 >"$paper/n2/old"
-night 0 --nodes n2 --what-if
+night 1 --nodes n2 --what-if
+has_logged StillBroken
+expect_match "$tmp/log" '^Marked .*; left out: app=4'
 echo app=4 >"$paper/n2/installed"
 prove_repair '--resource web --node n2; .* --resource worker --node n2'
 
