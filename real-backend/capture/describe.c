@@ -5,6 +5,7 @@
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/config/cluster_options.h"
 #include "real-backend/capture/config/on_fail.h"
+#include "real-backend/capture/incidents.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/placement.h"
 #include "real-backend/capture/roles.h"
@@ -158,8 +159,10 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
     }
     struct snapshot folded;
     capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
-    if (subject->cib != NULL &&
-        !capture_placement(&placement, &folded, subject->cib, &scheduler, notes, &why)) {
+    CAU_OWNED char *cleared = capture_clear_marked_failures(subject->cib, &answer->snapshot);
+    const char *cib = cleared != NULL ? cleared : subject->cib;
+    scheduler.may_leave_home = cleared != NULL;
+    if (cib != NULL && !capture_placement(&placement, &folded, cib, &scheduler, notes, &why)) {
         move_by_load(notes, why);
     }
     capture_note_names(&folded, notes);

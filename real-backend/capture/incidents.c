@@ -3,6 +3,7 @@
 
 #include "core/driver/words.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/cib/xml.h"
 
 void capture_put_incidents(struct cau_text *text, const struct snapshot *snapshot)
 {
@@ -57,4 +58,28 @@ void capture_put_suspect(struct json_writer *json, const struct marks *marks, ui
     json_put_bool(json, "likely", suspect->used);
     put_nodes(json, marks, update, true);
     put_nodes(json, marks, update, false);
+}
+
+char *capture_clear_marked_failures(const char *cib, const struct snapshot *snapshot)
+{
+    MARKS marks = {0};
+    marks_parse(&marks, snapshot->marks);
+    XML_OWNED *doc = marks.count > 0 && cib != NULL ? xml_parse(cib) : NULL;
+    bool cleared = false;
+    for (uint32_t i = 0; doc != NULL && i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
+            if (service->kind != SERVICE_PLAIN || !mark_has_service(mark, service->name) ||
+                guard_failure(service, mark->node) == CAU_FAILURE_NONE ||
+                service_instance_on(service, mark->node) != NULL) {
+                continue;
+            }
+            CAU_OWNED char *xpath =
+                xasprintf("/cib/status/node_state[@uname='%s']//*[self::lrm_resource[@id='%s'] or "
+                          "self::nvpair[starts-with(@name,'fail-count-%s#')]]",
+                          mark->node, service->name, service->name);
+            cleared |= xml_edit_matches(doc, xpath, xml_drop);
+        }
+    }
+    return cleared ? xml_print(doc) : NULL;
 }

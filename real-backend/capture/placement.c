@@ -483,6 +483,11 @@ static bool ask_home(struct table *table, const char *cib)
 {
     struct node_settle home = {.cib = cib, .scores = true};
     capture_settle(table->scheduler, &home, 1);
+    if (table->scheduler->may_leave_home) {
+        uint32_t *at = xcalloc(table->snapshot->role_count, sizeof *at);
+        locate(table->snapshot, table->snapshot, at);
+        add_place(table, at);
+    }
     take_answer(table, &(struct question){.from = 0}, &home); /* it is at rest: it stays */
     if (table->move_count > 0) {
         table->places[0].cib = xstrdup(table->moves[0].rest);

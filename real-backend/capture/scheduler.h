@@ -17,6 +17,7 @@ struct capture_scheduler {
     bool has_budget;     /* unless the size of the cluster decides */
     uint32_t nodes_out;  /* every set of up to so many nodes is asked about, whatever the budget */
     bool shows_progress;
+    bool may_leave_home; /* the CIB has been edited, so roles may move without any drain */
     char **drains; /* by node: gets the malloc'd answer to its drain, if that is asked; or NULL */
 };
 

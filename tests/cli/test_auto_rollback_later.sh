@@ -6,11 +6,21 @@ cluster_with_apt 3
 
 echo "a plan keeps the option"
 release app 2 broken
+release tls 2
 ends 0 plan root@n1 --out "$tmp/plan" --runs 10 "$@"
 ends 1 run --plan "$tmp/plan" --force
 want "app 2 must have been tried" grep -qx n1:app=2 "$paper/updated"
 versions_are app '1 1 1'
 is_placed web@n1 web@n2 web@n3
+
+echo "the plan for a fix includes the try of the other suspect, and its restarts"
+release app 3
+for node in n1 n2 n3; do # the helper reads this below its own root
+    echo ': reboot-required' | install -D /dev/stdin "$paper/$node/var/lib/dpkg/info/tls.postinst"
+done
+ends 0 plan root@n1 --out "$tmp/plan" --runs 10 "$@"
+expect_json "$tmp/plan/plan.json" '.Forecast.Error == null and (.Updates | map(.UpdateId)) == ["app=3", "tls=2"]'
+expect_match "$tmp/out" '^Changes .* 3 restarts'
 
 echo "a resumed run has its rollback"
 cluster_with_apt 3

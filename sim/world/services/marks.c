@@ -362,8 +362,9 @@ void sim_marks_flag(const struct sim_world *w, const struct op *o, uint32_t upda
 
 /* ---- facts ---- */
 
-/* A capture omits the clone instance that has failed on a marked node. It is assumed to work once
- * the node has a fix, unless the scenario says that it does not. */
+/* A capture omits the clone instance that has failed on a marked node, and its placements know no
+ * directed drain [SPEC 10.8]. So the service is assumed to work once the node has a fix, unless the
+ * scenario says that it does not. */
 static bool is_assumed_cured(const struct sim_world *w, uint32_t service, uint32_t node)
 {
     const struct scenario *s = w->scenario;
@@ -371,7 +372,7 @@ static bool is_assumed_cured(const struct sim_world *w, uint32_t service, uint32
     for (uint32_t i = 0; i < s->services[service].role_count; i++) {
         const struct scenario_role *role = &s->roles[s->services[service].roles[i]];
 
-        if (!role->clone || role->node == node) {
+        if ((!role->clone && !s->placement_given) || role->node == node) {
             return false;
         }
     }
