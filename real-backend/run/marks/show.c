@@ -78,8 +78,7 @@ char *mark_describe(const struct marks *marks, const struct mark *mark)
         "was marked %s ago (%s%s%s, run %.8s): %.*s%s; %sleft out: %s",
         run_ago(run_now() - mark_row(mark)->since, age), reason, names.count > 0 ? ": " : "",
         services, mark->run, cau_event_length(reason, message), message,
-        cau_mark_is_doubtful(mark->store, mark->index) ? ", but an earlier update may be the cause"
-                                                       : "",
+        cau_mark_is_doubtful(mark->store, mark->index) ? ", but the cause may lie elsewhere" : "",
         is_undone(mark) ? "rolled back and " : "",
         mark_row(mark)->unknown ? "all updates" : suspects));
 }
