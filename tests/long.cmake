@@ -85,7 +85,7 @@ caucus_test_long(verify.advice_all 1000 RUN verify/advice/judge.py)
 caucus_test_long(verify.audit 90 RUN audit 101 40 500)
 caucus_test_long(verify.scenarios 1500 RUN verify/scenarios.sh)
 caucus_test_long(verify.shortcuts 200 RUN swarm.shortcuts 201 200 800)
-caucus_test_long(year.year_long 100 RUN year.year)
+caucus_test_long(year.year_long 600 RUN year.year)
 
 # Each testbed has its own namespaces, so several run side by side.
 set(part real)

@@ -195,12 +195,19 @@ void cau_incidents_set_state(const struct cau_incidents *store, uint32_t node, u
     *state_at(store, node, update) = (uint8_t)state;
     if (old == CAU_SUSPECT_INSTALLED && state != old) {
         mark->has_fix |= cau_suspect_is_likely(store, update);
-    } else if (old == CAU_SUSPECT_UNDONE && state == CAU_SUSPECT_INSTALLED) {
+    }
+}
+
+void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, uint32_t update)
+{
+    struct cau_mark *mark = &store->marks[node];
+    if (cau_suspect_state(store, node, update) == CAU_SUSPECT_UNDONE) {
         /* It is tried again, so the node has to show that what failed with it works. */
         mark->cause = cau_incident_of(store, update)->cause;
         mark->cause.why = CAU_WHY_UNCHECKED;
         mark->has_fix = true;
     }
+    cau_incidents_set_state(store, node, update, CAU_SUSPECT_INSTALLED);
 }
 
 void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uint32_t update,

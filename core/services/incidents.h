@@ -80,6 +80,9 @@ void cau_incidents_add(const struct cau_incidents *store, struct cau_incident *i
 void cau_incidents_set_state(const struct cau_incidents *store, uint32_t node, uint32_t update,
                              enum cau_suspect_state state);
 
+/* Records that a run has installed a suspect. */
+void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, uint32_t update);
+
 /* Records whether a complete scan of the node has offered the suspect. If so, it is not installed.
  */
 void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uint32_t update,

@@ -261,7 +261,9 @@ static bool refuse_rollback(struct real_backend *backend, struct op *op)
         return false;
     }
     char *why = unrecorded_check(backend, op);
-    for (uint32_t i = 0; why == NULL && i < op->update_count; i++) {
+    /* An automatic rollback returns to the state before the run, whatever that was [SPEC 10.7]. */
+    bool is_manual = !options->plan->policy.auto_rollback;
+    for (uint32_t i = 0; is_manual && why == NULL && i < op->update_count; i++) {
         if (op->updates[i].outcome == CAU_UPDATE_OFFERED) {
             why = marks_check_restore(real_view_marks(backend->view),
                                       real_texts_get(options->texts, op->updates[i].id),

@@ -144,6 +144,9 @@ static void check_blame(struct sim_checker *c, const struct cau_record *error)
     }
     bool is_harmless = c->judge.failed_monitors <= 1 && !c->judge.happened[SIM_START_FAILED] &&
                        (c->judge.failed_monitors == 1 || was_changed(c));
+    /* On a node that is marked for the service, it is not the first failure [SPEC 9.17]. */
+    is_harmless &= !c->nodes[error->node].was_marked ||
+                   actual_node(c->judge.world, error->node).mark_service != error->service;
     bool is_settled = judge_is_known(c, MAX(c->judge.services_changed_at, c->last_loss), c->now);
     if (index < c->scenario->service_count && is_harmless &&
         violates(c, RULE_S78, is_premature(c, error) || (is_settled && is_complete(c, index)))) {

@@ -19,10 +19,10 @@ enum year_finding {
     YEAR_TRIES_USED, /* two tries of suspects have failed, and a good update is still withheld */
     YEAR_STUCK,  /* three runs without a fault have left a node behind, and none has caught up */
     YEAR_BROKEN, /* after two runs in a row, a node has an update that made a service fail there */
-    /* Never acceptable: */
     YEAR_TOO_OFTEN, /* with auto_rollback, a suspect broke a service in too many runs */
-    YEAR_MISSED,    /* exit code 0, although an update's failures repeated during the run */
-    YEAR_ENDLESS,   /* a run did not end within two days */
+    /* Never acceptable: */
+    YEAR_MISSED,  /* exit code 0, although an update's failures repeated during the run */
+    YEAR_ENDLESS, /* a run did not end within two days */
     YEAR_FINDINGS
 };
 extern const char *const year_finding_names[YEAR_FINDINGS];

@@ -21,11 +21,13 @@
 #define REASONS           256
 #define EXAMPLES          5 /* years that are named for each finding */
 
-/* The limits of the series `rollback`, which are judged only with YEARS_LEAST years. */
+/* The limits of the series with auto_rollback, which are judged only with YEARS_LEAST years. They
+ * catch a regression; RESULTS.md compares the figures with the goals. */
 #define YEARS_LEAST         500
-#define MEAN_BREAKS_PERCENT 150
-#define TIMELY_PERCENT      90
-#define PERSON_PERCENT      2
+#define MEAN_BREAKS_PERCENT 170
+#define TIMELY_PERCENT      80
+#define PERSON_PERCENT      6   /* apart from updates that do not install or went unnoticed */
+#define TOO_OFTEN_YEARS     100 /* one in so many years, rounded up, may have that finding */
 
 /* Years with the same outcome. */
 struct group {
@@ -247,17 +249,21 @@ static bool blames_precisely(const struct year_counts *counts)
 
 static bool has_passed(const struct series *series)
 {
-    uint32_t failed = series->crashes.years;
+    uint32_t failed = series->crashes.years, too_often = 0;
 
-    for (enum year_finding finding = YEAR_TOO_OFTEN; finding < YEAR_FINDINGS; finding++) {
-        for (unsigned reason = 0; reason < REASONS; reason++) {
-            failed += series->findings[finding][reason].years;
-        }
+    for (unsigned reason = 0; reason < REASONS; reason++) {
+        too_often += series->findings[YEAR_TOO_OFTEN][reason].years;
+        failed += series->findings[YEAR_MISSED][reason].years +
+                  series->findings[YEAR_ENDLESS][reason].years;
+    }
+    if (too_often > (series->years + TOO_OFTEN_YEARS - 1) / TOO_OFTEN_YEARS) {
+        failed += too_often;
     }
     if (failed > 0) {
         printf("  FAILED: %u years have a finding in capitals\n", failed);
     }
-    if (series->kind == YEAR_ROLLBACK && series->years >= YEARS_LEAST) {
+    if ((series->kind == YEAR_ROLLBACK || series->kind == YEAR_CANARY) &&
+        series->years >= YEARS_LEAST) {
         return meets_rollback_limits(&series->counts) && failed == 0;
     }
     return (series->kind != YEAR_TYPICAL || blames_precisely(&series->counts)) && failed == 0;

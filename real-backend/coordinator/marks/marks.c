@@ -303,7 +303,7 @@ void marks_on_install(struct marks *marks, struct mark *mark, const char *plugin
 {
     for (uint32_t i = 0; i < marks->update_count; i++) {
         if (is_same_update(&marks->updates[i], plugin, update)) {
-            set_state(mark, i, CAU_SUSPECT_INSTALLED);
+            cau_incidents_on_install(marks->store, mark->index, i);
         } else if (is_same_package(&marks->updates[i], update)) {
             bool is_older = update_is_completion(update) &&
                             !suspect_is_older(&marks->updates[i], update->name, update->version);

@@ -276,10 +276,12 @@ void sim_marks_on_version(struct sim_world *w, uint32_t node, uint32_t update)
     const struct cau_incidents store = sim_incidents(w);
     uint16_t flags = sim_have_of(w, node)[update];
 
-    cau_incidents_set_state(&store, node, update,
-                            flags & HAVE_REPLACED    ? CAU_SUSPECT_REPLACED
-                            : flags & HAVE_INSTALLED ? CAU_SUSPECT_INSTALLED
-                                                     : CAU_SUSPECT_UNDONE);
+    if ((flags & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED) {
+        cau_incidents_on_install(&store, node, update);
+    } else {
+        cau_incidents_set_state(&store, node, update,
+                                flags & HAVE_REPLACED ? CAU_SUSPECT_REPLACED : CAU_SUSPECT_UNDONE);
+    }
 }
 
 void sim_marks_on_scan(struct sim_world *w, const struct op *o)

@@ -136,6 +136,7 @@ bool sim_world_undo_offered(const struct sim_world *w, uint32_t coordinator, uin
 bool sim_undo_is_refused(const struct sim_world *w, const struct op *o)
 {
     bool any_kept = false, any_offered = false;
+    bool is_manual = !w->scenario->coordinators[o->coordinator].automatic;
 
     for (uint32_t u = 0; sim_rolls_back(w, o->coordinator) && u < w->scenario->update_count; u++) {
         if (w->scenario->updates[u].plugin != o->plugin ||
@@ -144,7 +145,8 @@ bool sim_undo_is_refused(const struct sim_world *w, const struct op *o)
         }
         if (!sim_world_undo_offered(w, o->coordinator, o->node, u)) {
             any_kept = true;
-        } else if (cannot_be_undone(w, o->node, u) || restores_former_suspect(w, o->node, u)) {
+        } else if (cannot_be_undone(w, o->node, u) ||
+                   (is_manual && restores_former_suspect(w, o->node, u))) {
             return true;
         } else {
             any_offered = true;

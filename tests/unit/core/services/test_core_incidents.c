@@ -20,7 +20,12 @@ static const struct cau_incidents store = {data.list, data.suspects, data.marks,
 static void set(uint32_t node, const char *updates, enum cau_suspect_state state)
 {
     for (; *updates != '\0'; updates++) {
-        cau_incidents_set_state(&store, node, (uint32_t)(*updates - 'a'), state);
+        uint32_t update = (uint32_t)(*updates - 'a');
+        if (state == CAU_SUSPECT_INSTALLED) {
+            cau_incidents_on_install(&store, node, update);
+        } else {
+            cau_incidents_set_state(&store, node, update, state);
+        }
     }
 }
 
