@@ -30,12 +30,25 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
     return tries ? CAU_ALLOW_RETRY | CAU_ALLOW_NO_OTHERS : 0;
 }
 
+/* A try teaches nothing while a service fails without it. */
+static bool is_any_node_broken(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        if (node->events.unstable_service != 0 ||
+            (node->local.on_trial && node->facts.evidence == CAU_EVIDENCE_FAILED)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum cau_retry_phase cau_retry_next_phase(const struct cau_core *core, const struct cau_node *node)
 {
     enum cau_retry_phase phase = (enum cau_retry_phase)node->local.retry;
-    bool is_broken = node->local.on_trial && node->facts.evidence == CAU_EVIDENCE_FAILED;
-    if (phase == CAU_RETRY_NOT_BEGUN && core->plan.policy.auto_rollback && !is_broken &&
-        !cau_node_was_updated(core, node) && cau_has_row(core, node, CAU_ROW_RETRY)) {
+    if (phase == CAU_RETRY_NOT_BEGUN && core->plan.policy.auto_rollback &&
+        cau_has_row(core, node, CAU_ROW_RETRY) && !cau_node_was_updated(core, node) &&
+        !is_any_node_broken(core)) {
         return CAU_RETRY_ACTIVE;
     }
     /* The suspects that are due may all need another update. */

@@ -72,17 +72,34 @@ static void clear_mark(const struct cau_incidents *store, uint32_t node)
     store->marks[node] = (struct cau_mark){0};
 }
 
+/* Frees the last slot. The suspects of the two oldest incidents are not tried again. */
+static void merge_oldest(const struct cau_incidents *store)
+{
+    struct cau_incident *list = store->list;
+    list[1] = list[0].failures > 0 ? list[0] : list[1];
+    list[1].failures = list[1].failures > 0 ? CAU_FAILURES_MAX : 0;
+    memmove(list, list + 1, (CAU_INCIDENTS_MAX - 1) * sizeof *list);
+    list[CAU_INCIDENTS_MAX - 1] = (struct cau_incident){0};
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        if (store->suspects[update].incident > 1) {
+            store->suspects[update].incident--;
+        }
+    }
+}
+
 static struct cau_incident *find_or_open(const struct cau_incidents *store, struct cau_guid run)
 {
-    struct cau_incident *incident = store->list;
-    while (incident < store->list + CAU_INCIDENTS_MAX - 1 && incident->cause.why != CAU_WHY_NONE &&
-           !cau_guid_equal(incident->run, run)) {
-        incident++;
+    struct cau_incident *incident = store->list, *end = store->list + CAU_INCIDENTS_MAX;
+    for (; incident < end && incident->cause.why != CAU_WHY_NONE; incident++) {
+        if (cau_guid_equal(incident->run, run)) {
+            return incident;
+        }
     }
-    if (incident->cause.why == CAU_WHY_NONE) {
-        *incident = (struct cau_incident){.cause.why = CAU_WHY_UNCHECKED};
+    if (incident == end) {
+        merge_oldest(store);
+        incident--;
     }
-    incident->run = run;
+    *incident = (struct cau_incident){.run = run, .cause.why = CAU_WHY_UNCHECKED};
     return incident;
 }
 
@@ -161,7 +178,8 @@ static void count_failed_try(const struct cau_incidents *store, struct cau_incid
     incident->failures = (uint8_t)(tried->failures + (tried->failures < UINT8_MAX));
     tried->ruled_out |= tried->cause.service == incident->cause.service;
     for (struct cau_incident *other = store->list; other < incident; other++) {
-        if (other->failures > 0 && other->cause.service == tried->cause.service) {
+        if (other->failures > 0 && other->failures < incident->failures &&
+            other->cause.service == tried->cause.service) {
             other->failures = incident->failures;
         }
     }

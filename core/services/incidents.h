@@ -8,7 +8,7 @@
 
 #include "core/event.h"
 
-#define CAU_INCIDENTS_MAX 8u /* a further one is merged with the newest */
+#define CAU_INCIDENTS_MAX 8u /* for a further one, the two oldest are merged */
 #define CAU_FAILURES_MAX  3u /* the first failure and two tries [SPEC 10.9] */
 
 /* What has failed. */

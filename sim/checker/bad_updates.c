@@ -208,8 +208,8 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
-/* The node has a later version of a suspect or has lost a likely culprit, and has no failure on record. It keeps its mark
- * until a drain has brought the service to it [SPEC 10.4]. */
+/* The node has a later version of a suspect or has lost a likely culprit, and has no failure on
+ * record. It keeps its mark until a drain has brought the service to it [SPEC 10.4]. */
 static bool has_untried_fix(const struct sim_checker *c, const struct sim_world *world,
                             uint32_t node)
 {
@@ -276,7 +276,11 @@ bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32
                     uint32_t update)
 {
     const struct claim *claim = &c->turns[node].claim;
-    bool marked = c->any_marked && c->run.lockings > 1, suspect = false;
+    bool marked = c->any_marked && c->run.lockings > 1;
+    bool suspect = sim_world_is_former_suspect(world, update);
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        marked |= sim_world_is_former_suspect(world, u);
+    }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         marked |= c->nodes[n].was_marked || actual_node(world, n).mark != CAU_WHY_NONE;
         suspect |= sim_world_is_suspect(world, n, update);

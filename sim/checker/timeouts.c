@@ -45,8 +45,9 @@ static cau_msec state_limit(const struct sim_checker *c, struct cau_policy polic
     switch (state) {
     case CAU_NODE_WAITING: /* a rest first waits for the nodes that are still suspended */
         return may_rest ? cau_msec_add(times(2, guard_wait), p->install_limit_ms) : guard_wait;
-    case CAU_NODE_SUSPENDING:
-        return suspend_limit(p, guard_wait);
+    case CAU_NODE_SUSPENDING: /* then its services may have a soak or a trial [SPEC 2.1, 10.8] */
+        return cau_msec_add(suspend_limit(p, guard_wait),
+                            p->soak_ms + (c->any_marked ? OBSERVATION_MS : 0));
     case CAU_NODE_RESUMING: /* an installer, then the resume and the failback, each with 9.4 */
         return cau_msec_add(p->install_limit_ms,
                             times(2, cau_msec_add(p->resume_limit_ms, p->recover_limit_ms)));

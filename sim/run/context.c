@@ -518,9 +518,9 @@ cJSON *sim_context_of(const struct sim_history *history, const struct sim_outcom
         json_append(warnings, cJSON_CreateString(warning));
     }
     if (history->undid_restart) {
-        json_append(warnings,
-                    cJSON_CreateString(
-                        "unlike this rollback, a real one refuses to remove a running kernel"));
+        json_append(
+            warnings,
+            cJSON_CreateString("unlike this rollback, a real one cannot remove a running kernel"));
     }
     cJSON *simulation = json_set(context, "Simulation", cJSON_CreateObject());
     put_faults(json_set(simulation, "Faults", cJSON_CreateArray()), history, scenario, context);

@@ -307,10 +307,9 @@ bool sim_world_survives(const struct sim_world *world, uint32_t node, const bool
                         struct cau_quorum_node *copy);
 /* The lock in the best partition; false when none is quorate. */
 bool sim_world_lock(const struct sim_world *world, struct cau_lock *ret);
-/* Is it a likely culprit, and have its tries been used up? Both are false unless it is a suspect.
- */
+/* Is the update a likely culprit of an open incident, or of one that has ended? */
 bool sim_world_is_likely_culprit(const struct sim_world *world, uint32_t update);
-bool sim_world_has_no_tries(const struct sim_world *world, uint32_t update);
+bool sim_world_is_former_suspect(const struct sim_world *world, uint32_t update);
 /* Does the mark of the node have the update? */
 bool sim_world_is_suspect(const struct sim_world *world, uint32_t node, uint32_t update);
 bool sim_world_update_installed(const struct sim_world *world, uint32_t node, uint32_t update);

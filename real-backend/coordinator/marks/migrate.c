@@ -29,11 +29,16 @@ void marks_migrate(struct marks *marks, bool doubtful)
         for (uint32_t i = 0; i < marks->update_count; i++) {
             /* An older version would count as gone, and so bring the newest one a try. */
             if (mark_has_as_dependency(marks, mark, i) ||
-                has_successor(marks, mark, i, WIRE_SUSPECT_UNDONE)) {
+                (mark_state(mark, i) != WIRE_SUSPECT_INSTALLED &&
+                 has_successor(marks, mark, i, WIRE_SUSPECT_UNDONE))) {
                 cau_incidents_release(marks->store, mark->index, i);
             }
             row->has_fix |= cau_suspect_state(marks->store, mark->index, i) >= CAU_SUSPECT_UNDONE &&
                             !has_successor(marks, mark, i, WIRE_SUSPECT_INSTALLED);
+        }
+        for (uint32_t i = 0; i < marks->update_count; i++) { /* a rollback has restored a suspect */
+            row->has_fix &= mark_state(mark, i) != WIRE_SUSPECT_INSTALLED ||
+                            !has_successor(marks, mark, i, WIRE_SUSPECT_UNDONE);
         }
     }
 }

@@ -25,7 +25,7 @@ static bool parse_cause(struct marks *marks, const cJSON *json, struct cau_cause
                               .checks = (uint8_t)json_get_int(json, "checks", 0),
                               .by_monitor = json_get_bool(json, "by_monitor"),
                               .promotion = json_get_bool(json, "promotion")};
-    return why > CAU_WHY_NONE;
+    return why >= 0 && why != CAU_WHY_NONE;
 }
 
 static bool parse_incident(struct marks *marks, const cJSON *json, struct cau_incident *ret)
@@ -101,7 +101,7 @@ static bool parse_store(struct marks *marks, const cJSON *json)
 {
     const cJSON *incidents = json_get_array(json, "incidents");
     struct cau_incident *next = marks_store(marks)->list;
-    bool valid = json_count(incidents) <= CAU_INCIDENTS_MAX, doubtful = false;
+    bool valid = json_count(incidents) <= CAU_INCIDENTS_MAX, doubtful = true;
     JSON_FOR_EACH (incident, incidents) {
         valid = valid && parse_incident(marks, incident, next++);
     }
@@ -110,7 +110,9 @@ static bool parse_store(struct marks *marks, const cJSON *json)
     }
     JSON_FOR_EACH (mark, json_get_array(json, "marks")) {
         valid = valid && parse_mark(marks, mark);
-        doubtful |= json_get_bool(mark, "doubtful");
+        /* One certain failure makes the single incident of a migration certain. */
+        doubtful &= !valid || json_get_bool(mark, "doubtful") ||
+                    !cau_mark_names_cause(marks->store->marks[marks->count - 1].cause.why);
     }
     if (!valid) {
         return false;
@@ -247,12 +249,16 @@ static void put_update(struct json_writer *json, const struct suspect *update,
     json_end(json);
 }
 
-/* Lists the newest ones. Those that were parsed come last in the list, and are the older ones. */
+/* Lists the newest first. Those that were parsed, in that order, have no plug-in. */
 static void list_former(const struct marks *marks, struct strv *ret)
 {
-    for (uint32_t i = 0; i < marks->update_count && ret->count < MARKS_FORMER_MAX; i++) {
-        if (marks->store->suspects[i].former && *marks->updates[i].name != '\0') {
-            strv_addf(ret, "%s=%s", marks->updates[i].name, marks->updates[i].version);
+    for (int parsed = 0; parsed <= 1; parsed++) {
+        for (uint32_t i = 0; i < marks->update_count && ret->count < MARKS_FORMER_MAX; i++) {
+            const struct suspect *one = &marks->updates[i];
+            if (marks->store->suspects[i].former && *one->name != '\0' &&
+                (*one->plugin == '\0') == parsed) {
+                strv_addf(ret, "%s=%s", one->name, one->version);
+            }
         }
     }
 }

@@ -27,11 +27,9 @@ bool sim_world_is_likely_culprit(const struct sim_world *w, uint32_t update)
     return suspects(w)[update].incident != 0 && cau_suspect_is_likely(&store, update);
 }
 
-bool sim_world_has_no_tries(const struct sim_world *w, uint32_t update)
+bool sim_world_is_former_suspect(const struct sim_world *w, uint32_t update)
 {
-    uint8_t number = suspects(w)[update].incident;
-
-    return number != 0 && incidents(w)[number - 1].failures >= CAU_FAILURES_MAX;
+    return suspects(w)[update].former;
 }
 
 /* A change of the store may change the facts of every marked node. */

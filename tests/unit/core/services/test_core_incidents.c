@@ -181,16 +181,18 @@ static void test_kept_suspect(void)
     }
 }
 
-static void test_last_slot_is_shared(void)
+static void test_full_store(void)
 {
-    begin("", false);
+    begin("", true);
     for (uint32_t i = 1; i < CAU_INCIDENTS_MAX; i++) {
         data.list[i] = data.list[0];
+        data.list[i].run.lo = 100 + i;
     }
-    const struct cau_mark_change change = {
-        .run = {.lo = 99}, .op = CAU_MARK_SET, .why = CAU_WHY_UNCHECKED};
-    CU_ASSERT_PTR_EQUAL(cau_incidents_apply(&store, 1, &change, (struct cau_cause){0}, 0),
-                        &data.list[CAU_INCIDENTS_MAX - 1]);
+    data.suspects[3].incident = CAU_INCIDENTS_MAX;
+    fail_with("d", true);
+    CU_ASSERT_EQUAL(cau_incident_of(&store, 3)->failures, 2);
+    CU_ASSERT_EQUAL(cau_incident_of(&store, 0)->failures, CAU_FAILURES_MAX);
+    RETRIED("");
 }
 
 static const struct unit_test tests[] = {
@@ -202,7 +204,7 @@ static const struct unit_test tests[] = {
     {"likely culprits stay withheld after their incident", test_culprits_are_remembered},
     {"a fix that was not checked is still a fix", test_unchecked_fix},
     {"a kept suspect needs evidence after two further failures", test_kept_suspect},
-    {"a full store merges the newest incidents", test_last_slot_is_shared},
+    {"a full store still counts a try, and gives none back", test_full_store},
 };
 
 int main(void)

@@ -107,6 +107,9 @@ static void test_migration(void)
     /* A fix that has failed too is no fix, and a rollback must undo both versions. */
     const struct mark *mark = parse(&marks, WITHOUT_INCIDENTS("rIi"));
     CU_ASSERT(!mark_row(mark)->has_fix && mark_count_suspects(mark) == 2);
+    /* The rollback of that fix has restored the first bad version. */
+    mark = parse(&marks, WITHOUT_INCIDENTS("iIu"));
+    CU_ASSERT(!mark_row(mark)->has_fix && offer(&marks, "n2", &app2).suspect);
 }
 
 static void test_unreadable(void)
