@@ -213,7 +213,7 @@ static void record_marks(struct sim_history *history, const struct sim_world *wo
         cJSON *suspects = json_set(mark, "Suspects", cJSON_CreateArray());
         bool installed = false;
         for (uint32_t i = 0; i < 2 * scenario->update_count; i++) { /* likely culprits first */
-            uint32_t u = i % scenario->update_count;
+            uint32_t u = i < scenario->update_count ? i : i - scenario->update_count;
             if (sim_world_is_suspect(world, n, u) &&
                 sim_world_is_likely_culprit(world, u) == (i < scenario->update_count)) {
                 json_append(suspects, cJSON_CreateString(scenario->updates[u].id));

@@ -296,7 +296,7 @@ char *marks_print(const struct marks *marks)
     }
     json_end(&json);
     json_begin_array(&json, "updates");
-    for (uint32_t i = 0; i < marks->update_count; i++) {
+    for (uint32_t i = 0; marks->store != NULL && i < marks->update_count; i++) {
         if (cau_incident_of(marks->store, i) != NULL) {
             put_update(&json, &marks->updates[i], &marks->store->suspects[i]);
         }
