@@ -20,9 +20,11 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
     if (!cau_marks_enforced(core)) {
         return CAU_ALLOW_ALL;
     }
-    /* A dry run stores nothing, and assumes that every try succeeds. */
+    /* A dry run stores nothing, and assumes that every try succeeds. The scans of the marked nodes
+     * can make a try due, so the other nodes are offered it after those. */
     if (core->plan.mode == CAU_MODE_WHAT_IF) {
-        return (uint8_t)((core->plan.policy.auto_rollback ? CAU_ALLOW_RETRY : 0) |
+        bool is_known = node->local.on_trial || core->order_next >= core->trial_count;
+        return (uint8_t)((core->plan.policy.auto_rollback && is_known ? CAU_ALLOW_RETRY : 0) |
                          (core->acquitted ? CAU_ALLOW_ON_TRIAL : 0));
     }
     /* A run has one try, which ends with its verdict. */

@@ -68,10 +68,7 @@ static bool marks_may_have_changed(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->trial_count; i++) {
         const struct cau_node *node = cau_node_at(core, cau_order(core)[i]);
-        /* A dry run begins nothing, but the node's scan may have made a try due. */
-        bool would_try =
-            core->plan.mode == CAU_MODE_WHAT_IF && cau_has_row(core, node, CAU_ROW_OFFERED_SUSPECT);
-        if (node->mark.op != CAU_MARK_KEEP || node->stored.begun || would_try) {
+        if (node->mark.op != CAU_MARK_KEEP || node->stored.begun) {
             return true;
         }
     }

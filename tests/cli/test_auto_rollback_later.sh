@@ -20,6 +20,7 @@ for node in n1 n2 n3; do # the helper reads this below its own root
 done
 ends 0 plan root@n1 --out "$tmp/plan" --runs 10 "$@"
 expect_json "$tmp/plan/plan.json" '.Forecast.Error == null and (.Updates | map(.UpdateId)) == ["app=3", "tls=2"]'
+expect_json "$tmp/plan/plan.json" 'all(.Updates[]; .Nodes | length == 3)'
 expect_match "$tmp/out" '^Changes .* 3 restarts'
 
 echo "a resumed run has its rollback"
