@@ -21,9 +21,16 @@ cp -r "$paper/archive" "$tmp/old"
 release tls 2
 night 0
 lose_records n2
-echo 'APT::Install::Pre-Invoke {"sleep 600";};' >"$paper/n1/apt/etc/apt.conf.d/slow" # until the run cancels that scan
-is_refused n2 --nodes n1,n2
-expect_no_match "$tmp/err" 'note: n1: '
+is_refused n2 --nodes n2
+
+echo "a canceled scan is no refusal"
+echo "APT::Install::Pre-Invoke {\"touch $tmp/scanning; sleep 600\";};" >"$paper/n1/apt/etc/apt.conf.d/slow"
+"$CAUCUS" rollback root@n1 --force --format json --nodes n1 >"$tmp/log" 2>&1 &
+coordinator=$!
+await test -e "$tmp/scanning"
+ends 0 stop root@n1
+exits 3
+expect_no_match "$tmp/log" 'note: n1: '
 
 echo "a canceled staging is no refusal either"
 echo "APT::Install::Pre-Invoke {\"sh $tmp/hang\";};" >"$paper/n1/apt/etc/apt.conf.d/slow"

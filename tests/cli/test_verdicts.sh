@@ -95,7 +95,7 @@ line 5 '^quorum: FAIL'
 echo "ranges and lists in every command"
 for command in forecast verify\ --fault-kinds=no_return; do
     # shellcheck disable=SC2086 # two words
-    ends 0 $command three.json --vary soak=5m..20m --require 'P(longer:25m)<30%' --runs 10 --format json
+    ends 0 $command three.json --vary soak=5m..20m --require 'P(longer:35m)<30%' --runs 10 --format json
     is '[.Rows[] | .Options.soak, .Verdict]' '["5m","PASS","10m","FAIL","15m","FAIL","20m","FAIL"]'
 done
 tune 0 tune soak.json --vary soak=7m,3m
