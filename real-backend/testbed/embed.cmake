@@ -4,7 +4,7 @@ set(source "/* Made by embed.cmake from the files in texts. */\n#include \"real-
 set(table "")
 foreach(pair IN ITEMS node-init=usr/sbin/tb-init witness-init=usr/sbin/tb-witness
                       node-power=usr/sbin/reboot node-systemctl=usr/bin/systemctl
-                      node-kexec=usr/sbin/kexec
+                      node-kexec=usr/sbin/kexec node-untidy=usr/sbin/tb-untidy
                       service-agent=usr/lib/ocf/resource.d/testbed/service
                       fence_testbed=usr/sbin/fence_testbed fence_testbed=usr/sbin/fence_testbed_board
                       fence_testbed=usr/sbin/fence_testbed_strip)

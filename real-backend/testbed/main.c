@@ -54,6 +54,7 @@ static int help(FILE *file, int code)
           "  CAUCUS_TESTBED_OWNER     the default for `up --owner`\n"
           "  CAUCUS_TESTBED_SUITE     the default for `up --suite`\n"
           "  CAUCUS_TESTBED_PACKAGES  the default for `--packages`\n"
+          "  CAUCUS_TESTBED_UNTIDY    1 makes `up --untidy` the default\n"
           "  CAUCUS_TESTBED_MIRROR    the Debian mirror from which the base image is built\n\n"
           "Exit code: 0 success; 1 failure; 64 usage error; 65 the testbed does not\n"
           "support the scenario; 77 this machine cannot run a testbed.\n",

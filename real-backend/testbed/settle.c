@@ -42,8 +42,7 @@ static int run_on(const char *state, const char *node, const char *const argv[],
     return status;
 }
 
-/* What a tool prints on a node, malloc'd; NULL when it fails, or takes too long. */
-static char *ask(const char *state, const char *node, const char *const argv[])
+char *tb_node_output(const char *state, const char *node, const char *const argv[])
 {
     char *printed = NULL;
     int into = memfd_create("printed", MFD_CLOEXEC);
@@ -68,7 +67,7 @@ static unsigned count(const char *text, const char *what)
 static bool sees_all(const char *state, const char *node, unsigned nodes)
 {
     const char *const argv[] = {"timeout", "5", "crm_mon", "-1", "--output-as=xml", NULL};
-    CAU_OWNED char *view = ask(state, node, argv);
+    CAU_OWNED char *view = tb_node_output(state, node, argv);
     const char *dc = view == NULL ? NULL : strstr(view, "<current_dc ");
     const char *quorum = dc == NULL ? NULL : strstr(dc, "with_quorum=\"true\"");
     return quorum != NULL && quorum < dc + strcspn(dc, ">") &&
@@ -80,7 +79,7 @@ static bool sees_all(const char *state, const char *node, unsigned nodes)
 static bool has_witness(const char *state, const char *node)
 {
     const char *const argv[] = {"timeout", "5", "corosync-quorumtool", "-s", NULL};
-    CAU_OWNED char *view = ask(state, node, argv);
+    CAU_OWNED char *view = tb_node_output(state, node, argv);
     return view != NULL && count(view, " A,V,") > 0;
 }
 
@@ -90,7 +89,8 @@ static bool idle(const char *state, const char *node)
     const char *const simulate[] = {"timeout",         "5", "crm_simulate", "-L", "-S",
                                     "--output-as=xml", NULL};
     const char *const query[] = {"timeout", "5", "cibadmin", "-Q", "-l", NULL};
-    CAU_OWNED char *planned = ask(state, node, simulate), *cib = ask(state, node, query);
+    CAU_OWNED char *planned = tb_node_output(state, node, simulate),
+                   *cib = tb_node_output(state, node, query);
     return planned != NULL && cib != NULL && count(planned, "<rsc_action ") == 0 &&
            count(planned, "<pseudo_action ") == 0 && count(planned, "<fencing_action ") == 0 &&
            count(cib, "op-status=\"-1\"") == 0;

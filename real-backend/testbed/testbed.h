@@ -30,6 +30,7 @@ struct tb_setup {
     bool bare;         /* members and nothing else: no resource, no fence device, no cluster name */
     bool pacemaker_2_0; /* which has an older schema, and other names for promoted roles */
     enum tb_packages packages;
+    bool untidy; /* with the leftovers of texts/node-untidy */
 };
 
 /* ---- made from the scenario (golden.c, repo.c) ---- */

@@ -4,6 +4,7 @@
 #include "core/cli/command.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "core/util/units.h"
 #include "real-backend/testbed/image/suite.h"
 #include "real-backend/testbed/testbed.h"
@@ -58,6 +59,9 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_NUMBER(wish, setup.first_id, 1, FIRST_ID_MAX)},
     {"--bare", NULL, "configure no resources, no fencing and no cluster name", CAU_FLAG_TRUTH,
      CAU_FLAG_AT(wish, setup.bare)},
+    {"--untidy", NULL,
+     "add what years of use leave behind, such as failed units and old constraints", CAU_FLAG_TRUTH,
+     CAU_FLAG_AT(wish, setup.untidy)},
     {"--owner", "PID", "remove the testbed when this process ends",
      CAU_FLAG_NUMBER(wish, owner, 1, INT_MAX)},
     {"--no-wait", NULL, "do not wait until the nodes have formed a cluster", CAU_FLAG_TRUTH,
@@ -136,6 +140,25 @@ static unsigned online_nodes(const struct scenario *scenario)
     return count;
 }
 
+/* Adds the leftovers of an untidy testbed that need a running cluster. */
+static int add_leftovers(const char *state, const struct scenario *scenario, char **reterr_why)
+{
+    static const char *const argv[] = {"timeout", "120", "tb-untidy", "cluster", NULL};
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const char *node = scenario->nodes[i].name;
+        if (!scenario->nodes[i].online) {
+            continue;
+        }
+        CAU_OWNED char *output = tb_node_output(state, node, argv);
+        if (output == NULL) {
+            *reterr_why = xasprintf("--untidy: `tb-untidy cluster` failed on %s", node);
+            return CAU_EXIT_FAILED;
+        }
+        break;
+    }
+    return tb_settle(state, online_nodes(scenario), SETTLE_MS, reterr_why);
+}
+
 static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why)
 {
     char program[PATH_MAX] = "";
@@ -159,7 +182,8 @@ static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why
     if (code == 0) {
         const struct tb_start start = {.scenario = scenario,
                                        .setup = {wish->setup.first_id, wish->setup.bare,
-                                                 suite->pacemaker_2_0, wish->setup.packages},
+                                                 suite->pacemaker_2_0, wish->setup.packages,
+                                                 wish->setup.untidy},
                                        .state = *ret_state,
                                        .base = base,
                                        .program = program,
@@ -168,9 +192,12 @@ static int bring_up(const struct wish *wish, char **ret_state, char **reterr_why
                                        .step = say_step};
         code = tb_start(&start, reterr_why);
     }
-    if (code == 0 && !wish->hasty) {
+    if (code == 0 && (!wish->hasty || wish->setup.untidy)) {
         say_step("waiting until the cluster has formed");
         code = tb_settle(*ret_state, online_nodes(scenario), SETTLE_MS, reterr_why);
+    }
+    if (code == 0 && wish->setup.untidy) {
+        code = add_leftovers(*ret_state, scenario, reterr_why);
     }
     scenario_free(scenario);
     return code;
@@ -209,10 +236,14 @@ int tb_cmd_up(int argc, char **argv)
         .run = up,
     };
     const char *owner = getenv("CAUCUS_TESTBED_OWNER"), *suite = getenv("CAUCUS_TESTBED_SUITE");
-    const char *packages = getenv(TB_PACKAGES_VARIABLE);
+    const char *packages = getenv(TB_PACKAGES_VARIABLE), *untidy = getenv("CAUCUS_TESTBED_UNTIDY");
     struct wish wish = {.suite = suite != NULL && *suite != '\0' ? suite : TB_SUITE,
                         .packages = packages != NULL && *packages != '\0' ? packages : "apt",
-                        .setup.first_id = 1};
+                        .setup = {.first_id = 1, .untidy = streq(untidy, "1")}};
+    if (untidy != NULL && *untidy != '\0' && !streq(untidy, "0") && !wish.setup.untidy) {
+        return cau_usage_error("testbed up", "CAUCUS_TESTBED_UNTIDY: must be 0 or 1, is %s",
+                               untidy);
+    }
     if (owner != NULL && *owner != '\0' && (wish.owner = (pid_t)number(owner, INT_MAX)) == 0) {
         return cau_usage_error("testbed up", "CAUCUS_TESTBED_OWNER: must be a process id, is %s",
                                owner);

@@ -61,6 +61,9 @@ int tb_order_file(const char *state, char **reterr_why, const char *format, ...)
  * with a sentence. (settle.c) */
 int tb_settle(const char *state, unsigned nodes, int64_t patience_ms, char **reterr_why);
 
+/* Runs a command on a node. Returns its output, malloc'd, or NULL if it fails. (settle.c) */
+char *tb_node_output(const char *state, const char *node, const char *const argv[]);
+
 int tb_cmd_wait(int argc, char **argv);  /* up.c */
 int tb_cmd_order(int argc, char **argv); /* status.c */
 

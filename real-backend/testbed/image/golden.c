@@ -364,7 +364,7 @@ static int put_first_boot(const struct golden *g)
         append_packages(&text, g, i);
         cau_text_say(&text, "    ;;\n");
     }
-    cau_text_say(&text, "esac\n");
+    cau_text_say(&text, g->setup->untidy ? "esac\n: >/etc/tb-untidy\n" : "esac\n");
     return put_text(g, TB_FIRST_BOOT, 0755, &text);
 }
 

@@ -141,7 +141,7 @@ static int put_script(const struct profile *p, const char *file,
     if (script->present) {
         cau_text_say(&text, "sleep ");
         tb_add_seconds(&text, script->duration.a);
-        cau_text_say(&text, "\ncase $(uname -n) in\n");
+        cau_text_say(&text, "\ncase $(cat /run/tb-node) in\n");
         for (uint32_t i = 0; i < script->fails_on_count; i++) {
             cau_text_printf(&text,
                             "%s) echo 'this script fails, says the scenario' >&2; exit 1;;\n",

@@ -5,6 +5,7 @@
 #include "core/driver/exit.h"
 #include "real-backend/testbed/base/spawn.h"
 #include "real-backend/testbed/base/tree.h"
+#include "real-backend/testbed/image/made.h"
 #include "real-backend/testbed/room/room.h"
 #include "real-backend/testbed/texts.h"
 #include "real-backend/testbed/up.h"
@@ -110,12 +111,24 @@ static int write_machine(char **reterr_why)
 
 static int write_layers(struct tb_room *room, char **reterr_why)
 {
+    /* An untidy node has one more outdated package, which it holds. */
+    static char held[] = "tb-held";
+    struct scenario scenario = *room->scenario;
+    CAU_OWNED struct scenario_update *updates = xcalloc(scenario.update_count + 1, sizeof *updates);
+    for (uint32_t i = 0; i < scenario.update_count; i++) {
+        updates[i] = scenario.updates[i];
+    }
+    updates[scenario.update_count] = (struct scenario_update){.id = held, .title = held};
+    scenario.updates = updates;
+    scenario.update_count +=
+        room->setup->untidy && scenario.plugin_count > 0 && !tb_plugin_is_exec(&scenario, 0);
+
     int code = write_machine(reterr_why);
     if (code == 0 &&
-        tb_golden("golden", "base", "../keys", room->scenario, room->setup, reterr_why) < 0) {
+        tb_golden("golden", "base", "../keys", &scenario, room->setup, reterr_why) < 0) {
         code = CAU_EXIT_FAILED;
     }
-    if (code == 0 && tb_repo("repo", room->scenario, room->setup, reterr_why) < 0) {
+    if (code == 0 && tb_repo("repo", &scenario, room->setup, reterr_why) < 0) {
         code = CAU_EXIT_FAILED;
     }
     return code;

@@ -361,7 +361,7 @@ static void profiles(void)
     CU_ASSERT(options.plugin_arguments[1].count > 3);
     snprintf(path, sizeof path, "%s/pre-script", f.path);
     CU_ASSERT_STRING_EQUAL(options.pre_script, path);
-    holds(&f, "pre-script", "sleep 1.000\ncase $(uname -n) in\nn2) ");
+    holds(&f, "pre-script", "sleep 1.000\ncase $(cat /run/tb-node) in\nn2) ");
     cau_options_done(&options);
     folder_done(&f);
 }
