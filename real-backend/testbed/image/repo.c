@@ -44,14 +44,15 @@ static int hash_of(const char *file, char ret[HASH_SIZE + 1], char **reterr_why)
 }
 
 /* What apt reads of one package. */
-static void add_control(struct cau_text *text, const struct scenario_update *u, const char *name)
+static void add_control(struct cau_text *text, const char *name, const char *version,
+                        const char *title)
 {
     cau_text_printf(text,
-                    "Package: %s\nVersion: " TB_NEW "\nArchitecture: all\n"
+                    "Package: %s\nVersion: %s\nArchitecture: all\n"
                     "Maintainer: Testbed <testbed@example.invalid>\nSection: misc\n"
                     "Priority: optional\nDescription: ",
-                    name);
-    for (const char *p = u->title; *p != '\0'; p++) { /* one line */
+                    name, version);
+    for (const char *p = title; *p != '\0'; p++) { /* one line */
         cau_text_add(text, *p == '\n' ? " " : p, 1);
     }
     cau_text_say(text, "\n");
@@ -61,16 +62,10 @@ static int write_contents(const struct tb_tree *tree, const struct scenario_upda
                           const char *name, char **reterr_why)
 {
     CAU_TEXT(text);
-    add_control(&text, u, name);
-    int r = tb_tree_put_text(tree, "DEBIAN/control", 0644, &text, reterr_why);
-    if (r < 0) {
-        return r;
-    }
-    cau_text_clear(&text);
     cau_text_say(&text, "#!/bin/sh\n[ \"$1\" != configure ] || exec /" TB_LIB "/update ");
     tb_add_install(&text, u, name, "file");
     cau_text_say(&text, "\n");
-    r = tb_tree_put_text(tree, "DEBIAN/postinst", 0755, &text, reterr_why);
+    int r = tb_tree_put_text(tree, "DEBIAN/postinst", 0755, &text, reterr_why);
     CAU_OWNED char *path = xasprintf("usr/share/%s/version", name);
     r = r < 0 ? r : tb_tree_put(tree, path, 0644, TB_NEW "\n", sizeof TB_NEW "\n" - 1, reterr_why);
     if (r < 0 || u->size == 0) {
@@ -82,17 +77,23 @@ static int write_contents(const struct tb_tree *tree, const struct scenario_upda
     return tb_tree_put(tree, path, 0644, padding, size, reterr_why);
 }
 
-/* Packs one update into DIR/NAME_2.0_all.deb and adds its entry to the list. */
+/* Packs one update into DIR/NAME_VERSION_all.deb and adds its entry to the list. Without an update,
+ * the package is empty, and older than any that a node has. */
 static int pack(const char *dir, const struct scenario_update *u, const char *name,
                 struct cau_text *list, char **reterr_why)
 {
     char hash[HASH_SIZE + 1];
     struct stat stat_of;
+    const char *version = u != NULL ? TB_NEW : "0";
     CAU_OWNED char *stage = xasprintf("%s/.%s", dir, name);
-    CAU_OWNED char *file = xasprintf("%s/%s_" TB_NEW "_all.deb", dir, name);
+    CAU_OWNED char *file = xasprintf("%s/%s_%s_all.deb", dir, name, version);
     struct tb_tree tree = {stage, NULL};
+    CAU_TEXT(control);
+    add_control(&control, name, version, u != NULL ? u->title : "stands for the distribution");
     int r = mkdir(stage, 0755) == 0 ? 0 : tb_tree_fail(stage, errno, reterr_why);
-    r = r < 0 ? r : write_contents(&tree, u, name, reterr_why);
+    r = r < 0 ? r
+              : tb_tree_put(&tree, "DEBIAN/control", 0644, control.data, control.size, reterr_why);
+    r = r < 0 || u == NULL ? r : write_contents(&tree, u, name, reterr_why);
     const char *pack_argv[] = {"dpkg-deb", "--root-owner-group", "-Znone", "--build", stage, file,
                                NULL};
     CAU_OWNED char *printed = NULL;
@@ -105,9 +106,8 @@ static int pack(const char *dir, const struct scenario_update *u, const char *na
         r = tb_tree_fail(file, errno, reterr_why);
     }
     if (r == 0) {
-        add_control(list, u, name);
-        cau_text_printf(list, "Filename: ./%s_" TB_NEW "_all.deb\nSize: %jd\nSHA256: %s\n\n", name,
-                        (intmax_t)stat_of.st_size, hash);
+        cau_text_printf(list, "%sFilename: ./%s_%s_all.deb\nSize: %jd\nSHA256: %s\n\n",
+                        control.data, name, version, (intmax_t)stat_of.st_size, hash);
     }
     return r;
 }
@@ -151,6 +151,11 @@ static int make(const struct tb_tree *repo, const char *path, const struct scena
             CAU_OWNED char *name = tb_package(update);
             r = pack(dir, update, name, &list, reterr_why);
         }
+    }
+    /* A scan reports a node whose repositories lack these. */
+    static const char *const essentials[] = {"libc6", "corosync", "pacemaker"};
+    for (size_t i = 0; only == CAU_NO_NODE && i < ARRAY_SIZE(essentials) && r == 0; i++) {
+        r = pack(dir, NULL, essentials[i], &list, reterr_why);
     }
     return r < 0 ? r : write_lists(dir, &list, reterr_why);
 }

@@ -294,6 +294,7 @@ static void repository(void)
     snprintf(size, sizeof size, "Size: %lld\n", (long long)stat_of.st_size);
     holds(&f, "repo/main/Packages", "Package: app\nVersion: 2.0\n");
     holds(&f, "repo/main/Packages", size);
+    holds(&f, "repo/main/Packages", "Package: libc6\nVersion: 0\n");
     holds(&f, "repo/main/Release", " Packages\n");
     holds(&f, "repo/main/after/late/Packages", "Package: late\n");
     snprintf(path, sizeof path, "%s/main/firm_2.0_all.deb", repo);
