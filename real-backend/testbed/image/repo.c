@@ -152,9 +152,10 @@ static int make(const struct tb_tree *repo, const char *path, const struct scena
             r = pack(dir, update, name, &list, reterr_why);
         }
     }
-    /* A scan reports a node whose repositories lack these. */
+    /* A scan reports a node whose repositories lack these, as those of an untidy one do. */
     static const char *const essentials[] = {"libc6", "corosync", "pacemaker"};
-    for (size_t i = 0; only == CAU_NO_NODE && i < ARRAY_SIZE(essentials) && r == 0; i++) {
+    bool has_essentials = only == CAU_NO_NODE && !setup->untidy;
+    for (size_t i = 0; has_essentials && i < ARRAY_SIZE(essentials) && r == 0; i++) {
         r = pack(dir, NULL, essentials[i], &list, reterr_why);
     }
     return r < 0 ? r : write_lists(dir, &list, reterr_why);
