@@ -48,8 +48,7 @@ bool cau_service_newly_failed(const struct cau_service *service,
                               const struct cau_service_history *history)
 {
     /* That a service was down does not explain its failures once it has started. */
-    bool has_started = history->noted_failures.kind != CAU_FAILURE_MONITOR &&
-                       history->failures.kind == CAU_FAILURE_MONITOR;
+    bool has_started = history->failures.kind == CAU_FAILURE_MONITOR;
     return has_new_failure(&history->failures, &history->noted_failures) &&
            (!history->was_down || has_started) && !history->added &&
            cau_service_is_guarded(service);
