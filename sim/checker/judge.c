@@ -148,6 +148,26 @@ static void check_none_in_doubt(struct sim_checker *c, const struct sim_event *e
     }
 }
 
+/* S68: a drained node is about to install for the first time. */
+static void check_none_crashed(struct sim_checker *c, const struct sim_event *event)
+{
+    const struct cau_policy *policy = &run_options(c)->policy;
+    const struct judged_node *drained = &c->judged[event->node];
+    if (drained->ever_asked_to_install || drained->ever_changed || policy->rollback) {
+        return;
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct judged_node *judged = &c->judged[n];
+        sim_nsec crashed_at = judged->run.crashed_at;
+        bool is_awaited = judged->holds[FACT_DOWN] && judged->since[FACT_DOWN] == crashed_at &&
+                          (event->at - crashed_at) / MS < policy->reboot_timeout_ms;
+        if (violates(c, RULE_S68, is_awaited && judge_is_known(c, crashed_at, event->sent_at))) {
+            checker_violation(c, event->at, "S68: %s installs although the updated %s has crashed",
+                              node_name(c, event->node), node_name(c, n));
+        }
+    }
+}
+
 static void on_accepted(struct sim_checker *c, const struct sim_event *event)
 {
     if (event->code != CAU_ACT_SUSPEND && event->code != CAU_ACT_INSTALL &&
@@ -159,6 +179,12 @@ static void on_accepted(struct sim_checker *c, const struct sim_event *event)
         event->coordinator == c->run.holder) {
         check_none_in_doubt(c, event);
         check_none_observed(c, event);
+    }
+    if (event->code == CAU_ACT_INSTALL) {
+        if (c->turns[event->node].worked && event->coordinator == c->run.holder) {
+            check_none_crashed(c, event);
+        }
+        c->judged[event->node].ever_asked_to_install = true;
     }
 }
 

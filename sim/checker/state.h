@@ -256,7 +256,7 @@ struct judged_node {
     uint64_t reported_by[JUDGED_FACTS]; /* coordinators that have made a remark of the fact */
     bool holds[JUDGED_FACTS];
     bool exit_was_orderly; /* it is down because somebody shut it down */
-    bool was_lost, was_unclean, ever_changed;
+    bool was_lost, was_unclean, ever_changed, ever_asked_to_install;
 };
 
 struct judge_state {
