@@ -32,6 +32,7 @@ enum cau_suspects {
     CAU_SUSPECTS_REPLACED,  /* none is left: each is replaced, withdrawn or acquitted */
     CAU_SUSPECTS_UNDONE,    /* none is installed, and one is still offered */
     CAU_SUSPECTS_MIXED,     /* one is undone like that, but another is still installed */
+    CAU_SUSPECTS_UNDOING,   /* a rollback has left the downgrade of one unfinished */
 };
 
 /* The evidence about what broke on a marked node, from worst to best. */

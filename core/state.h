@@ -572,7 +572,8 @@ static inline bool cau_services_in_doubt(const struct cau_node *node)
 static inline bool cau_has_suspect_installed(const struct cau_node *node)
 {
     return node->facts.suspects == CAU_SUSPECTS_INSTALLED ||
-           node->facts.suspects == CAU_SUSPECTS_MIXED;
+           node->facts.suspects == CAU_SUSPECTS_MIXED ||
+           node->facts.suspects == CAU_SUSPECTS_UNDOING;
 }
 static inline cau_msec cau_observation_ms(const struct cau_core *core)
 {

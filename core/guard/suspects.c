@@ -127,6 +127,9 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     if (facts->kernel_failed && cau_has_suspect_installed(node)) {
         return CAU_EVIDENCE_FAILED;
     }
+    if (facts->suspects == CAU_SUSPECTS_UNDOING) {
+        return CAU_EVIDENCE_FAILED; /* whether or not its services run [SPEC 10.6] */
+    }
     if (!cau_is_up(node) || !cau_in_sight(core, node) || facts->mark == CAU_WHY_NONE) {
         return CAU_EVIDENCE_PENDING;
     }

@@ -143,6 +143,7 @@ struct cau_incident *cau_incidents_apply(const struct cau_incidents *store, uint
         .by_monitor = seen.by_monitor || (same_service && mark->cause.by_monitor),
         .promotion = seen.promotion || (same_service && mark->cause.promotion)};
     mark->released = mark->undo_refused = false;
+    mark->undo_begun = change->op == CAU_MARK_ROLL_BACK;
 
     struct cau_incident *incident = find_or_open(store, change->run);
     bool had_cause = cau_mark_names_cause(incident->cause.why);
@@ -211,7 +212,8 @@ void cau_incidents_set_state(const struct cau_incidents *store, uint32_t node, u
         return;
     }
     *state_at(store, node, update) = (uint8_t)state;
-    if (old == CAU_SUSPECT_INSTALLED && state != old) {
+    if ((old == CAU_SUSPECT_INSTALLED || old == CAU_SUSPECT_UNDOING) &&
+        state >= CAU_SUSPECT_UNDONE) {
         mark->has_fix |= cau_suspect_is_likely(store, update);
     }
 }
@@ -234,6 +236,14 @@ void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uin
     if (offered || cau_suspect_state(store, node, update) == CAU_SUSPECT_UNDONE) {
         cau_incidents_set_state(store, node, update,
                                 offered ? CAU_SUSPECT_UNDONE : CAU_SUSPECT_WITHDRAWN);
+    }
+}
+
+void cau_incidents_on_unfinished(const struct cau_incidents *store, uint32_t node, uint32_t update)
+{
+    /* Otherwise the upgrade was interrupted, and the node may finish it. */
+    if (store->marks[node].undo_begun) {
+        cau_incidents_set_state(store, node, update, CAU_SUSPECT_UNDOING);
     }
 }
 

@@ -43,13 +43,15 @@ struct cau_mark {
     bool released;          /* suspects have been removed from it */
     bool unknown;           /* any update may be a suspect */
     bool undo_refused;      /* the last rollback was refused there */
-    uint8_t zero[4];
+    bool undo_begun;        /* a rollback was the last run to change the node */
+    uint8_t zero[3];
 };
 
 enum cau_suspect_state {
     CAU_SUSPECT_NONE,
     CAU_SUSPECT_UNCONFIRMED, /* its installation may have begun */
     CAU_SUSPECT_INSTALLED,
+    CAU_SUSPECT_UNDOING, /* its downgrade is unfinished */
     CAU_SUSPECT_UNDONE,
     CAU_SUSPECT_REPLACED,  /* by a later version */
     CAU_SUSPECT_WITHDRAWN, /* undone, and no longer offered */
@@ -87,6 +89,9 @@ void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, 
  */
 void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uint32_t update,
                            bool offered);
+
+/* Records that a suspect is offered to a node on which a change of its package is unfinished. */
+void cau_incidents_on_unfinished(const struct cau_incidents *store, uint32_t node, uint32_t update);
 
 /* Removes a suspect from the mark of a node. */
 void cau_incidents_release(const struct cau_incidents *store, uint32_t node, uint32_t update);

@@ -32,6 +32,9 @@ enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t
     for (uint32_t update = 0; update < store->update_count; update++) {
         has[cau_suspect_state(store, node, update)] = true;
     }
+    if (has[CAU_SUSPECT_UNDOING]) {
+        return CAU_SUSPECTS_UNDOING;
+    }
     if (has[CAU_SUSPECT_UNDONE]) {
         return has[CAU_SUSPECT_INSTALLED] ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
     }
@@ -68,7 +71,7 @@ void cau_mark_fill_facts(const struct cau_incidents *store, uint32_t node,
     facts->mark_by_monitor = mark->cause.by_monitor;
     facts->mark_doubtful = cau_mark_is_doubtful(store, node);
     facts->suspects = (uint8_t)cau_mark_summarize(store, node);
-    facts->fix_installed = mark->has_fix;
+    facts->fix_installed = mark->has_fix && facts->suspects != CAU_SUSPECTS_UNDOING;
     /* If every try has failed beside a suspect that the rollbacks kept, that may be the culprit. */
     for (uint32_t update = 0; mark->has_fix && update < store->update_count; update++) {
         if (cau_suspect_state(store, node, update) == CAU_SUSPECT_INSTALLED &&
@@ -141,8 +144,9 @@ void cau_incidents_judge_offer(const struct cau_incidents *store, struct cau_ret
             continue;
         }
         since = cau_msec_min(since, mark->since);
-        ret->suspect |= state == CAU_SUSPECT_UNDONE || (other != node && !may_finish);
-        ret->undone |= other == node && state == CAU_SUSPECT_UNDONE;
+        bool is_undone = state == CAU_SUSPECT_UNDOING || state == CAU_SUSPECT_UNDONE;
+        ret->suspect |= is_undone || (other != node && !may_finish);
+        ret->undone |= other == node && is_undone;
         ret->on_trial |= other != node && state <= CAU_SUSPECT_INSTALLED;
     }
     ret->marked_at = ret->suspect && since != CAU_NEVER ? since : 0;

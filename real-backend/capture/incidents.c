@@ -35,7 +35,7 @@ static void put_nodes(struct json_writer *json, const struct marks *marks, uint3
     for (const struct mark *mark = marks->list; mark < marks->list + marks->count; mark++) {
         enum cau_suspect_state state = cau_suspect_state(marks->store, mark->index, update);
         if (state != CAU_SUSPECT_NONE && !mark->has_left &&
-            (state <= CAU_SUSPECT_INSTALLED) == installed) {
+            (state < CAU_SUSPECT_UNDONE) == installed) {
             json_put_string(json, NULL, mark->node);
         }
     }

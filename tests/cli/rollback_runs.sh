@@ -2,6 +2,8 @@
 # One rollback undoes the runs that have left a suspect installed, and no other. Uses real apt.
 . tests/cli/paper_apt.sh
 
+app_status() { dpkg-query --admindir="$paper/n1/apt/dpkg" -Wf '${db:Status-Status}' app; }
+
 echo "a suspect that was undone and released does not bring its run back"
 cluster_with_apt 2
 release app 2 broken
@@ -35,7 +37,24 @@ ends 0 status root@n1 --format json
 is '.Marks[0].Undone' false
 rm "$tmp/obstacle"
 ends 0 rollback root@n1 --force
-want "app must be configured" [ "$(dpkg-query --admindir="$paper/n1/apt/dpkg" -Wf '${db:Status-Status}' app)" = installed ]
+want "app must be configured" [ "$(app_status)" = installed ]
 versions_are app '1 1'
+
+echo "the next run does not install the suspect again, and its rollback completes the downgrade"
+cluster_with_apt 2
+echo "[ ! -e $tmp/obstacle ]" >>"$paper/n1/apt/dpkg/info/app.postinst"
+"$paper/n1/enter" apt-get clean
+release app 2 broken
+touch "$tmp/obstacle"
+night 1 --auto-rollback --max-retries-per-node 0
+want "app must be half-configured" [ "$(app_status)" = half-configured ]
+rm "$tmp/obstacle"
+release tls 2
+night 1 --auto-rollback
+want "only the downgrade is wanted: $(cat "$paper/updated" "$tmp/err")" [ "$(xargs <"$paper/updated")" = n1:app=1 ]
+want "app must be configured" [ "$(app_status)" = installed ]
+night 1 --auto-rollback
+versions_are app '1 1'
+versions_are tls '2 2'
 
 finish "$checks checks"

@@ -126,10 +126,11 @@ bool mark_has_service(const struct mark *mark, const char *service)
 
 /* ---- states ---- */
 
-/* A later scan finds again that a suspect is withdrawn, so that is not stored. */
+/* A later scan finds again that a suspect is withdrawn or half undone, so that is not stored. */
 static const char letters[] = {[CAU_SUSPECT_NONE] = WIRE_SUSPECT_NONE,
                                [CAU_SUSPECT_UNCONFIRMED] = WIRE_SUSPECT_UNCONFIRMED,
                                [CAU_SUSPECT_INSTALLED] = WIRE_SUSPECT_INSTALLED,
+                               [CAU_SUSPECT_UNDOING] = WIRE_SUSPECT_INSTALLED,
                                [CAU_SUSPECT_UNDONE] = WIRE_SUSPECT_UNDONE,
                                [CAU_SUSPECT_REPLACED] = WIRE_SUSPECT_REPLACED,
                                [CAU_SUSPECT_WITHDRAWN] = WIRE_SUSPECT_UNDONE};

@@ -7,8 +7,9 @@
  *      "approved": "DIGEST", "plan": "DIGEST", "former": "NAME=VERSION...",
  *      "incidents": [{CAUSE, "run", "failures", "doubtful", "narrowed", "ruled_out"}],
  *      "updates": [{"plugin", "id", "name", "version", "incident", "used"}],
- *      "marks": [{"node", CAUSE, "run", "since", "has_fix", "unknown", "baseline", "states",
- *                 "also_failed": "NAME...", "also_unpromoted": "NAME...", "unscored": "NAME..."}]}
+ *      "marks": [{"node", CAUSE, "run", "since", "has_fix", "undo_begun", "unknown", "baseline",
+ *                 "states", "also_failed": "NAME...", "also_unpromoted": "NAME...",
+ *                 "unscored": "NAME..."}]}
  *
  * CAUSE is "reason", "service", "checks", "promotion" and "by_monitor". `states` has an enum
  * wire_suspect for each update. A value without "incidents" is migrated: see migrate.c. No string

@@ -77,6 +77,7 @@ static bool parse_mark(struct marks *marks, const cJSON *json)
             (uint8_t)suspect_state_of((enum wire_suspect)tolower((unsigned char)states[i]));
     }
     mark_row(mark)->has_fix = json_get_bool(json, "has_fix");
+    mark_row(mark)->undo_begun = json_get_bool(json, "undo_begun");
     mark_row(mark)->unknown = json_get_bool(json, "unknown");
     mark_row(mark)->released = true; /* it would be unknown if it had never had a suspect */
     return parse_cause(marks, json, &mark_row(mark)->cause);
@@ -227,6 +228,7 @@ static void put_mark(struct json_writer *json, const struct marks *marks, const 
     json_put_string(json, "run", mark->run);
     json_put_int(json, "since", mark_row(mark)->since);
     put_flag(json, "has_fix", mark_row(mark)->has_fix);
+    put_flag(json, "undo_begun", mark_row(mark)->undo_begun);
     put_flag(json, "unknown", mark_row(mark)->unknown);
     json_put_string(json, "baseline", mark->baseline);
     json_put_string(json, "states", states.data);

@@ -237,10 +237,14 @@ static void record_offers(struct real_backend *backend, const struct op *op, boo
         bool offered = mark_state(own, i) != WIRE_SUSPECT_NONE && is_offered(backend, op, i);
         bool is_gone = !offered && is_complete && streq(marks->updates[i].plugin, plugin) &&
                        !is_hidden(backend, op, marks->updates[i].name);
-        /* The node's report stands: a suspect is offered while its downgrade is unfinished. */
+        /* A suspect is both installed and offered while a change of its package is unfinished. */
         CAU_OWNED char *installed =
             xasprintf("%c%s\n", WIRE_SUSPECT_INSTALLED, marks->updates[i].id);
-        if ((offered || is_gone) && strstr(wire_text(op->suspect_states), installed) == NULL) {
+        bool is_installed = strstr(wire_text(op->suspect_states), installed) != NULL;
+        if (offered && is_installed) {
+            cau_incidents_on_unfinished(marks->store, own->index, i);
+            backend->dirty = true;
+        } else if ((offered || is_gone) && !is_installed) {
             cau_incidents_on_scan(marks->store, own->index, i, offered);
         }
     }
