@@ -123,6 +123,8 @@ bool cau_suspect_is_likely(const struct cau_incidents *store, uint32_t update);
 bool cau_suspect_wants_fix(const struct cau_incidents *store, uint32_t node, uint32_t update);
 
 enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t node);
+/* Has a rollback undone the node's suspects, or those that it could with no failure since? */
+bool cau_mark_is_rolled_back(const struct cau_incidents *store, uint32_t node);
 bool cau_mark_is_doubtful(const struct cau_incidents *store, uint32_t node);
 
 /* Sets the facts that come from a marked node's mark. */

@@ -43,6 +43,15 @@ enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t
     return is_gone && !remains ? CAU_SUSPECTS_REPLACED : CAU_SUSPECTS_INSTALLED;
 }
 
+bool cau_mark_is_rolled_back(const struct cau_incidents *store, uint32_t node)
+{
+    const struct cau_mark *mark = &store->marks[node];
+    enum cau_suspects suspects = cau_mark_summarize(store, node);
+    return suspects == CAU_SUSPECTS_UNDONE ||
+           (suspects == CAU_SUSPECTS_MIXED && mark->undo_begun && mark->has_fix &&
+            !(mark->cause.checks & CAU_CHECK_AFTER_UNDO));
+}
+
 static bool is_doubtful(const struct cau_incident *incident)
 {
     return incident->doubtful && incident->failures == 1;

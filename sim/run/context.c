@@ -211,19 +211,22 @@ static void record_marks(struct sim_history *history, const struct sim_world *wo
             json_set(mark, "UndoRefused", cJSON_CreateTrue());
         }
         cJSON *suspects = json_set(mark, "Suspects", cJSON_CreateArray());
-        bool installed = false;
+        bool rolled_back = sim_world_is_rolled_back(world, n), installed = false;
         for (uint32_t i = 0; i < 2 * scenario->update_count; i++) { /* likely culprits first */
             uint32_t u = i < scenario->update_count ? i : i - scenario->update_count;
             if (sim_world_is_suspect(world, n, u) &&
                 sim_world_is_likely_culprit(world, u) == (i < scenario->update_count)) {
                 json_append(suspects, cJSON_CreateString(scenario->updates[u].id));
-                installed |= sim_world_update_harms(world, n, u);
+                /* A good update that the rollback had to keep is released by the next run. */
+                installed |= sim_world_update_harms(world, n, u) &&
+                             (!rolled_back || scenario_update_is_bad(&scenario->updates[u]));
             }
         }
-        bool undone = !installed && json_count(suspects) > 0 && node.mark != CAU_WHY_UNCHECKED;
+        bool undone = !installed && json_count(suspects) > 0 &&
+                      (rolled_back || node.mark != CAU_WHY_UNCHECKED);
         json_set(mark, "Undone", cJSON_CreateBool(undone));
         for (uint32_t u = 0; undone && u < scenario->update_count; u++) {
-            if (sim_world_is_suspect(world, n, u)) {
+            if (sim_world_is_suspect(world, n, u) && !sim_world_update_harms(world, n, u)) {
                 record_copies(history, world, u);
                 history->undid_restart |=
                     scenario->updates[u].restart && scenario->updates[u].fate != FATE_FALLS_BACK;

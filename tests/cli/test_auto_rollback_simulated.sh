@@ -38,6 +38,11 @@ is '."c1-rollback"' '["Succeeded",null,"node1","node2"]'
 simulate 1 '.updates[0].nodes = ["node2"] | .updates += [{id: "tls"}]' --nodes node1,node2
 is '."c1-rollback"' '["Succeeded",null,"node2"]'
 
+echo "after a rollback that has kept a good kernel, no further rollback or repair is advised"
+jq '.updates[0].used_by = ["web"] | .updates += [{id: "kernel", restart: true, undo: "unavailable"}]' "$tmp/base.json" >"$tmp/scenario.json"
+ends 1 simulate "$tmp/scenario.json" --engine heap
+expect_wording "$tmp/out" '^Next '
+
 echo "it follows nothing else"
 simulate 1 . --auto-rollback=false
 is keys '["c1"]'

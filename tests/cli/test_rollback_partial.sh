@@ -36,6 +36,8 @@ versions_are app '1 1'
 is_placed web@n1 web@n2
 want "the output must name the kernel: $(cat "$tmp/err")" grep -q 'not undone: image 1' "$tmp/err"
 cp "$tmp/successor/report.json" "$tmp/out"
+is '[.. | .Id? // empty] | any(. == "AfterRepair" or . == "ProveRepair") | not' true
+is '[.. | .Id? // empty] | any(startswith("AfterRollback"))' true
 is '.ClusterResult.NodeResults[0].UndoObstacle | test("not undone: image 1")' true
 
 finish "$checks checks"

@@ -45,6 +45,10 @@ static enum cau_item_id choose_step(const struct item_sources *from,
     if (step != CAU_ADVICE_REMEDY && step != CAU_ADVICE_RECONNECT) {
         return step;
     }
+    if (report != from->last && cau_reason_has(failure.why, CAU_REASON_NAMES_SERVICE) &&
+        streq(from->last->status, cau_word_status(CAU_STATUS_SUCCEEDED))) {
+        return CAU_ADVICE_NONE; /* the automatic rollback has repaired it */
+    }
     if (failure.why == CAU_WHY_QDEVICE_NOT_VOTING && from->last->standing.no_witness) {
         return CAU_ADVICE_NONE; /* the cluster's state has that step */
     }

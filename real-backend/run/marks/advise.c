@@ -23,7 +23,8 @@ static bool is_undone(const struct mark *mark)
 static bool awaits_check(const struct mark *mark)
 {
     const struct cau_mark *row = mark_row(mark);
-    return !is_undone(mark) && !(row->cause.checks & CAU_CHECK_AFTER_UNDO) &&
+    return !is_undone(mark) && mark_summarize(mark) != CAU_SUSPECTS_UNDOING &&
+           !(row->cause.checks & CAU_CHECK_AFTER_UNDO) &&
            (row->has_fix || mark_summarize(mark) == CAU_SUSPECTS_REPLACED);
 }
 
@@ -127,10 +128,12 @@ static enum cau_item_id choose_update(const struct adviser *adviser, const struc
     if (has_rollback_failed(adviser, mark)) {
         return CAU_ADVICE_ROLLBACK_FAILED;
     }
-    if ((mark_is_only_unchecked(mark) || awaits_check(mark)) && !adviser->after_rollback) {
+    bool is_rolled_back = cau_mark_is_rolled_back(mark->store, mark->index);
+    if ((mark_is_only_unchecked(mark) || awaits_check(mark)) && !adviser->after_rollback &&
+        !is_rolled_back) {
         return CAU_ADVICE_CHECK_AGAIN;
     }
-    if (!is_undone(mark) || failed_since) {
+    if (!is_rolled_back || failed_since) {
         return mark->moves.count > 0 ? CAU_ADVICE_PROVE_REPAIR : CAU_ADVICE_AFTER_REPAIR;
     }
     STRV tried = {0};

@@ -20,6 +20,13 @@ bool sim_world_is_suspect(const struct sim_world *w, uint32_t node, uint32_t upd
     return suspect_states(w)[(size_t)node * w->scenario->update_count + update] != CAU_SUSPECT_NONE;
 }
 
+bool sim_world_is_rolled_back(const struct sim_world *w, uint32_t node)
+{
+    const struct cau_incidents store = sim_incidents(w);
+
+    return cau_mark_is_rolled_back(&store, node);
+}
+
 bool sim_world_is_likely_culprit(const struct sim_world *w, uint32_t update)
 {
     const struct cau_incidents store = sim_incidents(w);
