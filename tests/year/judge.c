@@ -579,6 +579,7 @@ static void judge_month(struct year *year, const struct sim_world *world)
                               on_any_node(world, year->bad[i], sim_world_update_harms) &&
                               !on_any_node(world, year->bad[i], sim_world_is_suspect);
         count_spread(year, year->bad[i]);
+        year->verdict->uncovered |= history->unnoticed || counts->spread[YEAR_FAILS].updates > 0;
         count_break(year, history);
         if (history->breaks > YEAR_BREAKS_MOST && !history->unnoticed &&
             year->scenario->coordinators[month->coordinator].options.policy.auto_rollback) {

@@ -66,6 +66,7 @@ struct year_counts {
 struct year_verdict {
     struct year_counts counts;
     uint32_t month;      /* of the finding, from 1 */
+    bool uncovered;      /* a bad update did not install, or was left unnoticed */
     uint8_t finding;     /* enum year_finding: the first of the gravest kind */
     uint8_t reason;      /* enum cau_reason that this run reported */
     uint8_t false_blame; /* enum cau_reason of the first mark without a bad update, or none */

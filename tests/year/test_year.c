@@ -40,6 +40,7 @@ struct series {
     uint64_t first;
     uint32_t years, handed_out;
     struct year_counts counts;
+    struct year_counts covered; /* of the years whose bad updates all opened an incident */
     struct group findings[YEAR_FINDINGS][REASONS], false_blames[REASONS], crashes;
 };
 
@@ -118,6 +119,9 @@ static bool add_year(void *ctx, uint32_t cell, uint64_t run, const void *row, ch
     }
     memcpy(&verdict, row, sizeof verdict);
     add_counts(&series->counts, &verdict.counts);
+    if (!verdict.uncovered) {
+        add_counts(&series->covered, &verdict.counts);
+    }
     add_to_group(&series->findings[verdict.finding][verdict.reason], series->first + run);
     if (verdict.finding == YEAR_FINE) {
         add_to_group(&series->false_blames[verdict.false_blame], series->first + run);
@@ -167,11 +171,8 @@ static void print_needs(const struct year_counts *counts, const char *what, enum
     }
 }
 
-static void print_series(const struct series *series)
+static void print_outcomes(const struct year_counts *counts)
 {
-    const struct year_counts *counts = &series->counts;
-
-    printf("%s: %u years, %u runs\n", year_series_names[series->kind], series->years, counts->runs);
     printf("  bad updates that broke a service: %u, in %.2f runs on average and %u at most\n",
            counts->breakers, ratio(counts->breaks, counts->breakers), counts->most_breaks);
     printf("    unnoticed in their first run: %u, in %.2f runs; the others in %.2f\n",
@@ -183,6 +184,14 @@ static void print_series(const struct series *series)
     print_needs(counts, "for a ban, a dead node or an update that cannot be undone", YEAR_BANNED,
                 YEAR_IRREVERSIBLE);
     print_needs(counts, "for another reason", YEAR_NO_INSTALL, YEAR_BROKEN);
+}
+
+static void print_series(const struct series *series)
+{
+    const struct year_counts *counts = &series->counts;
+
+    printf("%s: %u years, %u runs\n", year_series_names[series->kind], series->years, counts->runs);
+    print_outcomes(counts);
     printf("  runs that blamed an update: %u, of which %u had no bad one\n", counts->blames,
            counts->false_blames);
     printf("    of those, after the first node with the updates had died: %u\n",
@@ -208,6 +217,11 @@ static void print_series(const struct series *series)
         }
     }
     print_group(&series->crashes, "CRASHED", CAU_WHY_NONE);
+    if (series->covered.runs < counts->runs) {
+        printf("without the years in which an update did not install or went unnoticed: %u runs\n",
+               series->covered.runs);
+        print_outcomes(&series->covered);
+    }
 }
 
 static bool meets_rollback_limits(const struct year_counts *counts)
