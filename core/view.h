@@ -59,6 +59,7 @@ struct cau_node_facts {
     uint8_t suspects;    /* enum cau_suspects */
     uint8_t evidence;    /* enum cau_mark_evidence: see services/evidence.h */
     uint8_t lacks; /* enum cau_reason: what it could do before its drain, and cannot [SPEC 9.11] */
+    uint8_t daemons; /* the same for the daemons that ran before its turn [SPEC 9.22] */
     uint8_t refusal; /* enum cau_reason: in a dry run, the guard's verdict on its drain */
     uint8_t change;  /* enum cau_reason: what an administrator has done to a service [SPEC 9.18] */
     uint8_t kind;    /* enum cau_node_kind */
@@ -89,7 +90,7 @@ struct cau_node_facts {
     bool failed_at_start;    /* without a note: monitor_failed has failed its start instead */
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
-    uint8_t zero[3];         /* in place of padding: facts are compared as bytes */
+    uint8_t zero[2];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

@@ -203,6 +203,8 @@ void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reas
                      uint32_t service, uint32_t checks);
 
 /* ---- watch_state.c ---- */
+/* Returns what the node could do before its turn and is not known to do now, or CAU_WHY_NONE. */
+enum cau_reason cau_node_lacks(const struct cau_core *core, const struct cau_node *node);
 /* Begins the watch over a node whose work is over, if the run has changed it. */
 void cau_watch_begin(const struct cau_core *core, struct cau_node *node);
 void cau_watch_set_doubt(struct cau_core *core, struct cau_node *node, enum cau_doubt doubt);

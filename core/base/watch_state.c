@@ -5,6 +5,16 @@
 /* Nodes that go down within this time of each other are taken to have the same cause. */
 #define SHARED_LOSS_MS 30000
 
+/* A daemon says nothing about an update on a node that the run has not changed [SPEC 9.22]. */
+enum cau_reason cau_node_lacks(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    bool daemons_first = facts->daemons == CAU_WHY_DAEMON_FAILED ||
+                         (facts->daemons != CAU_WHY_NONE && facts->lacks == CAU_WHY_NONE);
+    return (enum cau_reason)(daemons_first && cau_node_was_updated(core, node) ? facts->daemons
+                                                                               : facts->lacks);
+}
+
 void cau_watch_begin(const struct cau_core *core, struct cau_node *node)
 {
     if (node->stored.watch == CAU_WATCH_OFF && node->stored.begun &&

@@ -121,6 +121,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, electing, BOOL),
     WORD(struct cau_node_facts, lacks, reason),
     PLAIN(struct cau_node_facts, lacks_service, UINT),
+    WORD(struct cau_node_facts, daemons, reason),
     WORD(struct cau_node_facts, refusal, reason),
     PLAIN(struct cau_node_facts, refusal_service, UINT),
     PLAIN(struct cau_node_facts, hold_releasable, BOOL),

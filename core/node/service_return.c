@@ -110,7 +110,7 @@ static bool scores_are_fresh(struct cau_core *core, struct cau_node *node, struc
 static bool await_capability(struct cau_core *core, struct cau_node *node, bool overdue,
                              struct cau_actions *ret)
 {
-    enum cau_reason why = (enum cau_reason)node->facts.lacks;
+    enum cau_reason why = cau_node_lacks(core, node);
     if (overdue) {
         fail_recovery(core, node, why, node->facts.lacks_service, ret);
     } else if (why != CAU_WHY_NODE_UNVERIFIED || core->now >= node->returned_at + CAU_QUIET_MS) {
@@ -193,14 +193,19 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     if (!is_judged(core, node)) {
         return idle || overdue;
     }
+    enum cau_reason lacks = cau_node_lacks(core, node);
     if (maintenance != CAU_WHY_NONE) {
         return await_maintenance(core, node, maintenance, overdue, ret);
+    }
+    if (lacks == CAU_WHY_DAEMON_FAILED) { /* systemd has given up, so no wait helps [SPEC 9.22] */
+        fail_recovery(core, node, lacks, 0, ret);
+        return true;
     }
     if (obstacle != CAU_WHY_NONE) {
         return await_cluster(core, node, obstacle, overdue, ret);
     }
     /* Only the other node's turn can bring that instance back. */
-    if (overdue && facts->lacks == CAU_WHY_NONE && cau_trial_explains_shortage(core, node)) {
+    if (overdue && lacks == CAU_WHY_NONE && cau_trial_explains_shortage(core, node)) {
         return true;
     }
     if (facts->service_short != 0) {
@@ -210,7 +215,7 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
     }
     uint32_t missing = facts->service_short != 0 ? facts->service_short : facts->replica_short;
     /* A node that may host nothing is the cause of its missing instances. */
-    if (facts->lacks != CAU_WHY_NONE && (missing == 0 || facts->lacks != CAU_WHY_NODE_UNVERIFIED)) {
+    if (lacks != CAU_WHY_NONE && (missing == 0 || lacks != CAU_WHY_NODE_UNVERIFIED)) {
         return await_capability(core, node, overdue, ret);
     }
     /* An unsettled view proves nothing: a successor may have cleared the node's notes. */

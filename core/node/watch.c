@@ -102,8 +102,9 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
     /* Until an unclean node is fenced, the cluster starts nothing that may still run there. */
     bool lost =
         facts->instance_lost != 0 && core->unclean_count == 0 && facts->standby == CAU_STANDBY_NO;
-    if (facts->lacks != CAU_WHY_NONE && (!lost || facts->lacks != CAU_WHY_NODE_UNVERIFIED)) {
-        return (enum cau_reason)facts->lacks;
+    enum cau_reason lacks = cau_node_lacks(core, node);
+    if (lacks != CAU_WHY_NONE && (!lost || lacks != CAU_WHY_NODE_UNVERIFIED)) {
+        return lacks;
     }
     bool not_repaired =
         facts->still_down || (lost && facts->instance_lost == facts->monitor_failed);
@@ -124,6 +125,7 @@ static void name_lost_service(struct cau_node *node, enum cau_reason why)
 {
     node->service = why == CAU_WHY_SERVICE_NOT_RECOVERED ? node->facts.instance_lost
                     : why == CAU_WHY_SERVICE_FAILED      ? node->facts.monitor_failed
+                    : why == CAU_WHY_DAEMON_FAILED       ? 0
                                                          : node->facts.lacks_service;
 }
 
@@ -249,6 +251,13 @@ static void update_doubt(struct cau_core *core, struct cau_node *node)
     node->epoch.doubt_since = counts ? cau_msec_min(node->epoch.doubt_since, core->now) : CAU_NEVER;
 }
 
+/* This doubt is not waited out: systemd has given up [SPEC 9.22]. */
+static bool has_failed_daemon(const struct cau_core *core, const struct cau_node *node)
+{
+    return node->epoch.doubt == CAU_DOUBT_SERVICES &&
+           service_loss(core, node) == CAU_WHY_DAEMON_FAILED;
+}
+
 static bool is_watching(const struct cau_core *core, const struct cau_node *node)
 {
     return cau_lock_held(core) && core->state > CAU_RUN_RECOVERING &&
@@ -263,7 +272,7 @@ void cau_watch_advance(struct cau_core *core, struct cau_node *node, struct cau_
     }
     judge_presence(core, node, ret);
     update_doubt(core, node);
-    if (core->now >= cau_doubt_end(core, node)) {
+    if (core->now >= cau_doubt_end(core, node) || has_failed_daemon(core, node)) {
         if (node->epoch.doubt == CAU_DOUBT_DOWN && node->facts.member) {
             fail_member(core, node, ret);
         } else if (node->epoch.doubt == CAU_DOUBT_DOWN) {

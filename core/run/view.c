@@ -180,7 +180,7 @@ static void touch_watched(struct cau_core *core)
         struct cau_node *node = cau_node_at(core, i);
         if (node->epoch.doubt != CAU_DOUBT_NONE ||
             (node->stored.watch != CAU_WATCH_OFF &&
-             (node->facts.instance_lost != 0 || node->facts.lacks != CAU_WHY_NONE))) {
+             (node->facts.instance_lost != 0 || cau_node_lacks(core, node) != CAU_WHY_NONE))) {
             cau_touch(core, node);
         }
     }

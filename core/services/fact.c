@@ -22,6 +22,7 @@ uint8_t cau_capability_reason(enum cau_capability capability)
         [CAU_CAN_USE_QDEVICE] = CAU_WHY_QDEVICE_NOT_VOTING,
         [CAU_CAN_RUN_UNITS] = CAU_WHY_UNIT_INACTIVE,
         [CAU_CAN_HOST] = CAU_WHY_CANNOT_HOST,
+        [CAU_CAN_RUN_DAEMONS] = CAU_WHY_DAEMON_FAILED,
     };
     return reasons[capability];
 }
@@ -30,6 +31,11 @@ void cau_facts_add_capability(struct cau_node_facts *facts, enum cau_capability 
                               uint32_t service, enum cau_fact before, enum cau_fact now)
 {
     if (before != CAU_FACT_GOOD || now == CAU_FACT_GOOD) {
+        return;
+    }
+    if (capability == CAU_CAN_RUN_DAEMONS) {
+        bool failed = now == CAU_FACT_BAD || facts->daemons == CAU_WHY_DAEMON_FAILED;
+        facts->daemons = failed ? CAU_WHY_DAEMON_FAILED : CAU_WHY_NODE_UNVERIFIED;
         return;
     }
     if (now == CAU_FACT_UNKNOWN) { /* a known loss is the better explanation */

@@ -22,14 +22,15 @@ enum cau_capability {
     CAU_CAN_USE_QDEVICE,
     CAU_CAN_RUN_UNITS,
     CAU_CAN_HOST,
+    CAU_CAN_RUN_DAEMONS, /* it has a fact of its own, which counts only after an update */
     CAU_CAPABILITIES
 };
 
 /* The enum cau_reason of a node that lacks it. */
 uint8_t cau_capability_reason(enum cau_capability capability);
 
-/* Adds an item to `lacks` and `lacks_service`, which start as zero, if it was good before the drain
- * and is not known to be good now. `service` may be 0. */
+/* Adds an item to `lacks` and `lacks_service`, or to `daemons`, which start as zero, if it was good
+ * before the drain and is not known to be good now. `service` may be 0. */
 void cau_facts_add_capability(struct cau_node_facts *facts, enum cau_capability capability,
                               uint32_t service, enum cau_fact before, enum cau_fact now);
 

@@ -97,7 +97,6 @@ struct measure {
     cau_msec baseline_at;
     cau_msec attributes_at; /* its agents have set their attributes by then */
     bool unverified_reported;
-    bool updated; /* an installation or restart was ordered, so the baseline is final */
 };
 
 /* The state of recheck.c for one node. */
@@ -186,6 +185,8 @@ uint64_t link_send(struct link *link, struct wire_request *request);
 uint32_t backend_speaker(const struct real_backend *backend);
 /* Logs a message (taken over) about a node, or about nothing (CAU_NO_NODE). */
 void backend_say(struct real_backend *backend, uint32_t node, char *sentence);
+/* Warns of something that the run goes on with, and adds it to the report's risks. */
+void backend_warn(struct real_backend *backend, uint32_t node, const char *message);
 
 /* ---- op.c ---- */
 
@@ -327,6 +328,12 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
 void background_broken(struct real_backend *backend, uint32_t node);
 void background_move(struct real_backend *backend, cau_msec now);
 cau_msec background_limit(const struct real_backend *backend);
+
+/* ---- failed_units.c ---- */
+
+/* Warns once of each systemd unit that has failed on the node during the run [SPEC 9.22]. */
+void failed_units_report(struct link *link, const struct guard *guard,
+                         const struct snapshot_node *node);
 
 /* ---- recheck.c ---- */
 

@@ -17,6 +17,10 @@ struct measurements {
     /* What the node could host with its former attributes, and with its present ones. */
     struct services hosted_before, hosted_now;
     char *hosting_changes;   /* the hosting_changes() that those two are about, or NULL */
+    char *failed_units;      /* by its latest report, separated by blanks; NULL before the first */
+    char *old_failed_units;  /* the same by its first report */
+    char *named_units;       /* of which the run has warned */
+    bool updated;            /* an installation or restart was ordered, so the baseline is final */
     bool attributes_overdue; /* its agents have had time to set their attributes */
 };
 
@@ -73,6 +77,22 @@ void capabilities_list_unverified(struct strv *ret, const struct guard *guard, u
 /* Has this fence device failed to start on the node, where it was not broken before? */
 bool capabilities_fence_failed(const struct guard *guard, uint32_t node,
                                const struct service *service);
+
+/* ---- daemons.c [SPEC 9.22] ---- */
+
+/* Adds the node's active daemons and its failed units to a baseline. */
+void daemons_record(struct readings *baseline, const struct guard *guard, uint32_t node,
+                    const struct readings *results);
+
+/* Returns the baseline for the node's daemons, which is empty before its turn. A node that is
+ * updated without a drain has no note, so only this coordinator knows it. */
+const struct readings *daemons_baseline(const struct guard *guard, uint32_t node);
+
+void daemons_compare(struct losses *ret, const struct guard *guard, uint32_t node);
+
+/* Sets the fact `daemons` of a node without a note. guard_facts() sets that of the others. */
+void daemons_add_unnoted_facts(const struct guard *guard, uint32_t node,
+                               struct cau_node_facts *facts);
 
 /* ---- hosting.c ---- */
 

@@ -13,6 +13,16 @@ cau_msec backend_now(struct real_backend *backend)
     return backend->last;
 }
 
+void backend_warn(struct real_backend *backend, uint32_t node, const char *message)
+{
+    const struct real_options *options = &backend->options;
+    if (options->at_risk != NULL) {
+        options->at_risk(options->ctx, options->names->nodes[node], message);
+    } else {
+        backend_say(backend, node, xstrdup(message));
+    }
+}
+
 void backend_say(struct real_backend *backend, uint32_t node, char *sentence)
 {
     CAU_OWNED char *text = cau_plain_line(sentence);

@@ -117,9 +117,10 @@ static void explain(struct real_backend *backend, struct link *link, const struc
     }
     link->needed.failed = facts.service_failed != 0;
     /* The warning comes first, because a long detail is cut off. */
-    CAU_OWNED char *detail =
-        xasprintf("%s%s%s", guard_primary_is_missing(guard, node) ? FORMER_PRIMARY : "", text.data,
-                  facts.lacks == CAU_WHY_NONE ? " (see `crm_mon -1rf`)" : "");
+    CAU_OWNED char *detail = xasprintf(
+        "%s%s%s", guard_primary_is_missing(guard, node) ? FORMER_PRIMARY : "", text.data,
+        facts.lacks == CAU_WHY_NONE && facts.daemons == CAU_WHY_NONE ? " (see `crm_mon -1rf`)"
+                                                                     : "");
     needed_set_detail(backend, link, detail);
     link->needed.explains = facts.service_down == 0; /* an outage remains the cause of the stop */
 }
@@ -145,6 +146,7 @@ void needed_move(struct real_backend *backend)
             continue;
         }
         measure_move(link, &guard, node);
+        failed_units_report(link, &guard, node);
         if (!explain_failed_stop(link, node)) {
             explain(backend, link, &guard, node);
         }

@@ -5,6 +5,7 @@
 #include "real-backend/coordinator/backend.h"
 
 #include "core/util/alloc.h"
+#include "real-backend/coordinator/capabilities.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/pins.h"
 #include "real-backend/node/plugin/plugin.h"
@@ -293,7 +294,7 @@ static void finish_scan(struct real_backend *backend, struct op *op)
 static bool is_first_scan(const struct real_backend *backend, const struct op *op)
 {
     return op->action.kind == CAU_ACT_SCAN && !op->pinned &&
-           !backend->links[op->action.node].measure.updated;
+           !real_view_measurements(backend->view, op->action.node)->updated;
 }
 
 /* With run_plugins_serially, a node that is at an earlier plug-in has yet to begin this one. */

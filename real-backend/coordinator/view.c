@@ -25,8 +25,8 @@ struct seen {
     cau_msec votes_before, votes_after; /* its quorum became so between these two */
     cau_msec node_at;                   /* of its last look */
     cau_msec look_ms;                   /* how long its last look at the cluster took */
-    cau_msec bad_since;         /* without a snapshot although it watches; CAU_NEVER: it is fine */
-    char *boot, *failed_first;  /* units that had failed when this coordinator first looked */
+    cau_msec bad_since; /* without a snapshot although it watches; CAU_NEVER: it is fine */
+    char *boot;
     char *refusal;              /* why its last snapshot was refused, or NULL */
     cau_msec starting_since;    /* systemd is starting units since then; CAU_NEVER: it is not */
     char *storage;              /* what it says is wrong with its storage */
@@ -121,7 +121,6 @@ void real_view_free(struct real_view *view)
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         drop_snapshot(&view->seen[i]);
         free(view->seen[i].boot);
-        free(view->seen[i].failed_first);
         free(view->seen[i].refusal);
         free(view->seen[i].storage);
         free(view->seen[i].sbd);
@@ -184,31 +183,19 @@ void real_view_down(struct real_view *view, uint32_t node)
     cau_replace(&seen->storage, NULL);
 }
 
-/* Did each unit that has failed now fail before the run as well? */
-static bool failed_before(const char *failed, const char *first)
-{
-    STRV units = {0};
-    strv_split(&units, wire_text(failed), " ");
-    bool all = true;
-    for (uint32_t i = 0; i < units.count; i++) {
-        all = all && snapshot_has_word(first, units.list[i]);
-    }
-    return all;
-}
-
 static void take_node(struct seen *seen, const struct wire_node *node, cau_msec now)
 {
     const char *startup = wire_text(node->startup);
     uint64_t boot_id = snapshot_boot(wire_text(node->boot));
     bool same_boot = seen->looked && boot_id == seen->boot_id;
-    if (seen->failed_first == NULL) {
-        seen->failed_first = xstrdup(wire_text(node->failed));
+    if (*startup != '\0' && !streq(startup, "stopping")) {
+        cau_replace(&seen->measurements.failed_units, xstrdup(wire_text(node->failed)));
     }
     if (*startup != '\0' || !same_boot) { /* a systemctl that does not answer says nothing */
         seen->startup_done =
             strcmp(startup, "running") == 0 ||
             strcmp(startup, "offline") == 0 || /* no systemd: no units to wait for */
-            (strcmp(startup, "degraded") == 0 && failed_before(node->failed, seen->failed_first));
+            strcmp(startup, "degraded") == 0;  /* the start-up is over, and a unit has failed */
         bool starting = *startup == '\0' || strcmp(startup, "initializing") == 0 ||
                         strcmp(startup, "starting") == 0;
         seen->starting_since = !starting   ? CAU_NEVER
@@ -539,6 +526,7 @@ static void join_facts(struct real_view *view, struct cau_view *fresh)
         *facts = in == NULL ? (struct cau_node_facts){0} : in->facts;
         if (in != NULL) {
             guard_facts(&guard, in, &seen->in_service, facts);
+            daemons_add_unnoted_facts(&guard, (uint32_t)(in - guard.snapshot->nodes), facts);
             facts->hold_releasable = guard_hold_is_releasable(&guard, in);
             marks_fill_facts(&guard, in, seen->kernel_waits ? CAU_FACT_BAD : CAU_FACT_GOOD,
                              fresh->seen_at, facts);

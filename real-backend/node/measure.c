@@ -256,11 +256,17 @@ static void run_worker(struct node_job *job, atomic_uint *next, cau_msec deadlin
     }
 }
 
-static void send_list(struct node_job *job, enum measure_kind kind, const struct strv *names)
+static void send_each(struct node_job *job, enum measure_kind kind, const struct strv *names,
+                      const char *state)
 {
     for (uint32_t i = 0; i < names->count; i++) {
-        send_result(job, kind, names->list[i], MEASURE_OK, "");
+        send_result(job, kind, names->list[i], state, "");
     }
+}
+
+static void send_list(struct node_job *job, enum measure_kind kind, const struct strv *names)
+{
+    send_each(job, kind, names, MEASURE_OK);
     send_result(job, kind, "", MEASURE_OK, "");
 }
 
@@ -273,6 +279,16 @@ static void measure_stack(struct node_job *job)
     }
     sbd_list_readable(&disks);
     send_list(job, MEASURE_SBD, &disks);
+}
+
+static void measure_daemons(struct node_job *job)
+{
+    CAU_AT_END(units_daemons_clear) struct units_daemons daemons = {0};
+    if (units_list_daemons(&daemons)) {
+        send_each(job, MEASURE_DAEMON, &daemons.failed, MEASURE_FAILED);
+        send_each(job, MEASURE_DAEMON, &daemons.starting, MEASURE_STARTING);
+        send_list(job, MEASURE_DAEMON, &daemons.active);
+    }
 }
 
 void node_measure(struct node_job *job)
@@ -293,6 +309,7 @@ void node_measure(struct node_job *job)
         }
     }
     measure_stack(job);
+    measure_daemons(job);
     run_worker(job, next, deadline); /* also covers a failed fork */
     for (uint32_t i = 0; i < WORKERS; i++) {
         while (workers[i] > 0 && waitpid(workers[i], NULL, 0) < 0 && errno == EINTR) {

@@ -6,6 +6,7 @@
 
 #include "real-backend/node/base/note.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 #define QUERY_MS   30000
@@ -81,6 +82,17 @@ static void unquote(char *name)
     *out = '\0';
 }
 
+/* Lists the units in the output of `systemctl show`, which is overwritten. */
+static void parse_unit_properties(struct strv *ret, char *output)
+{
+    for (char *rest = output, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        strv_split(ret, line + strcspn(line, "="), "= ");
+    }
+    for (uint32_t i = 0; i < ret->count; i++) {
+        unquote(ret->list[i]);
+    }
+}
+
 /* Lists the direct dependents of the units from index `first` on. Returns false after a timeout. */
 static bool list_dependents(struct strv *ret, const struct strv *units, uint32_t first)
 {
@@ -91,12 +103,7 @@ static bool list_dependents(struct strv *ret, const struct strv *units, uint32_t
     }
     NODE_TOOL tool = {.argv = (const char *const *)argv.list, .limit_ms = QUERY_MS, .steady = true};
     node_tool_run(&tool);
-    for (char *rest = tool.output, *line; (line = strsep(&rest, "\n")) != NULL;) {
-        strv_split(ret, line + strcspn(line, "="), "= ");
-    }
-    for (uint32_t i = 0; i < ret->count; i++) {
-        unquote(ret->list[i]);
-    }
+    parse_unit_properties(ret, tool.output);
     return !lacks_answer(&tool);
 }
 
@@ -115,6 +122,72 @@ bool units_list_active(struct strv *ret)
         }
     }
     return complete;
+}
+
+/* These serve one login, or only delay the boot until the network is up. */
+static bool is_incidental(const char *unit)
+{
+    static const char *const patterns[] = {"user@*", "user-runtime-dir@*", "ssh@*",
+                                           "sshd@*", "*getty@*",           "*-wait-online*"};
+    for (size_t i = 0; i < ARRAY_SIZE(patterns); i++) {
+        if (fnmatch(patterns[i], unit, 0) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Lists the units that timers start. Returns false without an answer. */
+static bool list_timer_jobs(struct strv *ret)
+{
+    const char *const argv[] = {"systemctl", "show", "--property=Triggers", "*.timer", NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
+    node_tool_run(&tool);
+    parse_unit_properties(ret, tool.output);
+    return !lacks_answer(&tool);
+}
+
+/* Returns the list for a unit's state, or NULL. A daemon that is stopped in an orderly way is in
+ * none: many run only on demand. */
+static struct strv *list_for_state(struct units_daemons *daemons, const char *state)
+{
+    if (streq(state, "failed")) {
+        return &daemons->failed;
+    }
+    if (streq(state, "activating")) {
+        return &daemons->starting;
+    }
+    return streq(state, "active") || streq(state, "reloading") ? &daemons->active : NULL;
+}
+
+bool units_list_daemons(struct units_daemons *ret)
+{
+    const char *const argv[] = {
+        "systemctl", "list-units", "--type=service", "--plain", "--no-legend", "--full", NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
+    STRV jobs = {0};
+    node_tool_run(&tool);
+    if (lacks_answer(&tool) || (*wire_text(tool.output) != '\0' && !list_timer_jobs(&jobs))) {
+        return false;
+    }
+    for (char *rest = tool.output, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        STRV columns = {0}; /* UNIT LOAD ACTIVE SUB ... */
+        strv_split(&columns, line, " ");
+        struct strv *list = columns.count > 2 ? list_for_state(ret, columns.list[2]) : NULL;
+        const char *unit = list != NULL ? columns.list[0] : "";
+        if (list != NULL && may_start(unit) && !units_is_stack(unit) && !is_incidental(unit) &&
+            !strv_contains(&jobs, unit)) {
+            strv_add(list, unit);
+        }
+    }
+    return true;
+}
+
+void units_daemons_clear(struct units_daemons *daemons)
+{
+    strv_clear(&daemons->active);
+    strv_clear(&daemons->failed);
+    strv_clear(&daemons->starting);
 }
 
 char *units_systemctl(const char *command, const char *units, cau_msec limit_ms)

@@ -1,4 +1,4 @@
-/* The systemd units that make up the cluster stack, and those that stop with it. */
+/* The systemd units that make up the cluster stack, those that stop with it, and other daemons. */
 #ifndef NODE_UNITS_H
 #define NODE_UNITS_H
 
@@ -15,6 +15,17 @@ bool units_list_stack(struct strv *ret);
 
 /* Like units_list_stack, followed by all active units that depend on those, directly or not. */
 bool units_list_active(struct strv *ret);
+
+struct units_daemons {
+    struct strv active, failed;
+    struct strv starting; /* also those that systemd is about to start again after a failure */
+};
+
+/* Lists the services that systemd runs for the machine itself: not the stack, Pacemaker's
+ * resources, jobs of timers, transient units or those of a login. Returns false if systemd did not
+ * answer. Without systemd, it lists none. */
+bool units_list_daemons(struct units_daemons *ret);
+void units_daemons_clear(struct units_daemons *daemons);
 
 /* Is this unit a part of the stack itself? */
 bool units_is_stack(const char *unit);

@@ -8,8 +8,9 @@
 enum measure_kind {
     MEASURE_RESOURCE = 'r',
     MEASURE_FENCE = 'f',
-    MEASURE_UNIT = 'u', /* only active ones; an empty name means that their list is complete */
-    MEASURE_SBD = 's',  /* likewise, the readable disks */
+    MEASURE_UNIT = 'u',   /* only active ones; an empty name means that their list is complete */
+    MEASURE_SBD = 's',    /* likewise, the readable disks */
+    MEASURE_DAEMON = 'd', /* likewise, the systemd services that are active, starting or failed */
     /* The coordinator derives the others from the cluster's state. */
     MEASURE_QDEVICE = 'q',   /* without a name */
     MEASURE_FOUND = 'p',     /* Pacemaker's probe found it active; "stopped" if it has been since */
@@ -17,10 +18,11 @@ enum measure_kind {
     MEASURE_HEIRS = 'h',     /* the state lists the nodes to which that value may move */
 };
 
-#define MEASURE_OK      "ok" /* it is active, or works */
-#define MEASURE_STOPPED "stopped"
-#define MEASURE_FAILED  "failed"
-#define MEASURE_HOSTED  "hosted"  /* Pacemaker runs it on the node */
-#define MEASURE_SKIPPED "skipped" /* it was not measured */
+#define MEASURE_OK       "ok" /* it is active, or works */
+#define MEASURE_STOPPED  "stopped"
+#define MEASURE_STARTING "starting"
+#define MEASURE_FAILED   "failed"
+#define MEASURE_HOSTED   "hosted"  /* Pacemaker runs it on the node */
+#define MEASURE_SKIPPED  "skipped" /* it was not measured */
 
 #endif

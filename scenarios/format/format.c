@@ -20,7 +20,7 @@ WORDS(scenario_fence_needs, "fence_needs", "unstated", "repair", "node_power", "
 static WORDS(recovery, "on-fail", "restart", "fence", "block");
 static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills", "falls_back", "crashes");
 static WORDS(impairment, "impairment", "none", "hosting", "fencing", "qdevice", "units",
-             "second_copy", "sbd_disk", "replication_query");
+             "second_copy", "sbd_disk", "replication_query", "daemon");
 static WORDS(takeover, "takeover", "refuse", "expired", "now");
 static WORDS(request, "request", "none", "stop", "pause", "resume");
 static WORDS(per, "per", "none", "restart", "install", "drain");

@@ -75,6 +75,7 @@ enum scenario_impairment {
     IMPAIRED_SECOND_COPY,
     IMPAIRED_SBD_DISK,
     IMPAIRED_REPLICATION_QUERY, /* its replicas cannot be measured */
+    IMPAIRED_DAEMON,
     SCENARIO_IMPAIRMENTS
 };
 

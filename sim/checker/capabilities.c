@@ -1,4 +1,5 @@
-/* A node is as good as before (S56), and nothing stops while an SBD disk is lost (S60). */
+/* A node is as good as before (S56), nothing stops while an SBD disk is lost (S60), and a failed
+ * daemon stops the run at once (S91). */
 #include "sim/checker/state.h"
 
 #define BIT(impairment) (1u << (impairment))
@@ -28,9 +29,9 @@ static unsigned without_effect(const struct sim_checker *c, const struct sim_wor
 void checker_note_capabilities(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     struct turn_state *turn = &c->turns[node];
-    turn->must_work &= (uint8_t)~BIT(IMPAIRED_REPLICATION_QUERY); /* judged by the latest drain */
+    turn->must_work &= (uint16_t)~BIT(IMPAIRED_REPLICATION_QUERY); /* judged by the latest drain */
     turn->must_work |=
-        (uint8_t) ~(actual_node(world, node).impaired | without_effect(c, world, node, true));
+        (uint16_t) ~(actual_node(world, node).impaired | without_effect(c, world, node, true));
 }
 
 /* The impairments that the node has now, and did not have before a drain. */
@@ -61,6 +62,44 @@ void check_capabilities(struct sim_checker *c, const struct sim_world *world, ui
                                    : exempt_if(demoted_later, EXEMPT_LATE_DEMOTION))) {
         checker_violation(c, turn->claim.at, "S56: %s has succeeded, but can do less than before",
                           node_name(c, node));
+    }
+}
+
+void checker_note_daemon(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_operation *op)
+{
+    if (op->kind == CAU_ACT_INSTALL) {
+        c->turns[op->node].daemon_ran |=
+            !(actual_node(world, op->node).impaired & BIT(IMPAIRED_DAEMON));
+    }
+}
+
+/* Unlike S56, this covers nodes that were not drained. Only their own coordinator knows those. */
+void check_no_daemon_broken(struct sim_checker *c, const struct cau_record *result)
+{
+    bool is_judged = result->status == CAU_STATUS_SUCCEEDED && c->run.lockings == 1 &&
+                     run_options(c)->policy.recover_limit_ms > 0;
+    for (uint32_t n = 0; is_judged && n < c->scenario->node_count; n++) {
+        if (c->turns[n].daemon_ran &&
+            violates(c, RULE_S91, actual_node(c->judge.world, n).impaired & BIT(IMPAIRED_DAEMON))) {
+            checker_violation(c, c->now, "S91: the run succeeds, but has broken a daemon on %s",
+                              node_name(c, n));
+        }
+    }
+}
+
+void check_daemon_record(struct sim_checker *c, const struct cau_record *record)
+{
+    if (record->why != CAU_WHY_DAEMON_FAILED) {
+        return;
+    }
+    bool waits =
+        !record->transient && !cau_final(record->state) && !c->turns[record->node].had_error;
+    if (violates(c, RULE_S91, waits || !c->nodes[record->node].daemon_harmed)) {
+        checker_violation(c, c->now,
+                          waits ? "S91: %s waits for a daemon that has failed"
+                                : "S91: %s fails for a daemon that no update has broken",
+                          node_name(c, record->node));
     }
 }
 

@@ -83,6 +83,8 @@ static void on_installed(struct sim_checker *c, const struct sim_world *world,
 {
     (void)world;
     c->nodes[event->node].installed_at = event->at;
+    c->nodes[event->node].daemon_harmed |=
+        c->scenario->updates[event->value].impairs == IMPAIRED_DAEMON;
     c->nodes[event->node].install_failed |= event->code != CAU_UPDATE_SUCCEEDED;
 }
 

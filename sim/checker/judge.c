@@ -585,6 +585,7 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
     check_account(c);
     check_first_cause(c, result);
     check_failover_awaited(c, result);
+    check_no_daemon_broken(c, result);
 }
 
 /* ---- Records ---- */

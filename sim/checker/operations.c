@@ -219,6 +219,7 @@ static void on_request(struct sim_checker *c, const struct sim_world *world,
     }
     if (c->has_impairments) {
         check_sbd_disks(c, world, op);
+        checker_note_daemon(c, world, op);
     }
     switch (op->kind) {
     case CAU_ACT_SCAN:

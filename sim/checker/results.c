@@ -123,6 +123,7 @@ static bool ends_wrongly(const struct sim_checker *c, const struct cau_record *r
     case CAU_WHY_SERVICE_NOT_RECOVERED:
         return !failed || policy->recover_limit_ms == 0 || !c->run.recovery_expired;
     case CAU_WHY_SERVICE_FAILED:
+    case CAU_WHY_DAEMON_FAILED:
         return !failed || policy->recover_limit_ms == 0;
     default:
         return record->why == CAU_WHY_WARN_AFTER || record->why == CAU_WHY_SPARE_VOTES;

@@ -32,6 +32,7 @@ struct node_history {
     bool stack_stopped;    /* for an installation */
     bool was_switched_off; /* at lost_at, in an orderly way */
     bool install_failed;   /* or was canceled: the risk that the last old member has to take */
+    bool daemon_harmed;    /* it has got an update that breaks a daemon */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec got_new_at;          /* it last installed an update that was no suspect */
@@ -151,7 +152,8 @@ struct turn_state {
     uint32_t roles;           /* before the run */
     bool had_all_clones;      /* they ran there at its latest drain */
     bool returned_as_primary; /* so no replica there could be queried in its recovery */
-    uint8_t must_work;        /* a bit for each impairment that it did not have before a drain */
+    bool daemon_ran;          /* when an installation was ordered, with or without a drain */
+    uint16_t must_work;       /* a bit for each impairment that it did not have before a drain */
 
     bool finished; /* its result is decided */
     struct claim {
@@ -514,6 +516,10 @@ void checker_note_role_stop(struct sim_checker *c, const struct sim_world *world
 void checker_note_capabilities(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 unsigned checker_lost_capabilities(const struct sim_checker *c, const struct sim_world *world,
                                    uint32_t node);
+void checker_note_daemon(struct sim_checker *c, const struct sim_world *world,
+                         const struct sim_operation *op);
+void check_no_daemon_broken(struct sim_checker *c, const struct cau_record *result);
+void check_daemon_record(struct sim_checker *c, const struct cau_record *record);
 void check_capabilities(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 void check_sbd_disks(struct sim_checker *c, const struct sim_world *world,
                      const struct sim_operation *op);

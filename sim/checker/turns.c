@@ -224,6 +224,7 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
         record->why == CAU_WHY_QUORUM_WOULD_BE_LOST && record->state > CAU_NODE_SUSPENDING;
     note_silence(turn, c->now);
     turn->status_at = c->now;
+    check_daemon_record(c, record);
     if (record->transient) {
         check_error(c, record);
         check_timeout_error(c, record);

@@ -65,6 +65,7 @@ static const char *const impairment_texts[SCENARIO_IMPAIRMENTS] = {
     [IMPAIRED_SECOND_COPY] = "starts a second copy of a service",
     [IMPAIRED_SBD_DISK] = "breaks the access to the SBD disks",
     [IMPAIRED_REPLICATION_QUERY] = "breaks the query of replicas",
+    [IMPAIRED_DAEMON] = "breaks a daemon",
 };
 
 static char *join_services(const struct scenario *scenario, const uint32_t *list, uint32_t count)

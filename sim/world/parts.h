@@ -295,6 +295,12 @@ void sim_impair(struct sim_world *w, uint32_t node, enum scenario_impairment kin
 void sim_impairments_update(struct sim_world *w, uint32_t node);
 void sim_impairment_ended(struct sim_world *w, uint32_t node);
 void sim_impairment_lift(struct sim_world *w, uint32_t node, enum scenario_impairment kind);
+/* Returns the node's impairments, without a daemon that this coordinator has broken. */
+uint16_t sim_impairments_before_turn(const struct sim_world *w, uint32_t coordinator,
+                                     uint32_t node);
+/* For a node without a note, of which only the daemons are compared [SPEC 9.22]. */
+void sim_capability_unnoted_facts(const struct sim_world *w, uint32_t coordinator,
+                                  struct cau_node_facts *facts);
 void sim_capability_evidence(const struct sim_world *w, struct cau_node_facts *facts);
 /* Adds what a node with a note lacks. */
 void sim_capability_facts(const struct sim_world *w, struct cau_node_facts *facts);

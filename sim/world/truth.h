@@ -134,9 +134,11 @@ struct node {
     bool booted_pinned;   /* its boot loader has passed over a newer kernel in this boot */
     bool restart_ordered; /* since its last boot */
     bool reports_corrupt;
-    bool path_open;                   /* its firewall lets it be restarted from outside */
-    uint8_t impaired, noted_impaired; /* a bit per enum scenario_impairment: now, and in its note */
-    uint32_t isolated;                /* faults that cut it off */
+    bool path_open; /* its firewall lets it be restarted from outside */
+    uint16_t impaired,
+        noted_impaired;        /* a bit per enum scenario_impairment: now, and in its note */
+    uint32_t daemon_broken_by; /* 1 + the coordinator that saw its daemon run, and broke it; or 0 */
+    uint32_t isolated;         /* faults that cut it off */
     uint32_t roles, promoted, away, planned, acting;
     uint32_t migrating; /* live migrations from and to it */
     uint32_t ops;       /* first operation here, in order of arrival; linked by node_next */

@@ -223,8 +223,8 @@ struct sim_node_truth {
     uint8_t standby;       /* enum cau_standby */
     uint32_t mark_service; /* its id, or 0 */
     bool mark_undo_refused;
-    uint8_t mark;     /* enum cau_reason */
-    uint8_t impaired; /* a bit per enum scenario_impairment */
+    uint8_t mark;      /* enum cau_reason */
+    uint16_t impaired; /* a bit per enum scenario_impairment */
     bool maintenance;
     bool running;               /* the cluster stack runs and answers */
     bool quorate;               /* in its own view, and true of its votequorum */

@@ -131,7 +131,16 @@ systemctl)
         echo inactive
         exit 3
     fi
-    case $1 in is-system-running) echo running ;; is-enabled) echo enabled ;; is-active) echo active ;; esac
+    # A test's PAPER/NODE/units has lines "UNIT STATE", and PAPER/NODE/timer-jobs the units that timers start.
+    units=${CAUCUS_NODE_ROOT:-}/units
+    case $* in
+    is-system-running*) if [ -e "$units" ] && grep -q ' failed$' "$units"; then echo degraded; else echo running; fi ;;
+    'list-units --failed'*) [ ! -e "$units" ] || sed -n 's/ failed$/ loaded failed failed/p' "$units" ;;
+    list-units*) [ ! -e "$units" ] || sed 's/ / loaded /' "$units" ;;
+    *Triggers*) sed 's/^/Triggers=/' "${units%/*}/timer-jobs" ;;
+    is-enabled*) echo enabled ;;
+    is-active*) echo active ;;
+    esac
     ;;
 stonith_admin) echo '<pacemaker-result><item name="device">power</item></pacemaker-result>' ;;
 attrd_updater) ;;

@@ -87,6 +87,51 @@ want "the node must still be broken: $(cat "$tmp/out")" grep -q StillBroken "$tm
 rm "$paper/n1/inactive-dlm"
 ends 0 run root@n1 --force "$@"
 
+# has_units NODE "UNIT STATE"...: prints the command that gives the node these units.
+has_units() {
+    units=$paper/$1/units
+    shift
+    printf '%s\n' "cat >$units.new <<END" "$@" END "mv $units.new $units"
+}
+
+before_update() {
+    cluster 2 "$(primitive web)"
+    echo backup.service >"$paper/n1/timer-jobs"
+    : >"$paper/n2/timer-jobs"
+    has_units n1 'old.service failed' 'backup.service active' 'user@0.service active' 'mail.service active' \
+        'on-demand.service active' | sh
+    has_units n2 'mail.service active' | sh
+}
+
+echo "units fail that are no daemons, or on a node that is not updated [SPEC 9.22]"
+before_update
+{
+    has_units n1 'old.service failed' 'backup.service failed' 'user@0.service failed' 'mail.service active' 'new.mount failed'
+    has_units n2 'mail.service failed'
+} >"$paper/installer"
+start --node-order n1,n2
+exits 0
+updated "n1 n2"
+expect_log_wording 'n1: .* backup.service'
+named=$(jq -r '.ClusterResult.Risks[] | .Node + ":" + (.Message | scan("[^ ]*[.][a-z]+"))' "$tmp"/runs/*/report.json | sort | xargs)
+want "the report must name each new failure once: $named" \
+    [ "$named" = 'n1:backup.service n1:new.mount n1:user@0.service n2:mail.service' ]
+
+for option in --force --drain-only-for-restart; do
+    echo "the update breaks a daemon, with $option"
+    before_update
+    has_units n1 'mail.service failed' >"$paper/installer"
+    stops_with DaemonFailed --recover-limit 1h "$option"
+    want "the error must name it: $(cat "$tmp/log")" [ "$(jq '.ClusterResult.NodeResults[] | select(.Node == "n1") |
+        .ErrorRecordData | tostring | contains("mail.service")' "$tmp"/runs/*/report.json)" = true ]
+done
+
+echo "it makes a daemon restart again and again"
+before_update
+has_units n1 'mail.service activating' >"$paper/installer"
+stops_with NodeUnverified
+has_logged 'n1 .* mail.service'
+
 echo "a fence device fails to start on a node whose turn is over"
 cluster 3 "$(primitive web)" "$(location power n2 20)$(location power n1 10)"
 fails_to_start power n1

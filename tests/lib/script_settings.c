@@ -54,6 +54,7 @@ static const struct setting settings[] = {
     FACT(startup_done, NULL) FACT(storage_ok, NULL) FACT(maintenance, NULL)
     FACT(restart_needed, NULL) FACT(kernel_failed, NULL) FACT(busy, NULL) FACT(electing, NULL)
     FACT(lacks, &cau_words_reason) FACT(lacks_service, NULL) FACT(refusal, &cau_words_reason)
+    FACT(daemons, &cau_words_reason)
     FACT(refusal_service, NULL) FACT(hold_releasable, NULL) FACT(sbd_lost, NULL)
     FACT(still_behind, NULL) FACT(mark, &cau_words_reason) FACT(mark_service, NULL)
     FACT(mark_checks, NULL) FACT(suspects, &suspects_words) FACT(evidence, &evidence_words)

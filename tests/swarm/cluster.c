@@ -50,7 +50,7 @@ static const struct row node_rows[] = {
     {1, "ignores_restart", "true"},
     {2, "votes", "0|2"},
     {4, "fencing_delay", "'<1-60>s'|'<1-60>s'|'never'"},
-    {1, "impaired", "'hosting'|'fencing'|'qdevice'|'units'|'second_copy'|'sbd_disk'"},
+    {1, "impaired", "'hosting'|'fencing'|'qdevice'|'units'|'second_copy'|'sbd_disk'|'daemon'"},
     {4, "eligible_after", "'<1-90>s'"},
     {2, "feature_set", "'3.19.0'|''"},
     {2, "firewall", "'closed'|'locked_by_policy'"},
@@ -74,7 +74,7 @@ static const struct row role_rows[] = {
 static const struct row update_rows[] = {
     {6, "impairs",
      "'hosting'|'hosting'|'fencing'|'qdevice'|'units'|'second_copy'|'sbd_disk'|"
-     "'replication_query'|'replication_query'"},
+     "'replication_query'|'replication_query'|'daemon'|'daemon'"},
     {50, "impairs_for", "'<10-900>s'"},
     {70, "install", "'<5-600>s'|'<5-90>s'|{'uniform':{'min':'10s','max':'5m'}}"},
     {15, "failure", "0.<1-5>"},
@@ -449,7 +449,7 @@ static void put_updates(struct draft *d)
         put(d, d->services && chance(&d->dice, 70)
                    ? "'breaks':['db']|'breaks':['web']|'breaks':['pair']|'breaks':['r1']"
                    : "'fails_gate':true|'fate':'falls_back','restart':true|"
-                     "'fate':'kills','restart':true|'impairs':'units'");
+                     "'fate':'kills','restart':true|'impairs':'units'|'impairs':'daemon'");
         put(d, "||||,'undo':'unavailable'|,'undo':'stays_broken'");
         put(d, "||,'used_by':['r1']|,'used_by':['db']|,'withdrawn':'<10-40>h'");
         put(d, "|},{'id':'app3','replaces':['app2'],'restart':true,'appears':'<10-40>h'");

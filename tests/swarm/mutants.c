@@ -236,6 +236,7 @@ BLIND_TO(feature_set)
 BLIND_TO(roles_away)
 BLIND_TO(role_fixed)
 BLIND_TO(lacks)
+BLIND_TO(daemons)
 BLIND_TO(monitor_failed)
 BLIND_TO(migration_failed)
 BLIND_TO(sbd_lost)
@@ -247,6 +248,16 @@ BLIND_TO(service_failed)
 BLIND_TO(service_waiting)
 BLIND_TO(shut_down)
 BLIND_TO(old_kernel)
+
+static void fail_daemon(struct cau_node_facts *facts)
+{
+    facts->daemons = CAU_WHY_DAEMON_FAILED;
+}
+
+static void step_blames_daemon(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    step_changing_facts(state, event, ret, fail_daemon);
+}
 
 static void excuse_exit(struct cau_node_facts *facts)
 {
@@ -501,6 +512,8 @@ const struct mutant mutants[] = {
     {"raises the level unasked", "level is raised", init_raises_level, step, false},
     {"updates in a dry run", "S53", init_always_runs, step, false},
     {"blind to lost capabilities", "S56", init, step_no_lacks, false},
+    {"blind to failed daemons", "S56", init, step_no_daemons, false},
+    {"blames any daemon", "S91", init, step_blames_daemon, false},
     {"holds no primary", "S57", init, step_no_hold, false},
     {"takes the last spare", "S59", init, step_no_spare, false},
     {"blind to SBD disks", "S60", init, step_no_sbd_lost, false},

@@ -14,6 +14,9 @@ void measurements_clear(struct measurements *measurements)
     services_clear(&measurements->hosted_before);
     services_clear(&measurements->hosted_now);
     cau_replace(&measurements->hosting_changes, NULL);
+    cau_replace(&measurements->failed_units, NULL);
+    cau_replace(&measurements->old_failed_units, NULL);
+    cau_replace(&measurements->named_units, NULL);
 }
 
 void losses_clear(struct losses *losses)
@@ -94,7 +97,7 @@ static enum cau_fact judge_agent(const struct guard *guard, uint32_t node,
 bool capabilities_need_call(const struct guard *guard, uint32_t node, const struct service *service)
 {
     if (guard->notes[node].baseline.count == 0) {
-        return is_relevant(guard, node, service);
+        return daemons_baseline(guard, node)->count == 0 && is_relevant(guard, node, service);
     }
     return judge_agent(guard, node, service) != CAU_FACT_GOOD;
 }
@@ -179,7 +182,9 @@ void capabilities_record(struct readings *ret, const struct guard *guard, uint32
             readings_set(ret, result->kind, result->name, result->state);
         }
     }
-    if (readings_find(results, MEASURE_UNIT, "") == NULL) {
+    daemons_record(ret, guard, node, results);
+    if (readings_find(results, MEASURE_UNIT, "") == NULL ||
+        readings_find(results, MEASURE_DAEMON, "") == NULL) {
         strv_add(ret_unmeasured, "its systemd units");
     }
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
@@ -267,6 +272,7 @@ void capabilities_compare_results(struct losses *ret, const struct guard *guard,
             compare_stack(ret, &baseline->list[i], &capabilities_measurements(guard, node)->now);
         }
     }
+    daemons_compare(ret, guard, node);
 }
 
 /* Finds the copies that started at boot. Pacemaker has stopped them, but by default it restarted
@@ -292,7 +298,11 @@ static void compare_found(struct losses *ret, const struct guard *guard, uint32_
 void capabilities_compare(struct losses *ret, const struct guard *guard, uint32_t node)
 {
     const struct readings *baseline = &guard->notes[node].baseline;
-    if (baseline->count == 0 || guard_holds(guard, node)) {
+    if (guard_holds(guard, node)) {
+        return;
+    }
+    if (baseline->count == 0) {
+        daemons_compare(ret, guard, node);
         return;
     }
     if (streq(readings_state(baseline, MEASURE_QDEVICE, ""), MEASURE_OK) &&

@@ -149,13 +149,8 @@ void measure_discard(struct link *link)
 
 static void report_unmeasured(const struct link *link, const struct strv *names, const char *when)
 {
-    const struct real_options *options = &link->backend->options;
     CAU_OWNED char *message = capabilities_describe_risk(names, when);
-    if (options->at_risk != NULL) {
-        options->at_risk(options->ctx, options->names->nodes[link->node], message);
-    } else {
-        backend_say(link->backend, link->node, xstrdup(message));
-    }
+    backend_warn(link->backend, link->node, message);
 }
 
 /* Returns true once there is a baseline. */
@@ -166,7 +161,7 @@ static bool obtain_baseline(struct link *link, const struct guard *guard, uint32
     struct measurements *measured = measurements_of(link);
     cau_msec oldest = link->backend->last - BASELINE_MS;
     if (guard->notes[node].baseline.count > 0 ||
-        (measured->baseline.count > 0 && (measure->updated || measure->baseline_at > oldest))) {
+        (measured->baseline.count > 0 && (measured->updated || measure->baseline_at > oldest))) {
         return true;
     }
     if (measure->answered_at == 0 || measure->answered_at <= oldest) {
@@ -237,7 +232,7 @@ bool measure_delays(struct real_backend *backend, const struct op *op)
     }
     if (!is_measurable(link) || link->measure.answered_at != 0 ||
         real_view_starting_since(backend->view, link->node) != CAU_NEVER ||
-        (kind == CAU_ACT_SCAN && !link->measure.updated) || is_needed_now(&guard, node)) {
+        (kind == CAU_ACT_SCAN && !measurements_of(link)->updated) || is_needed_now(&guard, node)) {
         return false;
     }
     return repeat_results(link, &guard, index, limit_ms) && kind == CAU_ACT_RESUME &&
@@ -249,7 +244,7 @@ void measure_on_operation(struct real_backend *backend, const struct op *op)
     uint8_t kind = op->action.kind;
     if (kind == CAU_ACT_SUSPEND || kind == CAU_ACT_INSTALL || kind == CAU_ACT_RESTART) {
         struct link *link = &backend->links[op->action.node];
-        link->measure.updated |= kind != CAU_ACT_SUSPEND;
+        measurements_of(link)->updated |= kind != CAU_ACT_SUSPEND;
         measure_discard(link);
     }
 }
@@ -260,8 +255,11 @@ void measure_move(struct link *link, const struct guard *guard, const struct sna
 {
     uint32_t index = (uint32_t)(node - guard->snapshot->nodes);
     struct measure *measure = &link->measure;
-    if (guard->notes[index].baseline.count == 0 || guard_holds(guard, index) ||
-        !node->facts.member || !is_measurable(link)) {
+    if (guard_holds(guard, index) || !node->facts.member || !is_measurable(link)) {
+        return;
+    }
+    if (guard->notes[index].baseline.count == 0) { /* only its daemons can be compared */
+        repeat_results(link, guard, index, REPEAT_MS);
         return;
     }
     if (measure->attributes_at == 0 && guard->snapshot->idle) {

@@ -11,8 +11,9 @@ void recheck_begin(struct link *link)
 {
     const struct real_view *view = link->backend->view;
     const struct snapshot_node *node = real_view_node(view, link->node);
+    bool updated = real_view_measurements(link->backend->view, link->node)->updated;
     if (link->recheck.n != 0 || link->measure.answered_at == 0 || node == NULL ||
-        *node->note == '\0' || node->facts.standby == CAU_STANDBY_OURS ||
+        (*node->note == '\0' && !updated) || node->facts.standby == CAU_STANDBY_OURS ||
         real_view_busy(view, link->node)) {
         return;
     }

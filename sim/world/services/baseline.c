@@ -432,7 +432,8 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
     struct node *n = &nodes(w)[o->node];
 
     /* What an earlier attempt has broken is still expected. */
-    n->noted_impaired = (uint8_t)(n->impaired & (n->noted_at != 0 ? n->noted_impaired : UINT8_MAX));
+    n->noted_impaired = sim_impairments_before_turn(w, o->coordinator, o->node) &
+                        (n->noted_at != 0 ? n->noted_impaired : UINT16_MAX);
     forget(w, o->node);
     w->noted_run = run;
     w->notes_count = true;
@@ -610,6 +611,9 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     }
     if (n->noted_at == 0 || !notes_apply(w, coordinator)) {
         add_unnoted_failures(w, coordinator, ret);
+        if (n->impaired != 0) {
+            sim_capability_unnoted_facts(w, coordinator, ret);
+        }
         return;
     }
     ret->hold_releasable = n->holds > 0 && sim_holds_releasable(w, ret->node);

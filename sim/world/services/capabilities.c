@@ -12,7 +12,7 @@ void sim_impairments_update(struct sim_world *w, uint32_t node)
     n->impaired = n->ineligible > 0 ? 1u << IMPAIRED_HOSTING : 0;
     for (uint32_t kind = IMPAIRED_NONE + 1; kind < SCENARIO_IMPAIRMENTS; kind++) {
         if (n->impaired_until[kind] > w->now) {
-            n->impaired |= (uint8_t)(1u << kind);
+            n->impaired |= (uint16_t)(1u << kind);
             next = n->impaired_until[kind] < next ? n->impaired_until[kind] : next;
         }
     }
@@ -70,9 +70,10 @@ static const enum scenario_impairment causes[CAU_CAPABILITIES] = {
     [CAU_CAN_RUN_ALONE] = IMPAIRED_SECOND_COPY, [CAU_CAN_READ_SBD] = IMPAIRED_SBD_DISK,
     [CAU_CAN_FENCE] = IMPAIRED_FENCING,         [CAU_CAN_USE_QDEVICE] = IMPAIRED_QDEVICE,
     [CAU_CAN_RUN_UNITS] = IMPAIRED_UNITS,       [CAU_CAN_HOST] = IMPAIRED_HOSTING,
+    [CAU_CAN_RUN_DAEMONS] = IMPAIRED_DAEMON,
 };
 
-static enum cau_fact fact_of(uint8_t impaired, enum scenario_impairment kind)
+static enum cau_fact fact_of(uint16_t impaired, enum scenario_impairment kind)
 {
     return impaired & 1u << kind ? CAU_FACT_BAD : CAU_FACT_GOOD;
 }
@@ -90,6 +91,26 @@ void sim_capability_facts(const struct sim_world *w, struct cau_node_facts *fact
             cau_facts_add_capability(facts, i, names_service ? service : 0,
                                      fact_of(n->noted_impaired, causes[i]), now);
         }
+    }
+}
+
+uint16_t sim_impairments_before_turn(const struct sim_world *w, uint32_t coordinator, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+    unsigned broken = n->daemon_broken_by == coordinator + 1 ? 1u << IMPAIRED_DAEMON : 0;
+
+    return (uint16_t)(n->impaired & ~broken);
+}
+
+void sim_capability_unnoted_facts(const struct sim_world *w, uint32_t coordinator,
+                                  struct cau_node_facts *facts)
+{
+    uint16_t before = sim_impairments_before_turn(w, coordinator, facts->node);
+    enum cau_fact now = fact_of(nodes(w)[facts->node].impaired, IMPAIRED_DAEMON);
+
+    if (now == CAU_FACT_BAD) {
+        cau_facts_add_capability(facts, CAU_CAN_RUN_DAEMONS, 0, fact_of(before, IMPAIRED_DAEMON),
+                                 facts->reachable ? now : CAU_FACT_UNKNOWN);
     }
 }
 

@@ -237,6 +237,9 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
     if (!w->scenario->coordinators[o->coordinator].options.keep_old_packages) {
         flags[index] |= HAVE_NO_WAY_BACK;
     }
+    if (update->impairs == IMPAIRED_DAEMON && !sim_is_impaired(w, o->node, IMPAIRED_DAEMON)) {
+        n->daemon_broken_by = o->coordinator + 1;
+    }
     begin_harm(w, o->node, update);
 }
 

@@ -162,8 +162,8 @@ static void test_startup(void)
         const char *startup, *failed;
         bool done;
     } rows[] = {
-        {"degraded", "old.service", true}, /* failed when we came */
-        {"degraded", "old.service new.service", false},
+        {"degraded", "old.service", true},
+        {"degraded", "old.service new.service", true},
         {"starting", "", false},
         {"", "", false}, /* systemctl does not answer: as before */
         {"running", "", true},
