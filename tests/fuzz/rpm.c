@@ -35,6 +35,7 @@ static void read_plan(struct rpm_task *task)
     rpm_plan_losses(&names, &plan);
     task->manager->newer(task, &plan, &found, &names);
     task->manager->versions(task, &names, &found);
+    task->manager->unfiltered_versions(task, &names, &found);
 }
 
 static void read_advisories(struct rpm_task *task)

@@ -270,6 +270,29 @@ cases_of_interruptions() {
     offers "after which nothing is left" ""
 }
 
+cases_of_essentials() {
+    libc=glibc kernel=kernel-default old_kernel=kernel-rt
+    [ "$manager" != apt ] || libc=libc6 kernel=linux-image-amd64 old_kernel=linux-image-6.1.0-9-amd64
+    rm -f "$root/.dockerenv" "$root/run/.containerenv"
+    given $libc corosync $kernel $old_kernel
+    rm "$root"/srv/*/"$old_kernel"*
+    build pacemaker 1
+    hold corosync
+    publish
+    ask Scan
+    check "neither a hold nor a kernel that was dropped is a missing repository" \
+        "$result == \"ok\" and all(.[]; .note != \"source\")"
+    given agent
+    publish
+    ask Scan
+    notes "what no repository has is named" source ": (?=.*$kernel)(?=.*$libc)corosync, .*, pacemaker$"
+    ask Scan "Exclude=$kernel,pacemaker"
+    notes "unless it is excluded" source ": corosync, $libc$"
+    touch "$root/.dockerenv"
+    ask Scan
+    notes "a container needs no kernel" source ": corosync, $libc, pacemaker$"
+}
+
 prepare_node() {
     prepare_runs
     mkdir -p "$root/srv/node/etc" "$root/srv/node/var/lib" "$root/var/lib/caucus"

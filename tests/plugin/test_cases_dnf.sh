@@ -43,6 +43,10 @@ ask Scan Query=pair
 check "versions that only dnf knows to coexist need no repair" "$result == \"ok\" and all(.[]; .update.name != \"pair.noarch\")"
 rm "$root/usr/sbin/dnf"
 
+cases_of_essentials
+ask Scan Repositories=updates
+check "a run may be limited to other repositories" "$result == \"ok\" and all(.[]; .note != \"source\")"
+
 mv "$root/usr/bin/dnf" "$root/usr/bin/dnf4"
 touch "$root/usr/bin/dnf5"
 ln -s dnf5 "$root/usr/bin/dnf"

@@ -34,4 +34,9 @@ rm -f "$root/run/reboot-needed"
 update hinted=2
 notes "zypper is asked about a restart" restart needs-rebooting
 says "and is heeded" hinted=2 .restart
+
+cases_of_essentials
+rm "$root"/etc/yum.repos.d/*
+ask Scan
+fails "a node without repositories gets a remedy" "no repository .*subscription"
 [ "$failed" = 0 ]

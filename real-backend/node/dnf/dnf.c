@@ -228,6 +228,14 @@ static bool versions(struct rpm_task *task, const struct strv *names, struct rpm
     return succeeded(task, "dnf repoquery");
 }
 
+static bool unfiltered_versions(struct rpm_task *task, const struct strv *names,
+                                struct rpm_list *ret)
+{
+    call(task, "-C -q --disableexcludes=all repoquery " IDS, names);
+    rpm_add_lines(ret, task->output.data);
+    return succeeded(task, "dnf repoquery");
+}
+
 /* NAME-VERSION-RELEASE.ARCH, which is taken apart. */
 static void add_package(struct rpm_list *to, char *word)
 {
@@ -390,6 +398,7 @@ const struct rpm_manager dnf_manager = {
     .plan = plan,
     .newer = newer,
     .versions = versions,
+    .unfiltered_versions = unfiltered_versions,
     .fixes = fixes,
     .restart_fixes = dnf_restart_fixes,
     .stage = stage,

@@ -143,6 +143,9 @@ bool rpm_selects(const struct rpm_task *task, const char *id, bool security, con
 bool rpm_refresh(struct rpm_task *task);
 void rpm_recall_sources(struct rpm_task *task);
 
+/* Reports the essential packages that no repository has; see packages/essential.h. */
+bool rpm_report_essentials(struct rpm_task *task);
+
 /* ---- libzypp's settings (zypp_conf.c) ---- */
 
 /* Adds the paths of zypp.conf and its drop-ins. A later setting overrides an earlier one. */
@@ -197,6 +200,9 @@ struct rpm_manager {
                   struct strv *ret_held);
     /* All versions of these packages that the repositories have. */
     bool (*versions)(struct rpm_task *task, const struct strv *names, struct rpm_list *ret);
+    /* The same, including those that the node's configuration excludes. */
+    bool (*unfiltered_versions)(struct rpm_task *task, const struct strv *names,
+                                struct rpm_list *ret);
     /* The versions that the selected advisories ask for. */
     bool (*fixes)(struct rpm_task *task, struct rpm_list *ret);
     /* The versions that advisories ask for which also ask for a restart. */

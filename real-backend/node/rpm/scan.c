@@ -527,7 +527,7 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
         !plan_all(task, ret, &examined) || !say_held(task, ret, &examined, &held) ||
-        !check_approved(task, ret, &held)) {
+        !check_approved(task, ret, &held) || !rpm_report_essentials(task)) {
         return false;
     }
     RPM_LIST updates = {0};

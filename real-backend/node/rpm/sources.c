@@ -1,6 +1,8 @@
-/* Repositories that cannot be read. A scan finds them, and writes them down for staging and
+/* Repositories that are missing or cannot be read. A scan records the latter for staging and
  * installing: the tools would go by their old indexes, and fail to download. See rpm.h. */
 #include "real-backend/node/rpm/rpm.h"
+
+#include "real-backend/node/packages/essential.h"
 
 #define DEAD  RPM_CACHE "/dead-sources"
 #define ALIVE RPM_CACHE "/other-sources"
@@ -35,4 +37,31 @@ void rpm_recall_sources(struct rpm_task *task)
 {
     recall(&task->dead, DEAD);
     recall(&task->alive, ALIVE);
+}
+
+bool rpm_report_essentials(struct rpm_task *task)
+{
+    CAU_AT_END(pkg_essentials_clear) struct pkg_essentials essentials = {0};
+    STRV chosen_repositories = {0}, names = {0}, available = {0};
+    RPM_LIST versions = {0};
+    pkg_argument_list(&chosen_repositories, task->request, "Repositories");
+    if (task->dead.count > 0 || chosen_repositories.count > 0) {
+        return true; /* a repository that this scan leaves out may have them */
+    }
+    for (uint32_t i = 0; i < task->state.installed.count; i++) {
+        const char *name = task->state.installed.list[i].name;
+        /* rpm_is_kernel also accepts other vendors' modules. */
+        pkg_essentials_add(&essentials, name,
+                           starts_with(name, "kernel") && rpm_is_kernel(&task->state, name));
+    }
+    strv_add_all(&names, &essentials.kernels);
+    strv_add_all(&names, &essentials.others);
+    if (names.count > 0 && !task->manager->unfiltered_versions(task, &names, &versions)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < versions.count; i++) {
+        strv_add_once(&available, versions.list[i].name);
+    }
+    pkg_essentials_report(&essentials, &available, &task->options);
+    return true;
 }

@@ -234,6 +234,11 @@ static bool refresh(struct rpm_task *task)
         return false;
     }
     call(task, "refresh", NULL);
+    if (task->status == NO_REPOSITORIES) {
+        return rpm_fail(task, "zypper refresh",
+                        "no repository is enabled (check the node's subscription and "
+                        "`zypper repos`)");
+    }
     if (strstr(task->errors, "Skipping repository '") == NULL) {
         return succeeded(task, "zypper refresh");
     }
@@ -521,6 +526,7 @@ const struct rpm_manager zypper_manager = {
     .plan = plan,
     .newer = newer,
     .versions = versions,
+    .unfiltered_versions = versions, /* locks hide nothing from a search */
     .fixes = fixes,
     .restart_fixes = restart_fixes,
     .stage = stage,
