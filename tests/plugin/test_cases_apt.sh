@@ -10,4 +10,5 @@ make_deb_root "$here/test_cases_apt.sh"
 
 common_cases
 cases_of_uses
+cases_of_essentials
 [ "$failed" = 0 ]

@@ -67,6 +67,7 @@ static void parse_row(const struct apt_policy *policy, struct apt_version_table 
                                  .newer = !table->installed,
                                  .phase = parse_phase(row)};
     } else if (indent > version_indent && table->count > 0) {
+        table->available |= *source_of(row) != '/'; /* a path is dpkg's status file */
         table->versions[table->count - 1].security |=
             strv_contains(&policy->security_sources, source_of(row));
     }

@@ -25,6 +25,7 @@ struct apt_version_table {
     struct apt_version *versions; /* the newest first */
     uint32_t count;
     bool installed;
+    bool available; /* a source has some version */
 };
 
 /* Initially zero. */

@@ -13,6 +13,7 @@
 #include "real-backend/node/apt/policy.h"
 #include "real-backend/node/apt/undo.h"
 #include "real-backend/node/base/job.h"
+#include "real-backend/node/packages/essential.h"
 #include "real-backend/node/packages/missing.h"
 
 #include <stdlib.h>
@@ -299,6 +300,23 @@ static void report_withheld(const struct scan *scan)
                   &phasing);
 }
 
+/* The policy has a table for each package that is installed or that the upgrade would add. So a
+ * new kernel counts, whatever the name of the metapackage that needs it. */
+static void report_essentials(const struct scan *scan)
+{
+    CAU_AT_END(pkg_essentials_clear) struct pkg_essentials essentials = {0};
+    STRV available = {0};
+    for (uint32_t i = 0; i < scan->policy.count; i++) {
+        const struct apt_version_table *table = &scan->policy.tables[i];
+        pkg_essentials_add(&essentials, table->name,
+                           apt_is_kernel(table->name) || starts_with(table->name, "linux-image-"));
+        if (table->available) {
+            strv_add(&available, table->name);
+        }
+    }
+    pkg_essentials_report(&essentials, &available, &scan->options.common);
+}
+
 /* Does the installed version have a kernel image? Vendors name such packages as they like. */
 static bool has_kernel_image(const struct apt_package *package)
 {
@@ -529,6 +547,7 @@ static char *look(struct scan *scan)
     choose(scan);
     say_held(scan);
     report_withheld(scan);
+    report_essentials(scan);
     say_unknown(scan);
     why = close_set(scan);
     pkg_drift_report(&scan->drift);
