@@ -182,7 +182,7 @@ static bool send_script(struct real_backend *backend, struct op *op)
 {
     bool pre = op->action.kind == CAU_ACT_PRE_SCRIPT;
     const char *text = pre ? backend->options.pre_script : backend->options.post_script;
-    char key[WIRE_KEY];
+    char key[WIRE_KEY], run[37];
     if (text == NULL) {
         op_finish(op, CAU_RC_OK, 0);
         return true;
@@ -190,6 +190,7 @@ static bool send_script(struct real_backend *backend, struct op *op)
     struct wire_request request = {.verb = WIRE_SCRIPT,
                                    .key = request_key(&op->action, key),
                                    .node = backend->options.names->nodes[op->action.node],
+                                   .run = cau_word_guid(backend->run, run),
                                    .name = pre ? "pre" : "post",
                                    .configuration = backend->options.configuration,
                                    .text = text};

@@ -9,7 +9,6 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/utsname.h>
 #include <sysexits.h>
 
 #define SCRIPT_MS   ((cau_msec)6 * 3600 * 1000) /* the coordinator's limit comes first */
@@ -92,13 +91,11 @@ static void say_script(struct node_job *job, struct node_tool *tool)
 static void run_script(struct node_job *job, struct strv *argv, int fd)
 {
     const struct wire_request *request = job->request;
-    struct utsname uts;
     add_interpreter(argv, wire_text(request->text));
     strv_addf(argv, "/proc/self/fd/%d", fd);
-    uname(&uts);
     CAU_OWNED char *name = xasprintf("CAUCUS_SCRIPT=%s", wire_text(request->name));
     CAU_OWNED char *run = xasprintf("CAUCUS_RUN=%s", wire_text(request->run));
-    CAU_OWNED char *node = xasprintf("CAUCUS_NODE=%s", uts.nodename);
+    CAU_OWNED char *node = xasprintf("CAUCUS_NODE=%s", wire_text(request->node));
     const char *const env[] = {name, run, node, NULL};
     NODE_TOOL tool = {.argv = (const char *const *)argv->list,
                       .env = env,

@@ -14,13 +14,16 @@ for kind in good bad hangs; do
 done
 cd "$tmp" || exit 1
 
-update 0 /bin/true --reason 'the "big" one: $(x) \ ü' --notify webhook=hangs --notify webhook=bad --notify webhook=good \
+printf '#!/bin/sh\necho "$CAUCUS_NODE $CAUCUS_RUN" >%s/script-got\n' "$tmp" >pre
+update 0 /bin/true --pre-update-script pre --reason 'the "big" one: $(x) \ ü' \
+    --notify webhook=hangs --notify webhook=bad --notify webhook=good \
     --notify metrics=. --notify 'command=echo "$CAUCUS_EVENT $CAUCUS_STATUS" >>events' \
     --gate 'command=echo "$CAUCUS_GATE $CAUCUS_NODE" >>asked; cat /proc/[0-9]*/cmdline >>lines; true'
 want "the webhook hears of both ends" jq -es 'map(.Event) == ["begin", "end"] and .[1].Status == "Succeeded" and
     (.[0].text | endswith("the \"big\" one: $(x) \\ ü"))' posted
 want "so does the command" [ "$(xargs <events)" = "begin end Succeeded" ]
 want "the gate is asked twice" [ "$(xargs <asked)" = "before $(uname -n) after $(uname -n)" ]
+want "a script gets the node and the run" [ "$(cat script-got)" = "$(uname -n) $(jq -rs '.[0].RunId' posted)" ]
 mask_wording 's/curl: .*/curl: .../'
 expect_wording err -o 'note: .*webhook.*403'
 expect_wording err 'webhook.*undelivered.txt'

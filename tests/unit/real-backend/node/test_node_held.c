@@ -258,8 +258,10 @@ static void test_raise(void)
 
 static uint8_t script(struct talk *talk, const char *key, const char *text)
 {
-    return ask(talk,
-               (struct wire_request){.verb = WIRE_SCRIPT, .key = key, .name = "pre", .text = text});
+    return ask(
+        talk,
+        (struct wire_request){
+            .verb = WIRE_SCRIPT, .key = key, .node = "not-the-host", .name = "pre", .text = text});
 }
 
 /* A script confined by a profile of the node's; without one of that name it does not run. */
@@ -327,6 +329,7 @@ static void test_scripts(void)
     talk_begin(&talk, false);
     cluster(HELD_2, "0", true);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "test $CAUCUS_SCRIPT = pre"), CAU_RC_OK);
+    CU_ASSERT_EQUAL(script(&talk, KEY_2, "test $CAUCUS_NODE = not-the-host"), CAU_RC_OK);
     CU_ASSERT_EQUAL(script(&talk, KEY_2, "echo one; echo two; exit 9"), CAU_RC_FAILED);
     CU_ASSERT_STRING_EQUAL(talk.said.text, "two");
     CU_ASSERT_EQUAL(talk.said.error, 9);
