@@ -5,6 +5,7 @@
 #include "core/util/strv.h"
 #include "real-backend/node/cluster/store.h"
 
+#include <arpa/inet.h>
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -100,8 +101,9 @@ static void read_votes(struct cau_votes *votes, const char *quorum)
 
 /* One entry of the nodelist, found by its place: lines may come in any order. */
 struct member {
-    char name[256];
+    char name[256], address[256]; /* the latter is ring0_addr */
     uint32_t place, id, votes;
+    bool matched;
 };
 
 static struct member *member_at(struct member *members, uint32_t *count, uint32_t place)
@@ -132,8 +134,9 @@ static uint32_t read_members(struct member *members, const char *nodelist)
         const char *text = line + value;
         size_t size = strcspn(text, "\n");
         if (strcmp(key, "name") == 0 && size < sizeof member->name) {
-            memcpy(member->name, text, size);
-            member->name[size] = '\0';
+            snprintf(member->name, sizeof member->name, "%.*s", (int)size, text);
+        } else if (strcmp(key, "ring0_addr") == 0 && size < sizeof member->address) {
+            snprintf(member->address, sizeof member->address, "%.*s", (int)size, text);
         } else if (strcmp(key, "nodeid") == 0) {
             member->id = (uint32_t)strtoul(text, NULL, 10);
         } else if (strcmp(key, "quorum_votes") == 0) {
@@ -143,16 +146,51 @@ static uint32_t read_members(struct member *members, const char *nodelist)
     return count;
 }
 
+/* Returns Corosync's id of a node, or 0 if it is no member or its id in the CIB is no number. */
+static uint32_t member_id(const struct snapshot_node *node)
+{
+    char *end;
+    unsigned long id = strtoul(node->id, &end, 10);
+    return node->facts.kind == CAU_KIND_MEMBER && *end == '\0' ? (uint32_t)id : 0;
+}
+
+/* Without a nodeid, Corosync takes the IPv4 address for the id, less its highest bit with
+ * clear_node_high_bit. Without a name, Pacemaker takes a host name in ring0_addr. */
 static bool is_member(const struct member *member, const struct snapshot_node *node)
 {
-    return member->id != 0 ? strtoul(node->id, NULL, 10) == member->id
-                           : strcmp(node->name, member->name) == 0;
+    uint32_t id = member_id(node);
+    struct in_addr address;
+    if (member->id != 0 && id != 0) {
+        return id == member->id;
+    }
+    if (id != 0 && inet_pton(AF_INET, member->address, &address) == 1 &&
+        (id == ntohl(address.s_addr) || id == (ntohl(address.s_addr) & INT32_MAX))) {
+        return true;
+    }
+    return streq(node->name, *member->name != '\0' ? member->name : member->address);
+}
+
+/* Returns a node that matches no entry but may be one, because an id and a name are missing. */
+static const struct snapshot_node *find_ambiguous_node(const struct snapshot *snapshot,
+                                                       const struct member *members, uint32_t count)
+{
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        for (uint32_t k = 0; node->unlisted && k < count; k++) {
+            if (!members[k].matched && *members[k].name == '\0' &&
+                (members[k].id == 0 || member_id(node) == 0)) {
+                return node;
+            }
+        }
+    }
+    return NULL;
 }
 
 /* Who the reporter is, and the votes of the nodes: as configured, and as they are for those
  * present. Without a nodelist (multicast, before Corosync 3) each node that is not there has one.
- */
-static void read_nodelist(struct snapshot *snapshot, const char *nodelist, const char *quorum)
+ * Returns the result of find_ambiguous_node. */
+static const struct snapshot_node *read_nodelist(struct snapshot *snapshot, const char *nodelist,
+                                                 const char *quorum)
 {
     size_t lines = 1; /* each names at most one more member */
     for (const char *at = nodelist; (at = strchr(at, '\n')) != NULL; at++) {
@@ -161,14 +199,16 @@ static void read_nodelist(struct snapshot *snapshot, const char *nodelist, const
     CAU_OWNED struct member *members = xcalloc(lines, sizeof *members);
     uint32_t count = read_members(members, nodelist);
     uint32_t reporter = number_after(quorum, "Node ID");
+    bool is_file = *quorum == '\0'; /* whose ids need not be Corosync's */
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         struct snapshot_node *node = &snapshot->nodes[i];
-        uint32_t id = (uint32_t)strtoul(node->id, NULL, 10);
-        bool voter = node->facts.kind == CAU_KIND_MEMBER && id != 0;
-        uint32_t votes = voter && count == 0;
+        uint32_t id = member_id(node);
+        bool voter = id != 0;
+        uint32_t votes = count == 0 && (voter || (is_file && node->facts.kind == CAU_KIND_MEMBER));
         node->unlisted = node->facts.kind == CAU_KIND_MEMBER && count > 0;
-        for (uint32_t k = 0; k < count; k++) {
+        for (uint32_t k = 0; node->facts.kind == CAU_KIND_MEMBER && k < count; k++) {
             if (is_member(&members[k], node)) {
+                members[k].matched = true;
                 votes = members[k].votes;
                 node->unlisted = false;
             }
@@ -180,6 +220,7 @@ static void read_nodelist(struct snapshot *snapshot, const char *nodelist, const
         node->facts.votes = (uint16_t)votes;
         snapshot->observer.node = voter && id == reporter ? i : snapshot->observer.node;
     }
+    return find_ambiguous_node(snapshot, members, count);
 }
 
 /* The value behind "KEY (str) = ", up to the end of its line; NULL: it is not there. */
@@ -187,12 +228,6 @@ static const char *configured(const char *nodelist, const char *key)
 {
     const char *line = strstr(nodelist, key);
     return line != NULL ? line + strlen(key) : NULL;
-}
-
-/* 0: it has no part in Corosync's membership. */
-static unsigned long member_id(const struct snapshot_node *node)
-{
-    return node->facts.kind == CAU_KIND_MEMBER ? strtoul(node->id, NULL, 10) : 0;
 }
 
 /* Who breaks a tie: the lowest node, the highest, or the first of a list that there is. */
@@ -323,13 +358,17 @@ int snapshot_read_file(struct snapshot *ret, const struct wire_cluster *cluster)
     if (rc < 0) {
         return rc;
     }
-    read_nodelist(ret, nodelist, "");
+    const struct snapshot_node *ambiguous = read_nodelist(ret, nodelist, "");
+    if (ambiguous != NULL) {
+        ret->refusal =
+            xasprintf("no entry in the nodelist of corosync.conf can be matched with the "
+                      "node %s; add `name: %s` to its entry in a copy of that file, and "
+                      "give the copy with --corosync-conf",
+                      ambiguous->name, ambiguous->name);
+        return -EINVAL;
+    }
     name_cluster(ret, nodelist);
     ret->tie_breaker = tie_breaker_of(ret, nodelist);
-    for (uint32_t i = 0; *nodelist == '\0' && i < ret->node_count; i++) {
-        struct cau_node_facts *facts = &ret->nodes[i].facts; /* also where ids are no numbers */
-        facts->votes = facts->kind == CAU_KIND_MEMBER;
-    }
     return 0;
 }
 

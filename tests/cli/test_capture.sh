@@ -156,7 +156,32 @@ wrong 64 '--site: .*NODE=SITE.*"cora"' --cib "$cluster" --site cora
 wrong 64 '--site dora=south: ' --cib "$cluster" --site dora=south
 wrong 65 'missing.xml: No such file or directory' --cib missing.xml
 wrong 65 'empty: .*XML.* 1\b.*`cibadmin --query`.*`crm configure save xml`' --cib empty
+printf '[web]\nanna ansible_host=192.0.2.1\n' >hosts.ini
+wrong 65 'hosts.ini: .*`cibadmin --query`.* root@node1' --cib hosts.ini
+cp "$corosync" swapped.conf
+wrong 65 'swapped.conf: .*--corosync-conf' --cib swapped.conf
 wrong 65 'nobody.xml: .*<configuration><nodes>' --cib nobody.xml
 wrong 65 'status.xml: .*<cib>.*<configuration>.*`cibadmin --query`' --cib status.xml
 wrong 65 'notes.txt: .*corosync.conf.* totem.* nodelist.* quorum' --cib "$cluster" --corosync-conf notes.txt
+
+echo "nodelists without ids"
+# write_pair ID ID ENTRY...: a CIB of anna and bert, and a corosync.conf whose last node has two votes.
+write_pair() {
+    echo "<cib><configuration><nodes><node id='$1' uname='anna'/><node id='$2' uname='bert'/></nodes></configuration></cib>" >pair.xml
+    printf 'quorum {\nprovider: corosync_votequorum\n}\n' >pair.conf
+    [ $# = 2 ] || printf 'nodelist {\nnode {\n%b\n}\nnode {\n%b\nquorum_votes: 2\n}\n}\n' "$3" "$4" >>pair.conf
+}
+has_votes() { # VOTES ID ID ENTRY...
+    votes=$1
+    shift
+    write_pair "$@"
+    ends 0 capture --cib pair.xml --corosync-conf pair.conf --questions 0
+    is '.nodes | sort_by(.name) | map(.votes)' "$votes"
+}
+has_votes '[2,1]' 3221225986 1073742337 'ring0_addr: 192.0.2.1' 'ring0_addr: 192.0.2.2'
+has_votes '[2,1]' 7 8 'ring0_addr: bert' 'ring0_addr: anna'
+has_votes '[1,2]' anna 1b4e-28ba 'nodeid: 1\nname: anna' 'nodeid: 2\nname: bert'
+has_votes '[1,1]' anna bert
+write_pair anna bert 'ring0_addr: 192.0.2.1' 'ring0_addr: 192.0.2.2'
+wrong 65 'pair.xml: .*nodelist.*`name: anna`' --cib pair.xml --corosync-conf pair.conf
 finish "a saved configuration becomes a scenario"

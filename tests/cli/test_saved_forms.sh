@@ -116,7 +116,9 @@ else
     tar -cf text.tar sos
     reads text.tar sos/sos_commands/pacemaker/crm_configure_show
     sed 's/^primitive/primitve/' show.txt >typo.txt
-    file_is_refused typo.txt 'typo.txt: .*(.*).*`crm configure save xml FILE`'
+    file_is_refused typo.txt 'typo.txt: line 5: "primitve".*`crm configure save xml FILE`'
+    { cat show.txt && echo commit; } >commands.txt
+    file_is_refused commands.txt "line $(wc -l <commands.txt): \"commit\""
     ends 1 check prompt.txt
     expect_wording err 'assumed: .* 2 '
     wording_part

@@ -15,12 +15,14 @@
 #include <string.h>
 #include <unistd.h>
 
-#define LIMIT_MS  300000
-#define BLANKS    " \t"
-#define LETTERS   "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
-#define PLAIN     LETTERS "0123456789.:@+/-"
-#define FENCE_DIR "/usr/sbin/"
-#define ADVICE    "; save the configuration with `crm configure save xml FILE`"
+#define LIMIT_MS    300000
+#define BLANKS      " \t"
+#define LETTERS     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
+#define PLAIN       LETTERS "0123456789.:@+/-"
+#define FENCE_DIR   "/usr/sbin/"
+#define UNKNOWN     "Unknown command near <"
+#define SAVE_AS_XML "save the configuration with `crm configure save xml FILE`"
+#define ADVICE      "; " SAVE_AS_XML
 
 /* crmsh 4.4 and later log to /var/log/crmsh, and 4.4 does not start if it may not write there.
  * Python runs this file first. */
@@ -170,8 +172,30 @@ unsigned crm_text_find_open_quote(const char *prepared)
     return 0;
 }
 
-/* Returns crmsh's first error, without the statement that it quotes, which may have a password. */
-static char *describe_failure(const struct node_tool *tool, const char *text)
+/* Returns a message with the line whose keyword crmsh does not know, or NULL for other errors. */
+static char *describe_unknown_keyword(const char *error, const char *original)
+{
+    const char *near = strstr(error, UNKNOWN), *line;
+    if (near == NULL) {
+        return NULL;
+    }
+    near += strlen(UNKNOWN);
+    CAU_OWNED char *keyword = xstrndup(near, strspn(near, LETTERS));
+    size_t size;
+    for (unsigned number = 1; next_line(&original, &line, &size); number++) {
+        const char *rest = skip_prefix(line + strspn(line, BLANKS), keyword);
+        if (*keyword != '\0' && rest != NULL && strchr(BLANKS "\r\n", *rest) != NULL) {
+            return xasprintf("line %u: \"%.40s\" begins no statement of a configuration; correct "
+                             "or remove the line, or " SAVE_AS_XML,
+                             number, keyword);
+        }
+    }
+    return NULL;
+}
+
+/* Returns crmsh's first error, without the statement that it quotes, which may have a password.
+ * `text` is the prepared form of `original`. */
+static char *describe_failure(const struct node_tool *tool, const char *text, const char *original)
 {
     static const char *const quotes[] = {" near <", " parsing '", "\n"};
     const char *found = strstr(wire_text(tool->errors), "ERROR");
@@ -194,6 +218,10 @@ static char *describe_failure(const struct node_tool *tool, const char *text)
             "this version of crmsh works only for root and the group haclient; run the command as "
             "such a user, or save the configuration with `crm configure save xml FILE`");
     }
+    char *unknown = describe_unknown_keyword(found, original);
+    if (unknown != NULL) {
+        return unknown;
+    }
     CAU_OWNED char *error = xstrdup(found + strlen(": "));
     for (size_t i = 0; i < ARRAY_SIZE(quotes); i++) {
         char *quote = strstr(error, quotes[i]);
@@ -210,7 +238,8 @@ static int write_file(const char *dir, const char *name, const char *text)
     return cau_file_replace(path, 0600, text, strlen(text));
 }
 
-static char *convert_in(const char *dir, const char *crm, const char *text, char **reterr_why)
+static char *convert_in(const char *dir, const char *crm, const char *text, const char *original,
+                        char **reterr_why)
 {
     CAU_OWNED char *empty = node_tool_output((struct node_tool){
         .argv = (const char *const[]){"cibadmin", "--empty", NULL}, .limit_ms = LIMIT_MS});
@@ -238,7 +267,7 @@ static char *convert_in(const char *dir, const char *crm, const char *text, char
     char *xml = node_tool_run(&tool) == 0 && tool.status == 0
                     ? cau_read_path(path, NODE_OUTPUT_MAX, NULL)
                     : NULL;
-    *reterr_why = xml == NULL ? describe_failure(&tool, text) : NULL;
+    *reterr_why = xml == NULL ? describe_failure(&tool, text, original) : NULL;
     return xml;
 }
 
@@ -274,7 +303,7 @@ char *crm_text_to_xml(const char *text, char **reterr_why)
         *reterr_why = xasprintf("cannot create a directory in %s: %s", tmp, strerror(errno));
         return NULL;
     }
-    char *xml = convert_in(dir, crm, prepared, reterr_why);
+    char *xml = convert_in(dir, crm, prepared, text, reterr_why);
     cau_remove_tree(dir, true);
     return xml;
 }

@@ -90,6 +90,9 @@ static char *settle(struct capture_file *file, const char *path, const char *cib
     cluster->simulate = home.answer;
     bool parsed = file->mon != NULL && snapshot_read_file(&file->answer.snapshot, cluster) == 0;
     cluster->simulate = NULL;
+    if (file->answer.snapshot.refusal != NULL) {
+        return xasprintf("%s: %s", path, file->answer.snapshot.refusal);
+    }
     return parsed ? NULL
                   : xasprintf("%s: Pacemaker's tools on this machine cannot process it%s%s", path,
                               home.why == NULL ? "" : ": ", wire_text(home.why));

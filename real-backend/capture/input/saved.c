@@ -430,22 +430,42 @@ static char *remove_prompts(const char *text, const char *path, struct cau_text 
     return rest;
 }
 
-/* Returns the malloc'd XML, or NULL with a message. An unknown text is left to the XML parser. */
+/* Returns why a text cannot be a CIB and what to do instead, or NULL if it may be one.
+ * `rest` is the text without its prompts. */
+static const char *describe_other_kind(const char *text, const char *rest)
+{
+    if (strstr(text, "<cib") != NULL) {
+        return NULL;
+    }
+    if (pasted_mentions_pcs(text)) {
+        return "has the output or the commands of pcs, which Caucus cannot read; on a node, save "
+               "the configuration with `pcs cluster cib >cib.xml`";
+    }
+    if (strstr(text, "totem {") != NULL) {
+        return "is a corosync.conf; give it with --corosync-conf, beside a CIB that you have saved "
+               "with `cibadmin --query`";
+    }
+    const char *start = rest + strspn(rest, " \t\r\n");
+    return *start == '<' || *start == '\0'
+               ? NULL
+               : "is neither a CIB nor the output of `crm configure show`; save the configuration "
+                 "with `cibadmin --query`, or name one node of a running cluster, as in root@node1 "
+                 "(Caucus needs no inventory)";
+}
+
+/* Returns the malloc'd XML, or NULL with a message. */
 static char *convert_to_xml(const char *text, const char *path, struct cau_text *notes,
                             char **reterr_why)
 {
     char *rest = remove_prompts(text, path, notes, reterr_why);
+    const char *other = describe_other_kind(text, wire_text(rest));
     if (rest != NULL && crm_text_matches(rest)) {
         CAU_OWNED char *why = NULL;
         cau_replace(&rest, crm_text_to_xml(rest, &why));
         *reterr_why = why != NULL ? xasprintf("%s: %s", scn_file_name(path), why) : NULL;
-    } else if (strstr(text, "<cib") == NULL && pasted_mentions_pcs(text)) {
+    } else if (other != NULL) {
         cau_replace(&rest, NULL);
-        cau_replace(
-            reterr_why,
-            xasprintf("%s: has the output or the commands of pcs, which Caucus cannot read; on a "
-                      "node, save the configuration with `pcs cluster cib >cib.xml`",
-                      scn_file_name(path)));
+        cau_replace(reterr_why, xasprintf("%s: %s", scn_file_name(path), other));
     }
     return rest;
 }
