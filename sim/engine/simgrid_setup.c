@@ -247,6 +247,37 @@ static char *find_reason(FILE *output, const char *path)
     return xstrdup("it crashed without a message");
 }
 
+/* Returns what to do about an error of SimGrid's parser, with a leading "; ", or else "". */
+static const char *find_remedy(const char *reason)
+{
+    static const char header[] =
+        "; the file needs the line <!DOCTYPE platform SYSTEM \"https://simgrid.org/simgrid.dtd\">, "
+        "followed by <platform version=\"4.1\">; `simgrid_update_xml FILE` converts older versions";
+    static const char zones[] = "; a zone holds either hosts or clusters and further zones, so put "
+                                "the hosts in a <zone> of "
+                                "their own; routes come last in a zone";
+    static const struct {
+        const char *symptom, *remedy;
+    } remedies[] = {
+        {"Bad declaration", header},
+        {"in prolog", header},
+        {"TOO OLD", header},
+        {"BIG FAT WARNING", header}, /* there is no version */
+        {"FROM THE FUTURE", header},
+        {"<host> is not allowed", zones},
+        {"<cluster> is not allowed", zones},
+        {"<zone> is not allowed", zones},
+        {"<link> is not allowed", "; declare the links of a zone before its routes"},
+        {"attribute `power'", "; since version 4 of the format, it is called speed"},
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(remedies); i++) {
+        if (strstr(reason, remedies[i].symptom) != NULL) {
+            return remedies[i].remedy;
+        }
+    }
+    return "";
+}
+
 /* Returns NULL if the child accepts the platform at `path`, or else what is wrong (malloc'd). */
 static char *probe_in_child(const char *path, FILE *output)
 {
@@ -264,7 +295,9 @@ static char *probe_in_child(const char *path, FILE *output)
         return the_probe->passed ? NULL : xstrdup(the_probe->problem);
     }
     CAU_OWNED char *reason = find_reason(output, path);
-    return xasprintf("%s: %s", the_probe->problem, reason);
+    const char *remedy = find_remedy(reason);
+    int size = (int)strlen(reason) - (*remedy != '\0' && ends_with(reason, "."));
+    return xasprintf("%s: %.*s%s", the_probe->problem, size, reason, remedy);
 }
 
 static char *probe(const struct scenario *scenario, const char *path)

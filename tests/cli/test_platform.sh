@@ -172,6 +172,11 @@ platform_is_refused() {
 }
 platform_is_refused 's/"4MBps"/"4 apples"/' . 'grid/p.xml: .*line 11: '
 platform_is_refused 's/<link id="far"/<lnk id="far"/' . 'SimGrid.*line 11: '
+platform_is_refused /DOCTYPE/d . 'line 2: .*<!DOCTYPE platform SYSTEM'
+platform_is_refused 's/"4.1"/"3"/' . 'line 3: .*simgrid_update_xml'
+platform_is_refused 's/"4.1"/"3"/; s|https://simgrid.org|http://simgrid.gforge.inria.fr|' . 'line [23]: .*simgrid_update_xml'
+cluster='<cluster id="c" prefix="n" suffix="" radical="1-2" speed="1Gf" bw="1Gbps" lat="1us"/>'
+platform_is_refused "s|<host id=\"b\"|$cluster&|" . 'line 8: .*<zone> of their own'
 platform_is_refused 's/id="b"/id="a"/' . SimGrid
 platform_is_refused '' '.platform.network_model = "Constant"' Constant
 platform_is_refused '' '.nodes[1].name = "z"' '"z".* 4 .*"a", "b"'
