@@ -3,6 +3,7 @@
 #include "analysis/campaign/report.h"
 
 #include "analysis/markup.h"
+#include "core/util/csv.h"
 #include "core/util/json.h"
 #include "core/util/strv.h"
 
@@ -25,7 +26,9 @@ static void add_convergence(struct report *report, FILE *csv, const struct resul
         struct stats_interval lengths[SUMMARY_QUANTILES];
         size_t runs = n < plain ? n : plain;
         summary_lengths(cell, runs, lengths);
-        fprintf(csv, "%zu,%s,%zu", report->cell_count, cell->policy, runs);
+        fprintf(csv, "%zu,", report->cell_count);
+        cau_csv_print(csv, cell->policy);
+        fprintf(csv, ",%zu", runs);
         report_print_interval(csv, &lengths[SUMMARY_P50], "NaN");
         report_print_interval(csv, &lengths[SUMMARY_P90], "NaN");
         fputc('\n', csv);

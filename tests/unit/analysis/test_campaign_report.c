@@ -579,6 +579,16 @@ static void test_without_pictures(void)
     report_done(&r);
 }
 
+static void test_formula_as_policy(void)
+{
+    FILE *file = begin();
+    put_run(file, 0, "'+canary", 0, 100, "Succeeded", false);
+    fclose(file);
+    struct report r = read_it();
+    CU_ASSERT_PTR_NOT_NULL(strstr(r.convergence, "\n0,'+canary,1,"));
+    report_done(&r);
+}
+
 int main(void)
 {
     static const struct unit_test tests[] = {
@@ -595,6 +605,7 @@ int main(void)
         {"effects in a grid", test_effects_in_a_grid},
         {"labels", test_labels},
         {"tables", test_tables},
+        {"a policy whose name looks like a formula", test_formula_as_policy},
         {"wrong results", test_wrong_results},
         {"without pictures", test_without_pictures},
     };
