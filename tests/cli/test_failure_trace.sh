@@ -70,6 +70,9 @@ reads() {
 }
 echo "exports of other systems"
 reads 'Host,Start date,Start time,End date,End time\nn1,2029-03-01,1:00 PM,2029-03-03,02:00' . 'n1 13h 2d2h'
+want "times that are used get no note: $(cat err)" [ ! -s err ]
+reads 'Host;Start date;Time;End date;Time\nn1;01.03.2029;02:04;02.03.2029;03:09' . 'n1 0s 1d'
+expect_wording err 'column 3.*"start time"'
 reads 'n1,01/03/2029,13/03/2029' . 'n1 0s 12d'
 reads 'n1,01/03/2029,01/13/2029' . 'n1 0s 10d'
 domains='.nodes = [{name: "a.east"}, {name: "a.west"}, {name: "b.east"}]'

@@ -38,6 +38,7 @@ struct table {
     uint32_t columns[COLUMNS];
     uint32_t date_columns[COLUMNS]; /* 1 + the column with the day of START or END, or 0 */
     unsigned date_orders;           /* see outage_date.h */
+    uint32_t unused_time_column;    /* 1 + a further column that may complete a date, or 0 */
     bool has_dates, has_durations;
     bool has_day_numbers, has_other_times; /* a day number is a date like 47178 or 20290301 */
 };
@@ -343,6 +344,18 @@ static char *find_day(const struct table *table, const struct strv *cells, const
     return NULL;
 }
 
+/* Notes a further column with a time of day, if the start or the end is a date without one. */
+static void find_unused_time(struct table *table, const struct strv *cells)
+{
+    bool lacks_time = looks_like_date(cells->list[table->columns[START]]) ||
+                      looks_like_date(cells->list[table->columns[END]]);
+    for (uint32_t i = 0; lacks_time && table->unused_time_column == 0 && i < cells->count; i++) {
+        if (is_further_column(table, i) && is_clock_time(cells->list[i])) {
+            table->unused_time_column = 1 + i;
+        }
+    }
+}
+
 /* Parses the start or the end, which is a time of day if the row has a `day`. */
 static char *parse_cell(struct table *table, enum column column, const char *text, const char *day,
                         sim_nsec *ret)
@@ -383,6 +396,7 @@ static char *parse_row(struct table *table, const struct strv *cells, struct out
     if (problem != NULL || ret->node == CAU_NO_NODE) {
         return problem;
     }
+    find_unused_time(table, cells);
     const char *day, *end_day = date_cell(table, cells, END);
     bool has_end_day = end_day != NULL && *end_day != '\0';
     bool ends = has_end_day || (*texts[END] != '\0' && !streq(texts[END], "never"));
@@ -467,6 +481,14 @@ char *scn_parse_outage_csv(const char *text, const struct scn_index *nodes, cau_
     char *problem = find_layout(text, &table);
     if (problem != NULL || (problem = parse_rows(&table, nodes, to, ret_note)) != NULL) {
         return problem;
+    }
+    if (table.unused_time_column != 0) {
+        cau_replace(ret_note,
+                    xasprintf("%s%sthe failure trace ignores the times in column %u; to use "
+                              "them, name the columns \"start date\", \"start time\", "
+                              "\"end date\" and \"end time\"",
+                              *ret_note != NULL ? *ret_note : "", *ret_note != NULL ? "; " : "",
+                              table.unused_time_column));
     }
     if (table.has_day_numbers && !table.has_other_times) {
         return xstrdup("the times look like days; write them as dates like "
