@@ -10,9 +10,9 @@ manager=dnf
 command -v zypper >/dev/null || cannot "zypper is missing"
 make_rpm_root "$here/test_proxy.sh" rhel
 
-password='planted/a@planted'
+account='DOMAIN\me:planted/a@planted'
 mkfifo "$BOX/proxy-port"
-/usr/bin/python3 -u - "$root/srv" "me:$password" >"$BOX/proxy-port" 2>/dev/null <<'END' &
+/usr/bin/python3 -u - "$root/srv" "$account" >"$BOX/proxy-port" 2>/dev/null <<'END' &
 import base64, http.server, os, sys, urllib.parse
 class Proxy(http.server.SimpleHTTPRequestHandler):
     def send_head(self):
@@ -30,8 +30,8 @@ print(server.server_port)
 server.serve_forever()
 END
 read -r port <"$BOX/proxy-port"
-proxy=me:$password@127.0.0.1:$port
-echo "http_proxy=\"http://$proxy\"" >"$root/etc/environment"
+proxy=$account@127.0.0.1:$port
+printf 'http_proxy="http://%s"\n' "$proxy" >"$root/etc/environment"
 finds="($ids | length) == 1 and $result == \"ok\""
 
 given app
@@ -49,6 +49,7 @@ postinst='echo "cannot use $http_proxy"; echo "nor $http_proxy" >&2; exit 1' pac
 index debs Debian stable
 source_add debs "http://127.0.0.1:$port/debs"
 echo 'Acquire::Retries 0;' >"$root/etc/apt/apt.conf.d/once"
+printf 'export http_proxy=http://%s # unquoted\n' "$proxy" >"$root/etc/environment"
 apt Scan
 check "apt uses /etc/environment" "$finds"
 echo 'no_proxy=127.0.0.1' >>"$root/etc/environment"
@@ -60,9 +61,17 @@ printf '%s\n' "gate='$proxy'" 'export {http,https}_proxy=$gate' 'proxy_off() {' 
 chmod 666 "$root/etc/profile.d/gate.sh"
 apt Scan
 check "a login script that others can change is not run" "$result == \"failed\""
+notes "but is named" proxy "gate.sh.*chmod go-w"
 chmod 644 "$root/etc/profile.d/gate.sh"
 apt Scan
-check "one of root's is" "$finds"
+check "one of root's is" "$finds and all(.[]; .note != \"proxy\")"
+head -n 1 "$root/etc/profile.d/gate.sh" >"$root/etc/site.sh"
+ln -s ../site.sh "$root/etc/profile.d/site.sh"
+echo 'export http_proxy=${gate}' >"$root/etc/profile.d/sh.local"
+echo 'touch /srv/greeted' >"$root/etc/profile.d/gate.sh"
+apt Scan
+check "so are sh.local, and a link to the script that sets its variable" "$finds"
+holds "but no other script" test ! -e "$root/srv/greeted"
 apt Stage --update app=2
 check "the download" "$result == \"ok\""
 apt Install --update app=2

@@ -15,6 +15,7 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/essential.h"
 #include "real-backend/node/packages/missing.h"
+#include "real-backend/node/packages/proxy.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -573,6 +574,7 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
 {
     struct scan scan = {.request = request, .options = *options};
     apt_undo_report_removals(request, options);
+    proxy_report_unused_scripts();
     CAU_OWNED char *why = look(&scan), *unfit = NULL;
     if (why == NULL && !request->skip_checks) {
         unfit = apt_room_lacks(&scan.state, &scan.changes, &scan.repairs, request);

@@ -65,7 +65,28 @@ static char *parse_value(const char **text)
     return xstrndup(value.data, size);
 }
 
-void environment_parse(struct strv *variables, const char *text)
+/* The same for pam_env. */
+static char *parse_pam_value(const char **text)
+{
+    CAU_TEXT(value);
+    size_t size = 0;
+    const char *at = *text + strspn(*text, " \t");
+    bool quoted = *at == '"' || *at == '\'';
+    for (at += quoted;
+         *at != '\0' && *at != '\n' && !(*at == '#' && isblank((unsigned char)at[-1])); at++) {
+        if (*at == '\\' && at[1] == '\n') {
+            at++;
+        } else {
+            cau_text_add(&value, at, 1);
+            size = isspace((unsigned char)*at) ? size : value.size;
+        }
+    }
+    *text = at;
+    return xstrndup(value.data,
+                    size - (quoted && size > 0 && strchr("\"'", value.data[size - 1]) != NULL));
+}
+
+static void parse_file(struct strv *variables, const char *text, char *(*parse)(const char **text))
 {
     for (const char *at = text; *at != '\0'; at += strcspn(at, "\n")) {
         at += strspn(at, " \t\n");
@@ -75,11 +96,21 @@ void environment_parse(struct strv *variables, const char *text)
         const char *rest = name + size + strspn(name + size, " \t");
         if (size > 0 && *rest == '=') {
             at = rest + 1;
-            CAU_OWNED char *value = parse_value(&at);
+            CAU_OWNED char *value = parse(&at);
             CAU_OWNED char *assignment = xasprintf("%.*s=%s", (int)size, name, value);
             environment_set(variables, assignment);
         }
     }
+}
+
+void environment_parse(struct strv *variables, const char *text)
+{
+    parse_file(variables, text, parse_value);
+}
+
+void environment_parse_pam(struct strv *variables, const char *text)
+{
+    parse_file(variables, text, parse_pam_value);
 }
 
 /* Sets the assignments in a list that blanks separate and quotes group. */

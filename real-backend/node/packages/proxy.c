@@ -6,9 +6,11 @@
 #include "real-backend/node/base/environment.h"
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/base/owner.h"
+#include "real-backend/node/plugin/plugin.h"
 
 #include <ctype.h>
 #include <glob.h>
+#include <sys/stat.h>
 
 #define SCRIPTS_LIMIT_MS 30000
 
@@ -18,35 +20,86 @@ static const char *const names[] = {"http_proxy", "https_proxy", "ftp_proxy",   
 
 /* ---- the variables ---- */
 
-/* Adds the login scripts that mention a proxy, and that only root can change. */
-static void list_scripts(struct strv *paths)
+/* Adds "NAME=" for each $NAME and ${NAME} in a script. */
+static void add_references(struct strv *assignments, const char *script)
+{
+    for (const char *at = script; (at = strchr(at, '$')) != NULL;) {
+        at += 1 + (at[1] == '{');
+        int size = 0;
+        while (isalnum((unsigned char)at[size]) || at[size] == '_') {
+            size++;
+        }
+        if (size > 0 && !isdigit((unsigned char)*at)) {
+            strv_addf(assignments, "%.*s=", size, at);
+        }
+    }
+}
+
+static bool has_assignment(const char *script, const struct strv *assignments)
+{
+    for (uint32_t i = 0; i < assignments->count; i++) {
+        for (const char *at = script; (at = strstr(at, assignments->list[i])) != NULL; at++) {
+            if (at == script || isspace((unsigned char)at[-1]) || at[-1] == ';') {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Adds, the last first, the login scripts that mention a proxy and the earlier ones that set their
+ * variables. Others may do anything at a login, such as sending mail. For a script that not only
+ * root can change, `refusals` gets a message instead. */
+static void list_scripts(struct strv *paths, struct strv *refusals)
 {
     CAU_OWNED char *pattern = node_path("/etc/profile.d/*.sh");
+    CAU_OWNED char *red_hats = node_path("/etc/profile.d/sh.local");
     CAU_AT_END(globfree) glob_t files = {0};
+    STRV needed = {0};
     glob(pattern, 0, NULL, &files);
-    for (size_t i = 0; i < files.gl_pathc; i++) {
-        CAU_OWNED char *unsafe = node_check_file(files.gl_pathv[i]);
-        CAU_OWNED char *text =
-            unsafe == NULL ? cau_read_path(files.gl_pathv[i], NODE_OUTPUT_MAX, NULL) : NULL;
-        if (text != NULL && strcasestr(text, "_proxy") != NULL) {
-            strv_add(paths, files.gl_pathv[i]);
+    glob(red_hats, GLOB_APPEND, NULL, &files);
+    for (size_t i = files.gl_pathc; i-- > 0;) {
+        const char *path = files.gl_pathv[i];
+        struct stat about;
+        bool is_file = stat(path, &about) == 0 && S_ISREG(about.st_mode);
+        CAU_OWNED char *text = is_file ? cau_read_path(path, NODE_OUTPUT_MAX, NULL) : NULL;
+        if (text == NULL ||
+            (strcasestr(text, "_proxy") == NULL && !has_assignment(text, &needed))) {
+            continue;
         }
+        CAU_OWNED char *unsafe = node_check_owner(path);
+        if (unsafe != NULL) {
+            strv_addf(refusals, "%s may set a proxy, but is not used: %s", path, unsafe);
+        } else {
+            strv_add(paths, path);
+            add_references(&needed, text);
+        }
+    }
+}
+
+void proxy_report_unused_scripts(void)
+{
+    STRV scripts = {0}, refusals = {0};
+    list_scripts(&scripts, &refusals);
+    for (uint32_t i = 0; i < refusals.count; i++) {
+        plugin_say_note("proxy", "%s", refusals.list[i]);
     }
 }
 
 /* Lets a shell apply those scripts, which may have conditions and variables of their own. */
 static void apply_scripts(struct strv *variables)
 {
-    STRV scripts = {0};
-    STRV argv = {0};
-    list_scripts(&scripts);
+    STRV scripts = {0}, refusals = {0}, argv = {0};
+    list_scripts(&scripts, &refusals);
     if (scripts.count == 0) {
         return;
     }
     strv_split(&argv, "/bin/bash --norc -c", " ");
     strv_add(&argv, "for script; do . \"$script\"; done >/dev/null; exec /usr/bin/env -0");
     strv_add(&argv, "bash");
-    strv_add_all(&argv, &scripts);
+    for (uint32_t i = scripts.count; i-- > 0;) {
+        strv_add(&argv, scripts.list[i]);
+    }
     NODE_TOOL shell = {.argv = (const char *const *)argv.list,
                        .env = (const char *const *)variables->list,
                        .limit_ms = SCRIPTS_LIMIT_MS};
@@ -96,7 +149,7 @@ void proxy_read(struct strv *ret)
 {
     STRV variables = {0};
     CAU_OWNED char *text = node_read("/etc/environment");
-    environment_parse(&variables, wire_text(text));
+    environment_parse_pam(&variables, wire_text(text));
     apply_scripts(&variables);
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         CAU_TEXT(value);

@@ -9,6 +9,9 @@
 /* Adds NAME=VALUE for http_proxy, no_proxy and the like. The values may contain passwords. */
 void proxy_read(struct strv *ret);
 
+/* Sends a plug-in's note for each login script that proxy_read skips as unsafe. */
+void proxy_report_unused_scripts(void);
+
 /* Like node_tool_run, but the tool gets these variables, and their passwords are removed from what
  * it prints. A proxy in a package manager's own configuration takes precedence over them. */
 int proxy_run_tool(struct node_tool *tool);

@@ -7,6 +7,7 @@
 #include "real-backend/node/rpm/rpm.h"
 
 #include "real-backend/node/packages/missing.h"
+#include "real-backend/node/packages/proxy.h"
 #include "real-backend/node/packages/restart.h"
 #include "real-backend/node/packages/room.h"
 
@@ -569,6 +570,7 @@ void rpm_scan(struct rpm_task *task)
     RPM_LIST restart_fixes = {0};
     struct undo undo = rpm_undo(task);
     undo_report_removals(&undo);
+    proxy_report_unused_scripts();
     if (!look(task, &plan) || !rpm_undo_find_versions(task, &plan) ||
         (plan.changes.count > 0 &&
          (!task->manager->restart_fixes(task, &restart_fixes) || !find_security_fixes(task)))) {
