@@ -136,6 +136,19 @@ cases_of_side_effects() {
     holds "a dependency that half a transaction broke is noted" grep -q '^core = 1 is' "$root/var/lib/caucus/rpm-broken"
 }
 
+cases_of_read_only() {
+    given fixture
+    build fixture 2
+    publish
+    ask Scan Query=fixture
+    mount --bind -o ro "$root/usr" "$root/usr"
+    ask Stage fixture=2
+    fails "a read-only system is called that" ": /usr is mounted read-only; "
+    inside CAUCUS_NODE_ROOT=/srv/node /srv/bin/caucus check local --backend local >"$said" 2>&1 || true
+    holds "also by check" grep -q '/usr is mounted read-only' "$said"
+    umount "$root/usr"
+}
+
 rpm_cases() {
-    for topic in advisories sources kernels transactions others side_effects; do "cases_of_$topic"; done
+    for topic in advisories sources read_only kernels transactions others side_effects; do "cases_of_$topic"; done
 }

@@ -257,6 +257,11 @@ void probe_packages(const struct probe *probe)
 void probe_room(const struct probe *probe)
 {
     struct room room = {0};
+    /* With apt, a hook commonly remounts it for each installation. */
+    if (!streq(manager()->name, "apt") && room_is_usr_read_only()) {
+        probe_say(probe, "findmnt --target /usr",
+                  "cannot install packages: /usr is mounted read-only");
+    }
     room_begin(&room);
     room_need(&room, "/usr", 0, ROOM_USUAL);
     room_need(&room, "/var", 0, ROOM_USUAL);

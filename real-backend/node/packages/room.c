@@ -137,3 +137,9 @@ char *room_end(struct room *room)
     free(room->list);
     return lacking.size == 0 ? NULL : cau_text_take(&lacking);
 }
+
+bool room_is_usr_read_only(void)
+{
+    struct statvfs about;
+    return statvfs("/usr", &about) == 0 && (about.f_flag & ST_RDONLY) != 0;
+}

@@ -2,6 +2,7 @@
 #ifndef NODE_ROOM_H
 #define NODE_ROOM_H
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -34,5 +35,8 @@ void room_need_boot(struct room *room, uint64_t kernels, uint64_t initrds);
 
 /* Frees it. NULL, or a sentence with each file system that is too full. */
 char *room_end(struct room *room);
+
+/* Returns whether /usr is mounted read-only. */
+bool room_is_usr_read_only(void);
 
 #endif

@@ -6,6 +6,8 @@
  * version once more so that all its scripts run. */
 #include "real-backend/node/rpm/rpm.h"
 
+#include "real-backend/node/packages/room.h"
+
 #include <errno.h>
 #include <fnmatch.h>
 
@@ -391,6 +393,9 @@ void rpm_stage(struct rpm_task *task)
                 rpm_undo_prepare(task, &plan);
             }
         }
+    }
+    if (task->why != NULL && room_is_usr_read_only()) { /* rpm takes that for a lack of space */
+        cau_replace(&task->why, xasprintf("/usr is mounted read-only; %s", task->why));
     }
     for (uint32_t i = 0; i < work.asked.count; i++) {
         if (is_due(&work, work.asked.list[i].id)) {
