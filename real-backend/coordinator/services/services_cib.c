@@ -192,14 +192,33 @@ static uint32_t count_failed_monitors(const struct cib_node *node, const char *r
     return count > 1 ? (uint32_t)count : 1;
 }
 
+/* Returns whether the last failure is that of a monitor with on-fail=ignore, which Pacemaker
+ * records but takes for a success. Monitors of one resource differ in their intervals. */
+static bool is_ignored_monitor(const struct cib *cib, const struct cib_history *history)
+{
+    CAU_OWNED char *id = xstrndup(history->resource, strcspn(history->resource, ":"));
+    const struct cib_resource *resource = cib_find_resource(cib, id);
+    const struct cib_result *failure = history->last_failure;
+    CIB_EACH(op, resource != NULL && failure->is_monitor ? resource->operations : NULL)
+    {
+        if (streq(op->name, "monitor") && op->interval_ms > 0 &&
+            op->interval_ms == failure->interval_ms) {
+            return streq(cib_get(op->meta, "on-fail"), "ignore");
+        }
+    }
+    return false;
+}
+
 /* A probe that finds the resource running (codes 0 and 8) is recorded like a failure, but is none.
  * The codes 190 and 191 mean "degraded": the service still runs. */
-static void apply_failure(struct service *service, const struct cib_node *node,
-                          const struct cib_history *history, const char *host)
+static void apply_failure(struct service *service, const struct cib *cib,
+                          const struct cib_node *node, const struct cib_history *history,
+                          const char *host)
 {
     const struct cib_result *failure = history->last_failure;
     bool degraded = failure->rc == 190 || failure->rc == 191, recurring = failure->interval_ms > 0;
-    bool crashed = failure->is_monitor && recurring && !degraded;
+    bool crashed =
+        failure->is_monitor && recurring && !degraded && !is_ignored_monitor(cib, history);
     if (recurring || (!degraded && failure->rc != 0 && failure->rc != 8)) {
         snapshot_add_word(&service->any_failure_on, host);
     }
@@ -233,7 +252,8 @@ static void add_failed_migrations(struct services *services, const struct cib_no
     }
 }
 
-static void apply_failures(struct services *services, const struct cib_node *node)
+static void apply_failures(struct services *services, const struct cib *cib,
+                           const struct cib_node *node)
 {
     const struct service_guest *guest = services_find_guest(services, node->name);
     CIB_EACH(history, node->histories)
@@ -242,7 +262,7 @@ static void apply_failures(struct services *services, const struct cib_node *nod
         struct service *service =
             history->last_failure != NULL ? services_edit(services, history->resource) : NULL;
         if (service != NULL) {
-            apply_failure(service, node, history,
+            apply_failure(service, cib, node, history,
                           guest != NULL && *guest->host != '\0' ? guest->host : node->name);
         }
     }
@@ -270,7 +290,7 @@ void services_apply_cib(struct snapshot *snapshot)
     CIB_EACH(node, cib->nodes)
     {
         apply_scores(services, node, false);
-        apply_failures(services, node);
+        apply_failures(services, cib, node);
     }
     services_explain_obstacles(services, cib);
     find_with_promoted(snapshot);

@@ -306,6 +306,23 @@ static void test_each_failed_action(void)
     }
 }
 
+static void test_ignored_monitor(void)
+{
+    static const char config[] =
+        "<resources><primitive id='c' class='systemd' type='c'><operations>"
+        "<op name='monitor' interval='10s' on-fail='ignore'/><op name='monitor' interval='1m'/>"
+        "</operations></primitive></resources>";
+    static const int intervals[] = {10000, 60000};
+    load((struct cluster){.now = RUNS("c", "n1"), .config = config});
+    CAU_OWNED char *note = note_of(0);
+    for (size_t i = 0; i < ARRAY_SIZE(intervals); i++) {
+        CAU_OWNED char *status = history_xml("n1", "last_failure", "monitor", intervals[i], 7, 100);
+        load((struct cluster){
+            .now = RUNS("c", "n1"), .config = config, .status = status, .notes[0] = note});
+        CU_ASSERT_EQUAL(facts("").monitor_failed != 0, intervals[i] == 60000);
+    }
+}
+
 static bool is_new_migration_failure(const char *note, const char *node, int at)
 {
     CAU_OWNED char *status = history_xml(node, "migrate_to", "migrate_to", 0, 1, at);
@@ -490,6 +507,7 @@ static const struct unit_test tests[] = {
     {"failures", test_failures},
     {"an old fail count", test_old_fail_count},
     {"each failed action", test_each_failed_action},
+        {"a monitor with on-fail=ignore", test_ignored_monitor},
     {"an old failed migration", test_old_failed_migration},
     {"changes by an administrator", test_changes_by_an_administrator},
     {"explanations", test_explanations},
