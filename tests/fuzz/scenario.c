@@ -1,4 +1,7 @@
 /* Scenarios, and profiles in JSON or CLIXML. What was read, written and read again is the same. */
+#include "core/util/decode.h"
+#include "core/util/json_comments.h"
+#include "scenarios/format/clixml.h"
 #include "scenarios/format/plan.h"
 #include "scenarios/format/profile.h"
 #include "tests/fuzz/fuzz.h"
@@ -44,6 +47,22 @@ static char *rewrite_profile(const char *text, size_t size, char **error)
     return rc == 0 ? scenario_profile_write(&options) : NULL;
 }
 
+/* The comments that `policy set` copies into the new file change none of its values. */
+static void keep_comments(const char *text, size_t size)
+{
+    CAU_OWNED char *error = NULL;
+    CAU_OWNED char *decoded = cau_decode(text, size, &(size_t){0});
+    CAU_OWNED char *plain =
+        scn_is_xml(decoded, strlen(decoded)) ? NULL : rewrite_profile(text, size, &error);
+    if (plain == NULL) {
+        return;
+    }
+    CAU_OWNED char *saved = json_copy_comments(decoded, plain);
+    CAU_OWNED char *again = rewrite_profile(saved, strlen(saved), &error);
+    fuzz_assert_accepted(again != NULL, saved, error);
+    fuzz_assert_equal(plain, again);
+}
+
 static void round_trip(char *(*rewrite)(const char *, size_t, char **), const char *text,
                        size_t size)
 {
@@ -62,4 +81,5 @@ void fuzz_one(const char *text, size_t size)
 {
     round_trip(rewrite_scenario, text, size);
     round_trip(rewrite_profile, text, size);
+    keep_comments(text, size);
 }
