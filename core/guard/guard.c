@@ -257,6 +257,24 @@ static bool doubt_bars(const struct cau_core *core, const struct cau_node *node)
     return core->doubt_count > 0 && !is_out && !(node->epoch.in_turn && node->attempt.touched);
 }
 
+/* Even a drained node installs nothing new while a node that may have died of the same updates is
+ * expected back [SPEC 11.1]. */
+static bool crash_bars_install(const struct cau_core *core, const struct cau_node *node)
+{
+    if (core->plan.policy.rollback || node->attempt.touched) {
+        return false;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *other = cau_node_at(core, i);
+        bool is_awaited =
+            other->stored.watch == CAU_WATCH_ON || other->stored.watch == CAU_WATCH_CRASHED;
+        if (is_awaited && !other->facts.member && !other->facts.shut_down) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* May the node's turn begin? */
 enum cau_reason cau_guard_admit(const struct cau_core *core, const struct cau_node *node)
 {
@@ -343,7 +361,7 @@ enum cau_reason cau_guard_install(const struct cau_core *core, const struct cau_
     if (why == CAU_WHY_NONE && node->facts.busy && core->view_at >= node->since) {
         why = CAU_WHY_NODE_BUSY; /* somebody else's, or one that a dead coordinator began */
     }
-    if (why == CAU_WHY_NONE && doubt_bars(core, node)) {
+    if (why == CAU_WHY_NONE && (doubt_bars(core, node) || crash_bars_install(core, node))) {
         why = CAU_WHY_NODE_IN_DOUBT;
     }
     if (why == CAU_WHY_NONE && cau_service_fixed(core, node) &&

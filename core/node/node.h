@@ -88,8 +88,6 @@ void cau_watch_advance(struct cau_core *core, struct cau_node *node, struct cau_
  * lasts too long [SPEC 11.3]. */
 bool cau_watch_interrupts_soak(struct cau_core *core, struct cau_node *node,
                                struct cau_actions *ret);
-/* Returns whether a changed node has left without a shutdown, and does not count as lost yet. */
-bool cau_watch_sees_crash(const struct cau_core *core);
 /* At the closing look: judges the node as it is found, without further waiting. */
 void cau_watch_conclude(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 

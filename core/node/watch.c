@@ -289,19 +289,6 @@ void cau_watch_advance(struct cau_core *core, struct cau_node *node, struct cau_
     report_doubt(core, node, ret);
 }
 
-bool cau_watch_sees_crash(const struct cau_core *core)
-{
-    for (uint32_t i = 0; view_is_reliable(core) && i < core->plan.node_count; i++) {
-        const struct cau_node *node = cau_node_at(core, i);
-        bool is_awaited =
-            node->stored.watch == CAU_WATCH_ON || node->stored.watch == CAU_WATCH_CRASHED;
-        if (is_awaited && !node->facts.member && !node->facts.shut_down) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool cau_watch_interrupts_soak(struct cau_core *core, struct cau_node *node,
                                struct cau_actions *ret)
 {

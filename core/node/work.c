@@ -444,12 +444,6 @@ void cau_work_install(struct cau_core *core, struct cau_node *node, struct cau_a
     if ((starts && cau_node_yields(core, node)) || cau_postpone_if_late(core, node, ret)) {
         return;
     }
-    /* The cluster needs this node back, and the crash may be the update's doing [SPEC 11.1]. */
-    if (cau_is_suspended(node) && !core->plan.policy.rollback &&
-        !cau_node_was_updated(core, node) && cau_watch_sees_crash(core)) {
-        cau_node_fail_attempt(core, node, CAU_WHY_NODE_IN_DOUBT, ret);
-        return;
-    }
     bool stops_stack = cau_install_stops_stack(core, node);
     if (stops_stack && node->stored.out == CAU_OUT_NO) { /* it was to install live */
         node->attempt.drains_first = true;
