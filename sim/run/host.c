@@ -187,6 +187,12 @@ static void turn(struct sim_host *h, const struct cau_event *event)
     }
     h->driver.ops->status(h->driver.state, &status);
     if (status.state != h->run_state) {
+        bool rests = status.state == CAU_RUN_RESTING;
+        const struct sim_watch *watch = h->play->options.watch;
+        if (!status.touched && (rests || h->run_state == CAU_RUN_RESTING) && watch != NULL &&
+            watch->first_wait != NULL) {
+            watch->first_wait(watch->ctx, world, rests);
+        }
         h->run_state = status.state;
         sim_world_run_state_seen(world, status.state);
     }

@@ -21,6 +21,8 @@ struct sim_watch {
     void (*operation)(void *ctx, const struct sim_world *world, const struct sim_operation *op);
     /* The run is over, and all further events belong to its aftermath. May be NULL. */
     void (*run_over)(void *ctx, const struct sim_world *world);
+    /* A new run begins to wait for its first window, or that wait is over. May be NULL. */
+    void (*first_wait)(void *ctx, const struct sim_world *world, bool begins);
 };
 
 /* Somebody who looks on, live: `caucus simulate --speed`. Nothing that it does has an effect on

@@ -204,7 +204,7 @@ static uint32_t check(const struct scenario *scenario, const struct cau_decider_
 {
     struct sim_checker *checker = sim_checker_new(scenario);
     struct halter h = {
-        {&h, halter_event, halter_record, copies ? &h.halt : NULL, on_operation, NULL},
+        {&h, halter_event, halter_record, copies ? &h.halt : NULL, on_operation, NULL, NULL},
         .checker = sim_checker_watch(checker)};
     const struct sim_run_options options = {.scenario = scenario,
                                             .engine = ENGINE_HEAP,

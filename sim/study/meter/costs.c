@@ -1,5 +1,5 @@
 /* See costs.h. A duration is added up whenever the state changes, from the start of the first
- * coordinator to the end of the last. */
+ * coordinator, or from its first window, to the end of the last. */
 #include "sim/study/meter/costs.h"
 
 #include "core/auto_rollback.h"
@@ -13,8 +13,9 @@
 
 struct cost_meter {
     const struct scenario *scenario;
-    sim_nsec begin; /* SIM_NEVER: no coordinator has started yet */
-    sim_nsec at;    /* up to which the durations have been added */
+    sim_nsec started; /* the first coordinator; SIM_NEVER: none has yet */
+    sim_nsec begin;   /* of the measurement, or SIM_NEVER */
+    sim_nsec at;      /* up to which the durations have been added */
     uint64_t digest;
     struct sim_best best;
     sim_nsec exposed, last_place, suspended, role_down;
@@ -43,7 +44,7 @@ struct cost_meter *cost_meter_new(const struct scenario *scenario)
 {
     struct cost_meter *m = xcalloc(1, sizeof *m);
     m->scenario = scenario;
-    m->begin = SIM_NEVER;
+    m->started = m->begin = SIM_NEVER;
     m->nodes = xcalloc(scenario->node_count, sizeof *m->nodes);
     m->roles = xcalloc(scenario->role_count, sizeof *m->roles);
     m->spares = xcalloc(scenario->service_count, sizeof *m->spares);
@@ -164,6 +165,22 @@ static bool changes_votes(uint8_t kind)
            kind == SIM_RESTARTING || kind == SIM_SWITCHED_OFF || kind == SIM_DEAD;
 }
 
+void cost_meter_begin(struct cost_meter *m, const struct sim_world *world)
+{
+    sum_up(m, sim_world_now(world));
+    m->begin = m->at;
+    m->started = MIN(m->started, m->begin);
+    for (uint32_t i = 0; i < m->scenario->service_count; i++) {
+        poll_spare(m, world, i);
+    }
+}
+
+void cost_meter_postpone(struct cost_meter *m)
+{
+    m->begin = SIM_NEVER;
+    memset(m->spares, 0, m->scenario->service_count * sizeof *m->spares);
+}
+
 void cost_meter_event(struct cost_meter *m, const struct sim_world *world,
                       const struct sim_event *event)
 {
@@ -177,10 +194,7 @@ void cost_meter_event(struct cost_meter *m, const struct sim_world *world,
         sum_up(m, event->at);
     }
     if (event->kind == SIM_COORDINATOR_STARTED && m->begin == SIM_NEVER) {
-        m->begin = event->at;
-        for (uint32_t i = 0; i < m->scenario->service_count; i++) {
-            poll_spare(m, world, i);
-        }
+        cost_meter_begin(m, world);
     } else if (event->kind == SIM_SERVICE_CHANGED && m->begin != SIM_NEVER) {
         poll_spare(m, world, event->value);
     } else if (event->kind == SIM_SUSPENDED || event->kind == SIM_RESUMED) {
@@ -237,10 +251,10 @@ void cost_meter_record(struct cost_meter *m, const struct cau_plan *plan,
 
 /* ---- the result ---- */
 
-/* The mean time until a node is updated, in ms. */
+/* The mean time until a node is updated, in ms. The wait for a window is part of it. */
 static int64_t mean_wait(const struct cost_meter *m, const struct node_meter *nodes, sim_nsec end)
 {
-    sim_nsec begin = MIN(m->begin, end), next_run = end + m->scenario->repeat_after;
+    sim_nsec begin = MIN(m->started, end), next_run = end + m->scenario->repeat_after;
     int64_t total = 0, included = 0;
     for (uint32_t i = 0; i < m->scenario->node_count; i++) {
         bool done = m->nodes[i].succeeded_at > 0 && !nodes->nodes[i].harmed;

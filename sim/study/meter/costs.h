@@ -11,6 +11,10 @@ struct cost_meter;
 struct cost_meter *cost_meter_new(const struct scenario *scenario);
 void cost_meter_free(struct cost_meter *meter);
 
+/* The measurement begins with the first coordinator. These two let it begin later instead. */
+void cost_meter_postpone(struct cost_meter *m);
+void cost_meter_begin(struct cost_meter *m, const struct sim_world *world);
+
 void cost_meter_event(struct cost_meter *meter, const struct sim_world *world,
                       const struct sim_event *event);
 void cost_meter_record(struct cost_meter *meter, const struct cau_plan *plan,

@@ -45,6 +45,11 @@ static void on_run_over(void *ctx, const struct sim_world *world)
     sim_meter_run_over(&run->meter, world);
 }
 
+static void on_first_wait(void *ctx, const struct sim_world *world, bool begins)
+{
+    sim_meter_first_wait(&((struct sim_measurement *)ctx)->meter, world, begins);
+}
+
 static void connect_watches(struct sim_measurement *run, const struct sim_watch *observer)
 {
     run->checks = run->checker != NULL ? sim_checker_watch(run->checker) : NULL;
@@ -54,7 +59,8 @@ static void connect_watches(struct sim_measurement *run, const struct sim_watch 
                                     .record = on_record,
                                     .halt = observer != NULL ? observer->halt : NULL,
                                     .operation = on_operation,
-                                    .run_over = on_run_over};
+                                    .run_over = on_run_over,
+                                    .first_wait = on_first_wait};
 }
 
 bool sim_measure_begin(struct sim_measurement *ret, struct sim_run_options options, unsigned omits,

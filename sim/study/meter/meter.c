@@ -28,6 +28,7 @@ void sim_meter_init(struct sim_meter *ret, const struct scenario *scenario, bool
         .scenario = scenario,
         .nodes = {.nodes = xcalloc(scenario->node_count, sizeof *ret->nodes.nodes)},
         .quorum = {.since = SIM_NEVER},
+        .started_at = SIM_NEVER,
         .services = xcalloc(scenario->service_count, sizeof *ret->services),
         .costs = with_costs ? cost_meter_new(scenario) : NULL};
 }
@@ -65,6 +66,23 @@ void sim_meter_begin(struct sim_meter *meter, const struct sim_world *world)
     meter->quorum.lost_before = meter->inherited && !best.quorate;
 }
 
+void sim_meter_first_wait(struct sim_meter *meter, const struct sim_world *world, bool begins)
+{
+    if (begins && meter->started_at == sim_world_now(world)) { /* nothing is measured yet */
+        meter->begun = false;
+        meter->nodes.down_before = 0;
+        memset(meter->services, 0, meter->scenario->service_count * sizeof *meter->services);
+        if (meter->costs != NULL) {
+            cost_meter_postpone(meter->costs);
+        }
+    } else if (!begins && !meter->begun) {
+        sim_meter_begin(meter, world);
+        if (meter->costs != NULL) {
+            cost_meter_begin(meter->costs, world);
+        }
+    }
+}
+
 static void track_quorum(struct sim_meter *meter, const struct sim_event *event)
 {
     struct quorum_meter *quorum = &meter->quorum;
@@ -93,6 +111,7 @@ void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
     if (!meter->begun) {
         meter->inherited |= begins_fault[event->kind];
         if (event->kind == SIM_COORDINATOR_STARTED) {
+            meter->started_at = event->at;
             sim_meter_begin(meter, world);
         }
         return;

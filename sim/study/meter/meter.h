@@ -1,7 +1,8 @@
 /* The meter: the only code that turns a simulated run into figures, for every command.
  *
- * Harm to nodes, quorum and services counts from the start of the first coordinator to the end of
- * the aftermath (see sim_play_finish), so a policy gains nothing by ending before the harm strikes.
+ * Harm to nodes, quorum and services counts from the start of the first coordinator, or from its
+ * first window. It counts to the end of the aftermath (see sim_play_finish), so a policy gains
+ * nothing by ending before the harm strikes.
  *
  * Harm that is inherited does not count. That is what follows from a fault before the run, as long
  * as neither the run nor a further fault has disturbed the cluster. */
@@ -32,7 +33,8 @@ struct sim_meter {
     uint32_t stale_service; /* this and the next after sim_meter_end: sim_world_stale_promotion() */
     bool fencing_failed;
     bool begun, run_is_over;
-    bool inherited; /* harm that strikes now would be */
+    sim_nsec started_at; /* of the first coordinator, if that began the measurement; or SIM_NEVER */
+    bool inherited;      /* harm that strikes now would be */
 };
 
 void sim_meter_init(struct sim_meter *ret, const struct scenario *scenario, bool with_costs);
@@ -48,6 +50,7 @@ void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
                      const struct sim_event *event);
 void sim_meter_record(struct sim_meter *meter, const struct cau_plan *plan,
                       const struct cau_record *record);
+void sim_meter_first_wait(struct sim_meter *meter, const struct sim_world *world, bool begins);
 void sim_meter_run_over(struct sim_meter *meter, const struct sim_world *world);
 
 /* Both once: when the aftermath has ended at `end`, and then when the world is gone. A column that

@@ -75,8 +75,8 @@ static void try_edge(const struct edge *edge, defect_fn *defect, const char *fin
     struct scenario *scenario = load(edge->keys);
     struct sim_checker *checker = sim_checker_new(scenario);
     struct trial trial = {.edge = edge, .checker = sim_checker_watch(checker)};
-    const struct sim_watch watch = {&trial,          on_event,     on_record,
-                                    &trial.at_known, on_operation, NULL};
+    const struct sim_watch watch = {&trial,       on_event, on_record, &trial.at_known,
+                                    on_operation, NULL,     NULL};
     const struct sim_run_options options = {
         .scenario = scenario, .seed = 1, .engine = ENGINE_HEAP, .watch = &watch, .quiet = true};
     char *why = NULL;
