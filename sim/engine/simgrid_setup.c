@@ -10,6 +10,7 @@
 #include "sim/engine/platform.h"
 
 #include <errno.h>
+#include <math.h>
 #include <signal.h>
 #include <simgrid/link.h>
 #include <stdio.h>
@@ -27,6 +28,7 @@ struct probe {
     char problem[1024];
     bool explained; /* `problem` needs no reason from SimGrid */
     bool passed;
+    double slowest, fastest; /* the speeds of the nodes' hosts, in flop/s */
 };
 
 static struct probe *the_probe; /* an actor has no other way to find it */
@@ -187,6 +189,11 @@ static bool has_hosts(const struct scenario *scenario)
             SET_PROBLEM("the host \"%s\" needs a speed greater than 0", name);
             return false;
         }
+        if (is_node) {
+            double speed = sg_host_get_speed(host);
+            the_probe->slowest = place == 0 ? speed : fmin(the_probe->slowest, speed);
+            the_probe->fastest = fmax(the_probe->fastest, speed);
+        }
     }
     STRV traced = {0};
     strv_split(&traced, scenario->platform.traced != NULL ? scenario->platform.traced : "", "\n");
@@ -300,6 +307,24 @@ static char *probe_in_child(const char *path, FILE *output)
     return xasprintf("%s: %.*s%s", the_probe->problem, size, reason, remedy);
 }
 
+/* Prints a note if the speeds of the hosts change the scenario's durations, but no note twice. */
+static void note_scaling(const struct scenario *scenario)
+{
+    static char *printed;
+    double reference = scenario->platform.reference_gflops * 1e9;
+    CAU_OWNED char *least = xasprintf("%.3g", reference / the_probe->fastest);
+    CAU_OWNED char *most = xasprintf("%.3g", reference / the_probe->slowest);
+    CAU_OWNED char *factor =
+        streq(least, most) ? xstrdup(most) : xasprintf("%s to %s", least, most);
+    if (!streq(factor, "1") && !streq(factor, printed)) {
+        fprintf(stderr,
+                "caucus: note: the platform's host speeds multiply installation times by %s; "
+                "platform.reference_gflops is the speed for which they are given, now %g\n",
+                factor, scenario->platform.reference_gflops);
+        cau_replace(&printed, xstrdup(factor));
+    }
+}
+
 static char *probe(const struct scenario *scenario, const char *path)
 {
     FILE *output = tmpfile();
@@ -313,6 +338,9 @@ static char *probe(const struct scenario *scenario, const char *path)
     }
     the_probe->scenario = scenario;
     char *problem = probe_in_child(path, output);
+    if (problem == NULL) {
+        note_scaling(scenario);
+    }
     munmap(the_probe, sizeof *the_probe);
     the_probe = NULL;
     fclose(output);
@@ -329,7 +357,8 @@ static char *check_inputs(const struct scenario *scenario)
     for (uint32_t place = 0; place <= SIM_PLACE_REPOSITORY(scenario); place++) {
         cau_text_printf(&text, "%s %d\n", sim_platform_host(scenario, place), ends[place]);
     }
-    cau_text_printf(&text, "%d %s", scenario->platform.network_model, scenario->platform.xml);
+    cau_text_printf(&text, "%d %g %s", scenario->platform.network_model,
+                    scenario->platform.reference_gflops, scenario->platform.xml);
     return cau_text_take(&text);
 }
 

@@ -89,6 +89,7 @@ prepare '' '.platform += {reference_gflops: 0.25, network_model: "CM02"} |
     .roles = [{name: "vm", node: "a", size: "400MB", nodes: ["a", "b"]}]'
 simulate run in/s.json
 near "the installation at the reference speed" "$(seconds run c_1 Installing)" 20 0.1
+expect_wording "$tmp/err" 'reference_gflops' # the other hosts are faster than that
 near "the migration at 4 MB/s" "$(seconds run a Suspending)" 105 0.5
 
 echo "a download that is cut starts over after the heal"

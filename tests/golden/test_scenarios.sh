@@ -7,6 +7,7 @@ engines=$((1 + CAUCUS_WITH_SIMGRID))
 set -- scenarios/*.json scenarios/testbed/*.json scenarios/cases/*.json tests/golden/*.json
 count=$#
 "$CAUCUS" scenario test "$@" >"$tmp/out" 2>&1 || fail "exit code other than 0"
+sed -i '/: note: .*reference_gflops/d' "$tmp/out" # own-platform has hosts of several speeds
 sed 's/^[^:]*: //' "$tmp/out" | sort -u >"$tmp/verdicts"
 want "nothing else may be printed: $(cat "$tmp/verdicts")" [ "$(wc -l <"$tmp/verdicts")" = 1 ]
 expect_wording "$tmp/verdicts" .
