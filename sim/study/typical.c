@@ -163,7 +163,7 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
 
 static int64_t to_spare(const struct sim_best *votes)
 {
-    return votes->quorate ? (int64_t)votes->total - votes->needed : -1;
+    return votes->quorate ? (int64_t)votes->total - votes->needed : INT64_MIN;
 }
 
 /* Takes a node off the list, and puts it at its end if it is out. */

@@ -124,6 +124,22 @@ turn() {
 quick=$(turn 20s) slow=$(turn 620s)
 want "a turn takes 600 s longer: $quick, $slow" [ $((slow - quick)) -eq 600 ]
 
+# A crash that is repaired before the first window is no harm of the run. One in the window is.
+quorum_lost() {
+    jq -n --arg at "$1" '{caucus: 1, start: "2030-01-01T00:00:00Z", cluster: {name: "c"}, nodes: 3, updates: [{id: "app"}],
+        roles: [{name: "web", node: "node1"}],
+        faults: [{kind: "crash", nodes: ["node1", "node2"], at: $at, repair: "10m"}]}' >early.json
+    ends 0 forecast early.json --runs 10 --window 'Thu 00:00-04:00 UTC' --format json
+    is .Events.quorum_lost.Probability "$2"
+}
+quorum_lost 1d 0
+quorum_lost 2d10s 1
+
+echo '{"caucus": 1, "cluster": {"name": "c", "quorum": {"auto_tie_breaker": true}}, "nodes": 4,
+    "updates": [{"id": "kernel", "restart": true}]}' >tie.json
+ends 0 forecast tie.json --runs 10 --max-parallel-nodes 2
+expect_wording out '^Quorum .*tie-breaker'
+
 ends 64 forecast
 ends 64 forecast shop.json --runs 9
 ends 65 forecast missing.json

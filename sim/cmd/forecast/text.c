@@ -278,6 +278,8 @@ static void say_quorum(const struct answer *answer)
     uint32_t count = answer->forecast->tightest_count, spare = votes->total - votes->needed;
     if (!votes->quorate) {
         cau_text_say(answer->text, "is lost");
+    } else if (votes->total < votes->needed) {
+        cau_text_say(answer->text, "holds only by the tie-breaker, with no spare vote");
     } else if (spare == 0 && quorum_prevents_all(answer)) {
         cau_text_say(answer->text, "has no spare vote, so no voter can be taken out");
     } else if (spare == 0) {
