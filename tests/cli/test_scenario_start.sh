@@ -28,10 +28,15 @@ sed 's|// \([{"].*[,]\)$|\1|' new.json >edited.json
 ends 0 scenario expand edited.json
 is '[.policy.max_failed_nodes, .faults[0].kind]' '[1,"no_return"]'
 new '[[2],["node1","node2"],"none"]' --nodes 2 --database
+new '[[2],["node1","node2"],"none"]' --database postgresql --nodes 2
+ends 1 verify new.json --faults 1 --fault-kinds crash --require in_sync --format json
+is '.Requirements[0].Verdict' '"FAIL"' # as for a capture of PostgreSQL
+ends 0 scenario expand new.json
+is '[.roles[] | select(.with_promoted).name]' '["db-address"]'
 new '[[3,2,2],["dc1-1","dc2-1","rome1"],"none"]' --nodes 7 --sites dc1,dc2,rome --database
 new '[[6,6],["east1","west1","east2"],"ffsplit"]' --nodes 12 --sites 2 --witness --database
 mv new.json twelve.json
-for wrong in '--nodes 2 --sites 3' '--sites 0' '--sites a,a' '--sites a/b' '--nodes 1 --database' file.json; do
+for wrong in '--nodes 2 --sites 3' '--sites 0' '--sites a,a' '--sites a/b' '--nodes 1 --database' '--database oracle' file.json; do
     # shellcheck disable=SC2086 # several words
     ends 64 scenario new $wrong
     want "$wrong prints no scenario" [ ! -s out ]

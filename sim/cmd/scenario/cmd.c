@@ -299,6 +299,24 @@ static int add_file(void *request, const char *path)
     return 0;
 }
 
+static bool is_database(const void *into, const char *next)
+{
+    (void)into;
+    return *next != '-';
+}
+
+static int parse_database(void *into, const struct cau_flag *flag, const char *text)
+{
+    struct starter *starter = &((struct request *)into)->starter;
+    if (text != NULL && strcasecmp(text, "postgresql") != 0) {
+        return cau_usage_error("scenario", "%s: must be postgresql, or have no value, is %s",
+                               flag->name, text);
+    }
+    starter->database = true;
+    starter->postgresql = text != NULL;
+    return 0;
+}
+
 int sim_cmd_scenario(char **argv)
 {
     enum { TEST = 1, CHECK = 2, LIST = 4, NEW = 8, OTHERS = 16 };
@@ -312,8 +330,11 @@ int sim_cmd_scenario(char **argv)
          CAU_FLAG_TEXT, NEW, CAU_FLAG_AT(request, starter.sites)},
         {"--witness", NULL, "new: add a quorum device outside the sites", CAU_FLAG_TRUTH, NEW,
          CAU_FLAG_AT(request, starter.witness)},
-        {"--database", NULL, "new: add a database with a primary and replicas", CAU_FLAG_TRUTH, NEW,
-         CAU_FLAG_AT(request, starter.database)},
+        {"--database", "[postgresql]",
+         "new: add a database with a primary and replicas; postgresql also gets a floating "
+         "address, "
+         "and a replica can be promoted while it is behind",
+         CAU_FLAG_CALL, NEW, .take = parse_database, .follows = is_database},
         {"--engine", "simgrid|heap|both", "which engine to test with [both]", CAU_FLAG_WORD, TEST,
          CAU_FLAG_AT(request, engine)},
         {"--format", "text|json",
@@ -323,7 +344,7 @@ int sim_cmd_scenario(char **argv)
     const struct cau_command command = {
         .name = "scenario",
         .usage = "scenario list\n"
-                 "scenario new [--nodes N] [--sites N] [--witness] [--database]\n"
+                 "scenario new [--nodes N] [--sites N] [--witness] [--database [postgresql]]\n"
                  "scenario check FILE...\n"
                  "scenario expand FILE\n"
                  "scenario schema\n"

@@ -14,6 +14,7 @@ struct starter {
     uint32_t nodes;    /* 0: not given */
     const char *sites; /* their number or names; NULL: not given */
     bool witness, database;
+    bool postgresql; /* that is the database */
 };
 int print_starter(const struct starter *starter);
 

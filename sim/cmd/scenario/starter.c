@@ -90,22 +90,41 @@ static void append_nodes(struct cau_text *text, const struct layout *layout)
     cau_text_say(text, "  ],\n");
 }
 
-static void append_roles(struct cau_text *text, const struct layout *layout, bool database)
+static void append_database(struct cau_text *text, const struct layout *layout, bool postgresql)
+{
+    cau_text_say(text, "    // The promoted copy is the primary. A restarted one needs "
+                       "\"catch_up\" to be in sync.\n");
+    if (postgresql) {
+        cau_text_say(text, "    // \"probed\": Pacemaker may promote it before that, so Caucus "
+                           "measures its lag.\n");
+    }
+    for (uint32_t i = 0; i < MIN(COPIES, layout->nodes); i++) {
+        cau_text_printf(text, "    {\"name\": \"db%u\", \"service\": \"db\", ", i + 1);
+        append_node(text, layout, i);
+        cau_text_printf(
+            text, ", \"promotable\": true, \"catch_up\": \"1m\"%s%s},\n",
+            postgresql ? ",\n     \"probed\": true, \"agent\": \"ocf:heartbeat:pgsqlms\"" : "",
+            i == 0 ? ",\n     \"promoted\": true" : "");
+    }
+}
+
+static void append_roles(struct cau_text *text, const struct layout *layout,
+                         const struct starter *starter)
 {
     cau_text_say(text, "\n  // Each role is one instance of a service, on the node where it runs "
                        "now.\n  \"roles\": [\n");
-    if (database) {
-        cau_text_say(text, "    // The promoted copy is the primary. A restarted one needs "
-                           "\"catch_up\" to be in sync.\n");
+    if (starter->database) {
+        append_database(text, layout, starter->postgresql);
     }
-    for (uint32_t i = 0; database && i < MIN(COPIES, layout->nodes); i++) {
-        cau_text_printf(text, "    {\"name\": \"db%u\", \"service\": \"db\", ", i + 1);
-        append_node(text, layout, i);
-        cau_text_printf(text, ", \"promotable\": true, \"catch_up\": \"1m\"%s},\n",
-                        i == 0 ? ",\n     \"promoted\": true" : "");
+    if (starter->postgresql) {
+        cau_text_say(text,
+                     "    // The address follows the primary.\n    {\"name\": \"db-address\", ");
+        append_node(text, layout, 0);
+        cau_text_say(text, ", \"with_promoted\": true}\n  ],\n");
+        return;
     }
     cau_text_say(text, "    {\"name\": \"web\", ");
-    append_node(text, layout, database && layout->nodes > COPIES ? COPIES : 0);
+    append_node(text, layout, starter->database && layout->nodes > COPIES ? COPIES : 0);
     cau_text_say(text, ", \"stop\": \"5s\", \"start\": \"10s\"}\n  ],\n");
 }
 
@@ -118,7 +137,7 @@ static void append_scenario(struct cau_text *text, const struct layout *layout,
                        "\"my-cluster\",\n");
     append_cluster(text, layout, starter->witness);
     append_nodes(text, layout);
-    append_roles(text, layout, starter->database);
+    append_roles(text, layout, starter);
     cau_text_say(text,
                  "\n  // What each node has to install.\n  \"plugins\": [{\"name\": \"apt\"}],\n"
                  "  \"updates\": [{\"id\": \"kernel\", "
