@@ -86,6 +86,11 @@ bool sim_is_unmeasured(const struct scenario *scenario, enum sim_duration_kind k
     return timeout_of(scenario, kind) > 0;
 }
 
+bool sim_duration_is_replaceable(const struct scenario *scenario, enum sim_duration_kind kind)
+{
+    return !scenario->captured || sim_is_unmeasured(scenario, kind);
+}
+
 static struct scenario_dist fixed(sim_nsec duration)
 {
     return (struct scenario_dist){.law = LAW_FIXED, .a = duration / MSEC * MSEC};
@@ -98,21 +103,25 @@ static void set_restart(struct scenario_node *node, sim_nsec figure)
     node->boot = node->soft_boot = fixed(figure - 2 * step);
 }
 
-static void set_operation(sim_nsec *duration, sim_nsec timeout, sim_nsec figure)
+/* `timeout` is 0 if the duration is known, which in a capture means that it was measured. */
+static void set_operation(const struct scenario *s, sim_nsec *duration, sim_nsec timeout,
+                          sim_nsec figure)
 {
-    *duration = timeout > 0 ? MIN(timeout, figure) : *duration;
+    if (timeout > 0 || !s->captured) {
+        *duration = timeout > 0 ? MIN(timeout, figure) : figure;
+    }
 }
 
-static void set_operations(struct scenario_role *role, sim_nsec figure)
+static void set_operations(const struct scenario *s, struct scenario_role *role, sim_nsec figure)
 {
-    set_operation(&role->stop, role->unknown.stop, figure);
-    set_operation(&role->start, role->unknown.start, figure);
+    set_operation(s, &role->stop, role->unknown.stop, figure);
+    set_operation(s, &role->start, role->unknown.start, figure);
     if (role->promotable) {
-        set_operation(&role->promote, role->unknown.promote, figure);
-        set_operation(&role->demote, role->unknown.demote, figure);
+        set_operation(s, &role->promote, role->unknown.promote, figure);
+        set_operation(s, &role->demote, role->unknown.demote, figure);
     }
     if (role->migrate > 0) {
-        set_operation(&role->migrate, role->unknown.migrate, figure);
+        set_operation(s, &role->migrate, role->unknown.migrate, figure);
     }
     role->unknown = (struct scenario_unknown){0};
 }
@@ -121,7 +130,7 @@ void sim_durations_apply(struct scenario *s, const struct sim_durations *duratio
 {
     sim_nsec of[SIM_DURATION_KINDS];
     for (enum sim_duration_kind kind = 0; kind < SIM_DURATION_KINDS; kind++) {
-        of[kind] = sim_is_unmeasured(s, kind) ? durations->of[kind] : 0;
+        of[kind] = sim_duration_is_replaceable(s, kind) ? durations->of[kind] : 0;
     }
     for (uint32_t i = 0; of[SIM_FOR_INSTALLS] > 0 && i < s->update_count; i++) {
         s->updates[i].install = fixed(of[SIM_FOR_INSTALLS] / s->update_count);
@@ -130,7 +139,7 @@ void sim_durations_apply(struct scenario *s, const struct sim_durations *duratio
         set_restart(&s->nodes[i], of[SIM_FOR_RESTARTS]);
     }
     for (uint32_t i = 0; of[SIM_FOR_OPERATIONS] > 0 && i < s->role_count; i++) {
-        set_operations(&s->roles[i], of[SIM_FOR_OPERATIONS]);
+        set_operations(s, &s->roles[i], of[SIM_FOR_OPERATIONS]);
     }
     if (of[SIM_FOR_FENCING] > 0) {
         s->fencing_delay = of[SIM_FOR_FENCING];

@@ -27,7 +27,10 @@ char *sim_durations_format(const struct sim_durations *durations);
 /* Does the scenario have only an assumed value for this kind? */
 bool sim_is_unmeasured(const struct scenario *scenario, enum sim_duration_kind kind);
 
-/* Replaces what is unmeasured in a scenario or a view, which then counts as known. */
+/* Would the user's figure replace it? Only what a capture has measured is kept. */
+bool sim_duration_is_replaceable(const struct scenario *scenario, enum sim_duration_kind kind);
+
+/* Sets the replaceable durations of a scenario or a view, which then count as known. */
 void sim_durations_apply(struct scenario *scenario, const struct sim_durations *durations);
 
 /* Does a requirement hold in this view, with what is still unmeasured at its timeout? Unless

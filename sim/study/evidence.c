@@ -55,6 +55,9 @@ enum sim_missing sim_find_missing(const struct scenario *scenario, struct sim_ev
     if (!evidence.took_node_out) {
         return SIM_MISSING_RUN;
     }
+    if (evidence.ends_early) {
+        return SIM_MISSING_END;
+    }
     if (sim_has_later_rollback(scenario)) {
         return SIM_MISSING_UPDATE;
     }
@@ -211,6 +214,11 @@ struct sim_judgement sim_judge_evidence(bool violated, bool shown, const char *d
         what = xasprintf("a run that takes a node out of service; this one takes none, and `caucus "
                          "%s %s` shows why",
                          subject.live ? "check" : "simulate", name.data);
+        break;
+    case SIM_MISSING_END:
+        what = xasprintf("a run that gets through all nodes; this one is aborted even without a "
+                         "fault, and `caucus %s %s` shows why",
+                         subject.live ? "plan" : "simulate", name.data);
         break;
     case SIM_MISSING_UPDATE:
         what = xstrdup("the outcome of the update, because a rollback follows it. Remove that "

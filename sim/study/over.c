@@ -53,7 +53,8 @@ void sim_over_apply(const struct sim_over *over, struct scenario *scenario, cons
 {
     struct sim_durations unused = {0};
     for (enum sim_duration_kind kind = 0; kind < SIM_DURATION_KINDS; kind++) {
-        unused.of[kind] = sim_is_unmeasured(scenario, kind) ? 0 : over->durations.of[kind];
+        unused.of[kind] =
+            sim_duration_is_replaceable(scenario, kind) ? 0 : over->durations.of[kind];
     }
     CAU_OWNED char *text = sim_durations_format(&unused);
     if (text != NULL) {

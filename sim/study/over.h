@@ -31,7 +31,7 @@ int sim_over_option(void *into, const struct cau_option *option, const char *tex
          "add example failure rates where the scenario has none", CAU_FLAG_WORD,                   \
          .offset = offsetof(struct sim_over, assume)},                                             \
         {"--durations", "NAME=TIME,...",                                                           \
-         "your own figures for what a capture has not measured: install (all updates of a node), " \
+         "your own figures, unless a capture has measured them: install (all updates of a node), " \
          "restart, operation (a stop, start or promotion of a service), fencing",                  \
          CAU_FLAG_CALL, .take = sim_over_durations},                                               \
         {"--coordinator-outside", NULL,                                                            \

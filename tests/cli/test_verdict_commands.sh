@@ -43,6 +43,23 @@ search 0 given.json --require 'duration<=1h'
 ends 64 forecast captured.json --durations boot=1m
 ends 64 forecast captured.json --durations install=soon
 
+echo "the user's durations replace those of a starter"
+"$CAUCUS" scenario new --nodes 3 >starter.json
+ends 0 verify starter.json --faults 1 --fault-kinds no_return,stop --require 'duration<=2h'
+search 1 starter.json --require 'duration<=2h' --durations install=40m,restart=10m
+is '.Requirements[0].Verdict' '"FAIL"'
+ends 0 forecast starter.json --runs 10 --durations operation=1m
+expect_wording out 'web .*4m' # two moves, each with a stop and a start
+
+echo "a run that does not finish meets no deadline"
+search 1 starter.json --require 'duration<=4h' --stop-after 5m
+is '.Requirements[0].Verdict' '"FAIL"'
+expect_json_wording '.Requirements[0].Detail' StopAfter
+echo '{"caucus": 1, "cluster": {"name": "c"}, "nodes": 3, "updates": [{"id": "app", "fate": "fails"}]}' >failing.json
+search 1 failing.json --require 'duration<=4h'
+is '.Requirements[0].Verdict' '"INCONCLUSIVE"'
+expect_json_wording '.Requirements[0].Missing' aborted
+
 echo "rates and durations at once, and a larger sample"
 reaches PASS '--assume typical --durations install=[0-9hm]*' forecast captured.json --runs 100 --require 'P(longer:4h)<30%'
 reaches PASS '--assume typical' forecast given.json --runs 100 --require 'P(longer:4h)<30%'

@@ -270,6 +270,8 @@ void verify_describe_case(struct cau_text *text, const struct scenario *scenario
         char span[CAU_UNIT_MAX];
         if (one->result.why == CAU_WHY_NO_WINDOW) {
             cau_text_say(text, "the run does not finish in any window");
+        } else if (one->measured == SIM_NEVER && one->result.status == CAU_STATUS_CANCELED) {
+            cau_text_printf(text, "the run is canceled (%s)", cau_word_reason(one->result.why));
         } else if (one->measured == SIM_NEVER) {
             cau_text_say(text, "the run never ends");
         } else {

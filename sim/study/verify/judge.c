@@ -261,7 +261,10 @@ int64_t verify_measured(const struct scenario *scenario, const struct sim_requir
                         const struct verify_measures *measures)
 {
     if (requirement->quantity == SIM_DURATION) {
-        return measures->orphaned ? SIM_NEVER : measures->length;
+        /* A person who stops the run has given up its deadline. */
+        bool is_canceled =
+            measures->status == CAU_STATUS_CANCELED && measures->why != CAU_WHY_STOP_REQUESTED;
+        return measures->orphaned || is_canceled ? SIM_NEVER : measures->length;
     }
     if (requirement->quantity == SIM_STALE_PROMOTION) {
         return measures->stale;

@@ -26,6 +26,8 @@ static struct sim_evidence evidence_of(const struct verify_timings *timings, uin
     }
     return (struct sim_evidence){
         .took_node_out = timings->search.space->judge.planned.took_node_out,
+        .ends_early =
+            requirement->quantity == SIM_DURATION && timings->search.space->judge.planned.aborted,
         .about_quorum = requirement->quantity == SIM_NO_QUORUM,
         .needs_fencing = requirement->quantity == SIM_DOWNTIME &&
                          (timings->search.space->catalog.kinds & verify_kinds_without_run()) != 0,

@@ -84,7 +84,7 @@ static void compare_with_grid(const char *policy)
     }
     CU_ASSERT_TRUE(most[DURATION] > space->judge.planned.length + MINUTE);
     for (uint32_t i = 0; i < MEASURES; i++) {
-        CU_ASSERT_TRUE(most[i] <= worst_value(&worst, i) + VERIFY_SECOND);
+        CU_ASSERT_TRUE(most[i] - VERIFY_SECOND <= worst_value(&worst, i));
     }
     CU_ASSERT_EQUAL(memcmp(worst.timings.passes[0].findings->extremes,
                            plain.timings.passes[0].findings->extremes,
