@@ -127,7 +127,6 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 {
     struct watcher *watcher = ctx;
     struct forecast *forecast = watcher->forecast;
-    (void)coordinator;
     forecast_watch_record(&watcher->services, record);
     track_waits(watcher, record);
     forecast->canaries = record->canary_count > 0 ? record->canary_count : forecast->canaries;
@@ -135,6 +134,9 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
         forecast->timeline.begins = MIN(forecast->timeline.begins, record->at);
     } else if (record->node < forecast->timeline.lane_count) {
         cau_lane_add(&forecast->timeline.lanes[record->node], record, NULL);
+    }
+    if (watcher->meter->scenario->coordinators[coordinator].automatic) {
+        return; /* a rollback that succeeds must not hide why it was needed */
     }
     if (record->type == CAU_REC_NODE_RESULT) {
         forecast->errors[record->node] = record->why;

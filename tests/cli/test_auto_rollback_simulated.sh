@@ -43,6 +43,11 @@ jq '.updates[0].used_by = ["web"] | .updates += [{id: "kernel", restart: true, u
 ends 1 simulate "$tmp/scenario.json" --engine heap
 expect_wording "$tmp/out" '^Next '
 
+echo "a forecast reports the update's failure, not the rollback's success"
+ends 0 forecast "$tmp/base.json" --runs 10 --format json
+is .Error '"ServiceFailed"'
+ends 1 plan "$tmp/base.json" --runs 10 --out "$tmp/plan"
+
 echo "it follows nothing else"
 simulate 1 . --auto-rollback=false
 is keys '["c1"]'
