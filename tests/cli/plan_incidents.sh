@@ -55,6 +55,7 @@ compare_plan_with_run() {
     summary="plan: $predicted, $(xargs <"$tmp/named"); run: $outcome, $(xargs <"$tmp/installed")"
     echo "    $summary"
     expect_json "$tmp/plan/plan.json" '.WorstCases // [] | all(test("^invariant") | not)'
+    want "seed $seed: an advised command needs the standard input" [ "$(grep -c -e '--profile -' "$tmp/planned")" = 0 ]
     if [ -s "$tmp/installed" ] && { grep -q app=2 "$tmp/installed" || [ "$state $vendor" = 'broken innocent' ]; }; then
         failed_tries=$((failed_tries + 1))
         want "seed $seed: the plan must assume success: $(cat "$tmp/planned")" [ "$predicted" = null ]

@@ -150,10 +150,16 @@ static char *format_options(const struct run_request *request, enum use use)
         append_role_options(&flags, &request->options);
         return cau_text_take(&text);
     }
+    /* Nobody can repeat the standard input, so a profile from there is spelled out. */
+    bool is_piped = streq(request->profile, "-");
     /* A successor gets a plan's options from the nodes, and a later update needs newer versions. */
-    append_flag(&text, "--profile", has_plan && use == FOR_TAKE_OVER ? NULL : request->profile);
+    if (is_piped) {
+        append_role_options(&flags, &request->options);
+    } else if (!has_plan || use != FOR_TAKE_OVER) {
+        append_flag(&text, "--profile", request->profile);
+    }
     append_flag(&text, "--approved", has_plan || use == FOR_ROLLBACK ? NULL : request->approved);
-    for (size_t i = 0; i < request->setting_count; i++) {
+    for (size_t i = 0; !is_piped && i < request->setting_count; i++) {
         append_setting(&flags, request->settings[i].option, request->settings[i].text);
     }
     append_flag(&text, "--skip", request->command->which == RUN_RUN ? request->skip : NULL);
