@@ -12,6 +12,7 @@
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/utsname.h>
 #include <unistd.h>
 
@@ -112,10 +113,11 @@ static bool make(struct making *making)
                  : strcmp(spelled, "testbed") == 0 ? from_testbed(making)
                  : real_cluster_is_file(spelled)   ? cluster_read_file(making, spelled)
                                                    : cluster_read_destination(making, spelled);
-    if (known && making->cluster->clusterless && making->cluster->contact_count != 1) {
+    size_t machines = MAX(making->cluster->contact_count, making->cluster->address_count);
+    if (known && making->cluster->clusterless && machines != 1) {
         return cluster_fail(making, CAU_EXIT_USAGE,
                             "without Pacemaker only one machine can be updated, but %s lists %zu",
-                            spelled, making->cluster->contact_count);
+                            spelled, machines);
     }
     return known && cluster_make_ssh(making) && find_helper(making);
 }

@@ -249,6 +249,9 @@ static void test_refused_spellings(void)
     refused("n1", "-x", false, CAU_EXIT_USAGE, "credential: must be");
     refused(write_file("two.json", "{\"caucus_cluster\":1,\"contacts\":[\"a\",\"b\"]}"), NULL, true,
             CAU_EXIT_USAGE, "only one machine");
+    refused(write_file("three.json", "{\"caucus_cluster\":1,\"contacts\":[\"a\"],"
+                                     "\"nodes\":{\"a\":\"a\",\"b\":\"b\",\"c\":\"c\"}}"),
+            NULL, true, CAU_EXIT_USAGE, "lists 3");
 }
 
 static void test_refused_to_others(void)
