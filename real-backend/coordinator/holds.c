@@ -43,6 +43,11 @@ void holds_parse(struct holds *holds, const struct cib *cib)
     }
 }
 
+bool hold_can_keep(const struct service *service, const struct service_instance *instance)
+{
+    return service->kind == SERVICE_CLONE && strchr(instance->id, ':') == NULL;
+}
+
 char *hold_removal(const struct hold *hold)
 {
     return xasprintf("cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", hold->id);

@@ -2,7 +2,7 @@
 #ifndef REAL_HOLDS_H
 #define REAL_HOLDS_H
 
-#include "real-backend/cib/cib.h"
+#include "real-backend/coordinator/services.h"
 
 struct hold {
     const char *id;
@@ -20,6 +20,10 @@ struct holds {
 
 /* Adds the holds of a CIB. They borrow from it; free the list. */
 void holds_parse(struct holds *holds, const struct cib *cib);
+
+/* Can a hold keep this instance in place? A bundle gets none, and the instances of a unique clone,
+ * "ID:N", could all be drawn to the held node. */
+bool hold_can_keep(const struct service *service, const struct service_instance *instance);
 
 /* Returns a malloc'd message about a hold that outlives its run: its risk and removal. */
 char *hold_describe(const struct hold *hold, cau_msec now);

@@ -109,6 +109,34 @@ expect_log_wording '^warning: .* db .* n1.*caucus-hold'
 "$CAUCUS" status root@n1 >"$tmp/log"
 expect_log_wording '^Leftover .* db .* n1'
 
+echo "scripts that cannot start"
+delayed_pair "$(primitive web)"
+# refuses_script NAME TEXT FACT
+refuses_script() {
+    printf '%b' "$2" >"$tmp/$1"
+    start --post-update-script "$tmp/$1"
+    exits 4
+    expect_log_wording "refused: .*$3"
+}
+refuses_script After.PS1 'Write-Host done\n' After.PS1
+check 1 --post-update-script "$tmp/After.PS1"
+has_logged '^error: .*After.PS1.*\[scripts]'
+refuses_script marked '\0357\0273\0277#!/bin/sh\n' marked
+refuses_script empty '#!\ntrue\n' empty
+refuses_script rare '#!/usr/bin/env -S no-such-shell -e\r\n' 'n1, n2: .*no-such-shell'
+updated ''
+echo true >"$tmp/plain"
+start --what-if --post-update-script "$tmp/plain"
+exits 0
+
+echo "a directory that cannot be written"
+mount -t tmpfs tmpfs /var/lib
+mkdir -p /var/lib/caucus /var/lib/pacemaker/cib
+mount -t tmpfs -o ro tmpfs /var/lib/caucus
+CAUCUS_RUNS='' check 1
+expect_log_wording '^error: /var/lib/caucus/runs .*\[writable]'
+umount /var/lib/caucus /var/lib
+
 echo "a name that does not resolve"
 cluster 2 "$(primitive web)"
 filter_tool ssh ''

@@ -56,7 +56,7 @@ for name in db queue; do
     score $name n1 1000
     score $name n2 5
 done
-no_failback --what-if
+no_failback --what-if --skip preferences
 has_logged 'note: .*NoFailback.*, db-clone [^:]* n1 .* primary-here$'
 has_notes 1
 

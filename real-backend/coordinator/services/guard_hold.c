@@ -104,13 +104,12 @@ static const struct service_instance *instance_to_hold(const struct guard *guard
     const struct service_instance *next = find_primary(&guard->snapshot->planned, service->name);
     struct cau_service row = guard->rows[index];
     row.now.promoted = row.planned.promoted;
-    if (next == NULL || service->kind != SERVICE_CLONE || !cau_hold_is_needed(&row, note)) {
+    if (next == NULL || !cau_hold_is_needed(&row, note)) {
         return NULL;
     }
     const struct service_instance *instance = service_instance_on(service, next->host);
-    /* The instances of a unique clone, "ID:N", could all be drawn to the held node. */
-    return instance != NULL && instance->score >= 0 && strchr(instance->id, ':') == NULL ? instance
-                                                                                         : NULL;
+    return instance != NULL && instance->score >= 0 && hold_can_keep(service, instance) ? instance
+                                                                                        : NULL;
 }
 
 static struct wire_pair min_score(struct hold_changes *changes, const struct service *service,

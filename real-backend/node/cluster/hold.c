@@ -3,9 +3,6 @@
 
 #include "core/util/strv.h"
 
-/* Above the scores of agents (DRBD has 10000), and low enough for several holds to stay finite. */
-#define HOLD_SCORE "100000"
-
 static bool is_hold_id(const char *id)
 {
     return starts_with(wire_text(id), HOLD_PREFIX) && cib_name_fits(id);

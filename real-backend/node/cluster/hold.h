@@ -18,6 +18,9 @@
 #define HOLD_PREFIX       "caucus-hold-"
 #define HOLD_SCORE_PREFIX "master-"
 
+/* Above the scores of agents (DRBD has 10000), and low enough for several holds to stay finite. */
+#define HOLD_SCORE "100000"
+
 /* Are the names in request->holds and request->releases safe to use in XML and XPath? */
 bool hold_request_is_valid(const struct wire_request *request);
 

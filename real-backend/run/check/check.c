@@ -29,6 +29,14 @@ char *check_command(const char *before, const char *word)
     return xasprintf("%s %s", before, quoted.data);
 }
 
+/* Without --node, the command would also lift the resource's bans from other nodes. */
+char *check_clear_command(const struct cib_constraint *location)
+{
+    CAU_OWNED char *clear = check_command("crm_resource --clear --resource", location->resource);
+    CAU_OWNED char *node = check_command("--node", location->node);
+    return xasprintf("%s %s", clear, node);
+}
+
 const char *check_cluster(const struct check *check)
 {
     return check->offline.drains != NULL ? "CLUSTER" : check->request->cluster;

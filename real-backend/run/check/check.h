@@ -96,6 +96,8 @@ bool check_may_skip(const struct run_request *request, bool in_run);
 #define CHECK_RESOLVE       "getent hosts" /* a remedy that is run on this machine */
 #define CHECK_SHOW_FAILURES "crm_mon --one-shot --inactive --failcounts"
 
+#define CHECK_PREFERENCE_PREFIX "cli-prefer-" /* of what `crm_resource --move` leaves */
+
 #define EACH_NODE(i) for (uint32_t i = 0; i < check->snapshot->node_count; i++)
 
 #define EACH_SERVICE(service)                                                                      \
@@ -116,6 +118,9 @@ void check_find(struct check *check, const char *node, const char *remedy, const
 /* "BEFORE WORD", the word quoted for a shell; malloc'd. */
 char *check_command(const char *before, const char *word);
 
+/* Returns the command that removes a constraint of `crm_resource --move` or `--ban`, malloc'd. */
+char *check_clear_command(const struct cib_constraint *location);
+
 /* Would a run update this node? And has it answered as well? */
 bool check_covers(const struct check *check, uint32_t node);
 bool check_heard(const struct check *check, uint32_t node);
@@ -132,6 +137,12 @@ check_step check_services_down, check_services_degraded, check_services_unmanage
 
 /* drains.c: the guard's verdict on each node. */
 check_step check_qdevice, check_drains, check_drain_waits;
+
+/* preferences.c */
+check_step check_preferences;
+
+/* scripts.c */
+check_step check_ask_scripts;
 
 /* memory.c */
 check_step check_guest_memory;

@@ -1,5 +1,5 @@
 /* The rules of `caucus check`; their table is at the end. */
-#include "core/util/file.h"
+#include "core/cli/runs_home.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/coordinator/replication.h"
 #include "real-backend/coordinator/session_command.h"
@@ -10,7 +10,10 @@
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 
+#include <errno.h>
+#include <libgen.h>
 #include <limits.h>
+#include <unistd.h>
 
 #define CLOCK_MS 10000 /* by which two clocks may differ */
 
@@ -134,6 +137,23 @@ static void services(struct check *check)
                        "must stay out");
         }
     }
+}
+
+static void writable(struct check *check)
+{
+    CAU_OWNED char *home = check->request->out == NULL ? cau_runs_home() : NULL;
+    int rc = streq(home, CAU_RUNS_OF_ROOT) ? -ENOENT : 0;
+    for (char *path = home; rc == -ENOENT; path = dirname(path)) { /* a run creates it */
+        rc = access(path, W_OK) == 0 ? 0 : -errno;
+    }
+    if (rc != 0) {
+        check_find(check, NULL, "caucus help run",
+                   CAU_RUNS_OF_ROOT
+                   " cannot be written on this machine (%s), so a run cannot start; "
+                   "repair that, or name another directory in CAUCUS_RUNS",
+                   strerror(-rc));
+    }
+    check_said(check);
 }
 
 static void clocks(struct check *check)
@@ -263,35 +283,6 @@ static void ask_plugin_files(struct check *check)
     check_ask(check, "same-plugins", PLUGIN_LOCAL);
 }
 
-static void ask_interpreter(struct check *check, const char *script)
-{
-    char first[256], second[256];
-    if (check->roles_options && script != NULL) { /* it lies on the nodes */
-        check_ask(check, "scripts/file", script);
-        return;
-    }
-    CAU_OWNED char *why = NULL;
-    CAU_OWNED char *text = script != NULL ? cau_read_file(script, &(size_t){0}, &why) : NULL;
-    if (why != NULL) {
-        check_find(check, NULL, "caucus policy explain pre_update_script", "%s", why);
-    }
-    int words = text != NULL ? sscanf(text, "#! %255s%*[ \t]%255s", first, second) : 0;
-    if (words > 0) {
-        bool env = words == 2 && strcmp(basename(first), "env") == 0 && *second != '-';
-        check_ask(check, "scripts/interpreter", env ? second : first);
-    }
-}
-
-static void ask_scripts(struct check *check)
-{
-    const struct cau_options *options = &check->request->options;
-    ask_interpreter(check, options->pre_script);
-    ask_interpreter(check, options->post_script);
-    if (options->configuration_name != NULL) {
-        check_ask(check, "scripts/configuration", options->configuration_name);
-    }
-}
-
 /* A run sends its scripts to the nodes. Their own copies count only where they coordinate. */
 static void ask_script_files(struct check *check)
 {
@@ -394,8 +385,8 @@ const struct check_rule check_rules[] = {
     {"role-owners", CHECK_ERROR | CHECK_WITH_ROLE | CHECK_BY_STATUS, NULL, role_owners,
      "crm_resource -r " ROLE_ID " --clear && crm_resource -r " ROLE_ID " --cleanup"},
     /* The pre-update and post-update scripts can be read on this machine, and every node has their
-     * interpreter and their configuration. */
-    {"scripts", CHECK_ERROR, ask_scripts, check_said, NULL},
+     * interpreter and their configuration. One without a `#!` line must be a shell script. */
+    {"scripts", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES, check_ask_scripts, check_said, NULL},
     /* All nodes have the same script configurations, and the same probes for the services that they
      * can run. With the self-updating role, they also have the same scripts. */
     {"same-scripts", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_script_files,
@@ -404,6 +395,8 @@ const struct check_rule check_rules[] = {
     {"unused-options", CHECK_WARNING | CHECK_OFFLINE, NULL, options_work, NULL},
     /* `/boot` has space for one more kernel, and `/usr` and `/var` have 500 MiB free. */
     {"room", CHECK_WARNING, ask, check_said, NULL},
+    /* `/var/lib/caucus` can be written on every node, and on this machine if it keeps the runs. */
+    {"writable", CHECK_ERROR | CHECK_QUICK, ask, writable, NULL},
     /* Only root can change the packages that are kept for a rollback. */
     {"undo-store", CHECK_WARNING, ask, check_said, NULL},
     /* Fencing is enabled, and each node can be fenced by another with a device that is started and
@@ -453,7 +446,11 @@ const struct check_rule check_rules[] = {
     /* No node has an unmanaged or blocked resource. A run would refuse to drain such a node. */
     {"unmanaged", CHECK_ERROR | CHECK_SEVERAL | CHECK_BY_STATUS, NULL, check_services_unmanaged,
      NULL},
-    /* No `cli-ban` constraint from moving or banning a service is in effect. */
+    /* No location constraint [outweighs a hold](GUARD.md#holds), and so would promote a returning
+     * replica that is still behind. */
+    {"preferences", CHECK_ERROR | CHECK_QUICK | CHECK_REFUSES | CHECK_SEVERAL | CHECK_OFFLINE, NULL,
+     check_preferences, NULL},
+    /* No `cli-ban` or `cli-prefer` constraint from moving or banning a service is in effect. */
     {"bans", CHECK_WARNING | CHECK_QUICK | CHECK_OFFLINE, NULL, check_bans, NULL},
     /* No node is [marked](BAD-UPDATE.md). */
     {"marks", CHECK_WARNING | CHECK_OFFLINE, NULL, check_marks, "caucus status CLUSTER"},

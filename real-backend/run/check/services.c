@@ -291,21 +291,42 @@ static bool is_in_effect(const struct services *services, const struct cib_const
     return false;
 }
 
+/* One with a lifetime has a rule, and ends by itself. */
+static bool is_lasting_preference(const struct cib_constraint *location)
+{
+    return starts_with(location->id, CHECK_PREFERENCE_PREFIX) && location->node != NULL &&
+           location->rule == NULL;
+}
+
+static bool is_remedy_given(const struct check *check, const char *remedy)
+{
+    for (uint32_t i = 0; i < check->finding_count; i++) {
+        if (streq(check->findings[i].remedy, remedy)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_bans(struct check *check)
 {
     const struct services *services = &check->snapshot->services;
-    CIB_EACH(ban, check->cib->constraints)
+    CIB_EACH(at, check->cib->constraints)
     {
-        if (!cib_is_ban(ban) || !starts_with(ban->id, BAN_PREFIX) ||
-            !is_guarded(services, ban->resource) || !is_in_effect(services, ban)) {
+        bool bans = cib_is_ban(at) && starts_with(at->id, BAN_PREFIX) && is_in_effect(services, at);
+        if ((!bans && !is_lasting_preference(at)) || !is_guarded(services, at->resource)) {
             continue;
         }
-        CAU_OWNED char *clear = check_command("crm_resource --clear --resource", ban->resource);
-        CAU_OWNED char *node = check_command("--node", ban->node);
-        CAU_OWNED char *remedy = xasprintf("%s %s", clear, node);
+        CAU_OWNED char *remedy = check_clear_command(at);
+        if (is_remedy_given(check, remedy)) {
+            continue; /* by the rule `preferences` */
+        }
         check_find(check, NULL, remedy,
-                   "the constraint %s keeps %s off %s; without it, the service may move there",
-                   ban->id, ban->resource, ban->node);
+                   bans
+                       ? "the constraint %s keeps %s off %s; without it, the service may move there"
+                       : "the constraint %s moves %s back to %s as soon as that node returns, "
+                         "whatever the failback mode",
+                   at->id, at->resource, at->node);
     }
 }
 
