@@ -142,7 +142,7 @@ static void services(struct check *check)
 static void writable(struct check *check)
 {
     CAU_OWNED char *home = check->request->out == NULL ? cau_runs_home() : NULL;
-    int rc = streq(home, CAU_RUNS_OF_ROOT) ? -ENOENT : 0;
+    int rc = home != NULL && streq(home, CAU_RUNS_OF_ROOT) ? -ENOENT : 0;
     for (char *path = home; rc == -ENOENT; path = dirname(path)) { /* a run creates it */
         rc = access(path, W_OK) == 0 ? 0 : -errno;
     }
