@@ -2,6 +2,7 @@
 
 #include "core/cli/command.h"
 #include "core/cli/wrap.h"
+#include "core/util/powershell.h"
 #include "core/util/strv.h"
 #include "core/util/units.h"
 
@@ -295,6 +296,18 @@ static int apply_cluster_names(const struct cau_command *command, void *into,
     return code;
 }
 
+/* Returns the number of arguments that a common parameter of PowerShell has consumed, or 0. */
+static int skip_common_parameter(const struct cau_command *command, char **argv)
+{
+    bool has_cmdlet = command->option != NULL || command->lacks_cluster != NULL;
+    int size = has_cmdlet ? cau_powershell_common_size(argv) : 0;
+    if (size > 0) {
+        CAU_OWNED char *name = xstrndup(command->name, strcspn(command->name, " "));
+        cau_say(name, "note: %s: has no effect outside PowerShell", argv[0]);
+    }
+    return size;
+}
+
 static int read_arguments(const struct cau_command *command, void *into, char **argv)
 {
     CAU_OWNED const char **values = xcalloc(command->count, sizeof *values);
@@ -304,7 +317,8 @@ static int read_arguments(const struct cau_command *command, void *into, char **
         if (argv[0][0] != '-' || argv[0][1] == '\0') {
             int code = store_operand(command, into, argv[0]);
             taken = code != 0 ? -code : 1;
-        } else if ((taken = collect_cluster_name(command, argv, &cluster_names)) == 0) {
+        } else if ((taken = collect_cluster_name(command, argv, &cluster_names)) == 0 &&
+                   (taken = skip_common_parameter(command, argv)) == 0) {
             taken = take_dashed(command, into, argv, values);
         }
     }

@@ -9,6 +9,7 @@
 #include "core/util/file.h"
 #include "core/util/json.h"
 #include "core/util/json_write.h"
+#include "core/util/powershell.h"
 #include "core/util/strv.h"
 
 #include <errno.h>
@@ -431,6 +432,13 @@ static int help_on(char **words)
                                      : (char *[]){words[0], "--help", NULL});
 }
 
+static bool is_list_parameter(const char *arg)
+{
+    const struct cau_option *option = *arg == '-' ? cau_option_find_any(arg + 1) : NULL;
+    return option != NULL && option->cau != NULL &&
+           (option->type == CAU_OPTION_NAMES || option->type == CAU_OPTION_TABLES);
+}
+
 int main(int argc, char **argv)
 {
     cau_talk_begin();
@@ -451,5 +459,6 @@ int main(int argc, char **argv)
         puts("caucus " CAUCUS_VERSION);
         return cau_talk_end(0);
     }
+    cau_powershell_join(argv, is_list_parameter);
     return cau_talk_end(dispatch(argv + 1));
 }

@@ -6,6 +6,7 @@
 
 #include "core/cli/hooks.h"
 #include "core/util/owned.h"
+#include "core/util/powershell.h"
 #include "core/util/utf8.h"
 
 #include <assert.h>
@@ -317,7 +318,8 @@ bool cau_value_has_name(const struct cau_value *value, const char *name)
 }
 
 /* Appends to the list of this layer; the layer's first flag replaces the list below. The text is
- * one rule, or names such as "a,b, c". An empty text, or the rule "none", empties the list. */
+ * one rule, or names such as "a,b, c" or "@('a', 'b')". An empty text, or the rule "none", empties
+ * the list. */
 static int set_list(struct cau_options *options, const struct cau_option *option, const char *text,
                     char **reterr_why)
 {
@@ -331,9 +333,11 @@ static int set_list(struct cau_options *options, const struct cau_option *option
     for (size_t i = 0; i < kept; i++) {
         names[i] = (*(char ***)place(options, option))[i];
     }
-    for (char *rest = empties ? NULL : copy; rest;) {
+    char *array = option->check ? NULL : cau_powershell_unwrap_array(copy);
+    for (char *rest = empties ? NULL : array ? array : copy; rest;) {
         char *name = option->check ? strsep(&rest, "") : trimmed(strsep(&rest, ","));
 
+        name = array ? cau_powershell_unquote(name) : name;
         if (option->check || option->ordered || !cau_value_has_name(&earlier, name)) {
             names[value.count++] = name;
         }
@@ -366,6 +370,9 @@ static int set_table_list(struct cau_options *options, const struct cau_option *
                           const char *text, char **reterr_why)
 {
     size_t size = 0;
+    CAU_OWNED char *copy = xstrdup(text);
+    const char *array = cau_powershell_unwrap_array(copy);
+    text = array != NULL ? array : text;
     for (const char *rest; (rest = cau_table_split(text, &size)) != NULL; text = rest) {
         CAU_OWNED char *first = xstrndup(text, size);
         int rc = set_table(options, option, first, reterr_why);

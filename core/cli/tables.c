@@ -104,6 +104,9 @@ int cau_table_read(struct cau_table *ret, const char *text, const char **reterr_
     bool braced = starts_with(copy, "@{") && ends_with(copy, "}");
     if (braced) {
         copy[length - 1] = '\0';
+    } else if (starts_with(copy, "@{")) { /* a shell ends the command at a semicolon */
+        *reterr_why = "lacks its }; in a shell, put a table with a semicolon in quotes";
+        return -EINVAL;
     }
     int r = read_pairs(ret, braced ? copy + 2 : copy, reterr_why);
     if (r < 0) {

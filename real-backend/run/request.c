@@ -676,8 +676,7 @@ static int fail_to_reach(const struct run_request *request, char *why, int code)
 /* Returns what to do about an argument of Microsoft's plug-ins that has no counterpart, or NULL. */
 static const char *argument_remedy(const struct cau_pair *argument)
 {
-    if (strcasecmp(argument->name, "QueryString") == 0 ||
-        strcasecmp(argument->name, "IncludeRecommendedUpdates") == 0) {
+    if (strcasecmp(argument->name, "QueryString") == 0) {
         return "only Windows Update knows it; remove it to install all updates, or select packages "
                "with Query and Exclude";
     }
@@ -691,28 +690,58 @@ static const char *argument_remedy(const struct cau_pair *argument)
     return NULL;
 }
 
+/* Refuses the arguments of one of Microsoft's plug-ins that cannot work, and removes the one that
+ * has no effect. */
+static int translate_arguments(const struct run_request *request, const char *plugin,
+                               uint32_t index)
+{
+    if (index >= request->options.plugin_argument_count) {
+        return 0;
+    }
+    struct cau_table *table = &request->options.plugin_arguments[index], kept = {0};
+    for (uint32_t i = 0; i < table->count; i++) {
+        const char *remedy = argument_remedy(&table->pairs[i]);
+        if (remedy != NULL) {
+            run_say(request, "%s: %s: %s", plugin, table->pairs[i].name, remedy);
+            return CAU_EXIT_USAGE;
+        }
+    }
+    for (uint32_t i = 0; i < table->count; i++) {
+        const struct cau_pair *pair = &table->pairs[i];
+        if (strcasecmp(pair->name, "IncludeRecommendedUpdates") == 0) {
+            run_say(request,
+                    "note: %s: has no effect; all updates are installed unless you select some, "
+                    "as with Select=security",
+                    pair->name);
+        } else {
+            cau_table_add(&kept, pair->name, pair->value);
+        }
+    }
+    cau_table_done(table);
+    *table = kept;
+    return 0;
+}
+
 /* Replaces the names of Microsoft's two plug-ins with those of their counterparts. */
 static int translate_plugins(const struct run_request *request, const struct real_answer *answer)
 {
     const struct cau_options *options = &request->options;
+    const char *usual = wire_usual_plugin(&answer->look.node);
+    if (options->plugin_name_count == 0 && options->plugin_argument_count > 0 &&
+        request->command->which != RUN_PLUGIN) {
+        return translate_arguments(request, usual, 0);
+    }
     for (uint32_t i = 0; i < options->plugin_name_count; i++) {
         char **name = &options->plugin_names[i];
-        const char *counterpart = strcasecmp(*name, "Microsoft.WindowsUpdatePlugin") == 0
-                                      ? wire_usual_plugin(&answer->look.node)
-                                  : strcasecmp(*name, "Microsoft.HotfixPlugin") == 0 ? "hotfix"
-                                                                                     : NULL;
+        const char *counterpart = strcasecmp(*name, "Microsoft.WindowsUpdatePlugin") == 0 ? usual
+                                  : strcasecmp(*name, "Microsoft.HotfixPlugin") == 0      ? "hotfix"
+                                                                                          : NULL;
         if (counterpart == NULL) {
             continue;
         }
-        uint32_t count =
-            i < options->plugin_argument_count ? options->plugin_arguments[i].count : 0;
-        for (uint32_t k = 0; k < count; k++) {
-            const struct cau_pair *argument = &options->plugin_arguments[i].pairs[k];
-            const char *remedy = argument_remedy(argument);
-            if (remedy != NULL) {
-                run_say(request, "%s: %s: %s", *name, argument->name, remedy);
-                return CAU_EXIT_USAGE;
-            }
+        int code = translate_arguments(request, *name, i);
+        if (code != 0) {
+            return code;
         }
         run_say(request, "note: %s: using its counterpart, the plug-in %s", *name, counterpart);
         cau_replace(name, xstrdup(counterpart));

@@ -38,6 +38,19 @@ example 3
 ends 0 lock show root@n1
 want "the lock must be free: $(cat "$tmp/out")" grep -q '^Lock  *free$' "$tmp/out"
 
+echo "what has no effect gets a note"
+echo 'app 3.1' >"$paper/repo"
+ends 0 run -ClusterName root@n1 -CauPluginArguments @\{ IncludeRecommendedUpdates = True \} -NodeOrder "@('n2', 'n1')" \
+    -ErrorAction Stop -Force -verbose
+noted 'note: -ErrorAction: '
+noted 'note: -verbose: '
+noted 'note: IncludeRecommendedUpdates: '
+installed app=3.1
+want "n2 must be updated first: $(cat "$paper/updated")" [ "$(tail -n 2 "$paper/updated" | xargs)" = 'n2 n1' ]
+ends 0 scan -Verbose:false -ClusterName root@n1 -CauPluginName Microsoft.WindowsUpdatePlugin \
+    -CauPluginArguments '@(@{IncludeRecommendedUpdates=False})'
+noted 'note: IncludeRecommendedUpdates: '
+
 echo "-ClusterName selects the cluster, or checks its name"
 echo 'app 4' >"$paper/repo"
 for command in status 'report list' 'plugin list'; do
@@ -68,6 +81,8 @@ ends 64 run root@n1 -Force -CauPluginName Microsoft.HotfixPlugin -CauPluginArgum
 noted 'UNC'
 ends 64 run root@n1 -Force -CauPluginName Microsoft.WindowsUpdatePlugin -CauPluginArguments 'QueryString=IsInstalled=0'
 noted 'QueryString: '
+ends 64 run root@n1 -Force -CauPluginArguments '@{Select=security' # the shell has ended the command at a semicolon
+noted 'cau_plugin_arguments: '
 want "no run may have begun" [ ! -e "$tmp/runs" ]
 
 echo "a plug-in that only one node lacks fails that node"
