@@ -62,7 +62,7 @@ static bool is_self(const struct probe *probe)
 static void is_root(const struct probe *probe)
 {
     if (geteuid() != 0) {
-        probe_say(probe, "visudo -f /etc/sudoers.d/caucus", "this account cannot become root");
+        probe_say(probe, "visudo -f /etc/sudoers.d/zz-caucus", "this account cannot become root");
     }
 }
 

@@ -82,8 +82,9 @@ static void test_versions(void)
 static void test_access(void)
 {
     expect("reachable", "",
-           geteuid() == 0 ? ""
-                          : "this account cannot become root => visudo -f /etc/sudoers.d/caucus\n");
+           geteuid() == 0
+               ? ""
+               : "this account cannot become root => visudo -f /etc/sudoers.d/zz-caucus\n");
     write_program("ssh", "[ \"$3 $4\" = '-- n2' ]");
     expect("peers", "n1", "");
     expect("peers", "n2", "");
