@@ -2,6 +2,7 @@
 
 #include "core/cli/help.h"
 #include "core/cli/wrap.h"
+#include "core/driver/password.h"
 #include "core/util/strv.h"
 
 #define TERM_COLUMN 12 /* where the text of a list item starts */
@@ -110,5 +111,13 @@ int cau_command_run(const struct cau_command *command, void *request, char **arg
         print_help(stdout, command, streq(*args, "--help-all"));
         return 0;
     }
-    return code != 0 ? code : command->run(request);
+    if (code != 0) {
+        return code;
+    }
+    code = command->run(request);
+    if (code < CAU_EXIT_USAGE && cau_password_is_unused()) {
+        CAU_OWNED char *name = xstrndup(command->name, strcspn(command->name, " "));
+        cau_say(name, "note: " CAU_PASSWORD_FLAG ": had no effect, since no node was contacted");
+    }
+    return code;
 }

@@ -2,6 +2,7 @@
 
 #include "core/cli/command.h"
 #include "core/cli/wrap.h"
+#include "core/driver/password.h"
 #include "core/util/powershell.h"
 #include "core/util/strv.h"
 #include "core/util/units.h"
@@ -71,6 +72,7 @@ static int take_flag(const struct cau_command *command, void *into, const struct
                      const char *text)
 {
     void *place = (char *)into + flag->offset;
+    const char *mistake;
     int64_t ns;
     if (flag->given_offset > 0) {
         *((bool *)into + flag->given_offset) = true;
@@ -96,6 +98,9 @@ static int take_flag(const struct cau_command *command, void *into, const struct
         return 0;
     case CAU_FLAG_CALL:
         return flag->take(into, flag, text);
+    case CAU_FLAG_PASSWORD:
+        mistake = cau_password_select(text);
+        return mistake == NULL ? 0 : wrong(command, "%s: %s", flag->name, mistake);
     case CAU_FLAG_OPERAND:
         break;
     }

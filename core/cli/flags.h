@@ -10,14 +10,15 @@
 #include "core/cli/options.h"
 
 enum cau_flag_kind {
-    CAU_FLAG_TRUTH,   /* bool; nothing follows */
-    CAU_FLAG_TEXT,    /* const char *, not empty */
-    CAU_FLAG_WORD,    /* const char *: one of those in `value`, like "heap|simgrid" */
-    CAU_FLAG_SECOND,  /* bool: whether it is the second one of two such words */
-    CAU_FLAG_WHOLE,   /* uint32_t or uint64_t, min .. max */
-    CAU_FLAG_TIME,    /* cau_msec */
-    CAU_FLAG_CALL,    /* whatever `take` makes of it */
-    CAU_FLAG_OPERAND, /* const char *: an argument that is not a flag; see CAU_OPERAND */
+    CAU_FLAG_TRUTH,    /* bool; nothing follows */
+    CAU_FLAG_TEXT,     /* const char *, not empty */
+    CAU_FLAG_WORD,     /* const char *: one of those in `value`, like "heap|simgrid" */
+    CAU_FLAG_SECOND,   /* bool: whether it is the second one of two such words */
+    CAU_FLAG_WHOLE,    /* uint32_t or uint64_t, min .. max */
+    CAU_FLAG_TIME,     /* cau_msec */
+    CAU_FLAG_CALL,     /* whatever `take` makes of it */
+    CAU_FLAG_PASSWORD, /* a source for password.h; nothing is stored */
+    CAU_FLAG_OPERAND,  /* const char *: an argument that is not a flag; see CAU_OPERAND */
 };
 
 struct cau_flag {

@@ -7,6 +7,7 @@
 #include "real-backend/coordinator/backend.h"
 
 #include "core/util/strv.h"
+#include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/node/cluster/trim.h"
 
 #include <errno.h>
@@ -377,6 +378,9 @@ static int wait_event(struct cau_backend *base, cau_msec deadline, struct cau_ev
     for (;;) {
         if (atomic_load(&backend->given_up)) {
             return -ECANCELED;
+        }
+        if (session_sudo_refuser() != NULL) {
+            return -EACCES; /* a node that restarts would be unreachable, and its update blamed */
         }
         cau_msec now = backend_now(backend);
         choose_observers(backend, now);

@@ -17,6 +17,9 @@ struct session_text {
 
 void session_text_add_errors(struct session_text *text, const char *data, size_t size);
 
+/* Removes the last line of standard error if it has this ending, and returns whether it had. */
+bool session_text_remove_error(struct session_text *text, const char *ending);
+
 /* Appends one line. Runs of white space become one blank. */
 void session_text_add_banner(struct session_text *text, const char *line, size_t size);
 

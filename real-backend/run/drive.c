@@ -231,6 +231,19 @@ static bool sync_updates(struct run *run)
     return !due || (fflush(run->live.updates) == 0 && fsync(fileno(run->live.updates)) == 0);
 }
 
+/* The driver's error keeps the end of the run out of the journal, so the run can be resumed. */
+static void interrupt_for_password(struct run *run)
+{
+    run->driver.error = -EACCES;
+    run->waiting.exit_code = CAU_EXIT_INPUT;
+    if (run_status(run).touched) {
+        run_say(run->request,
+                "%s: the run was interrupted; with the right password, `caucus run --resume` "
+                "continues it",
+                run->live.path);
+    }
+}
+
 static int seam_wait(struct cau_backend *backend, cau_msec deadline, struct cau_event *ret)
 {
     struct run *run = ((struct run_seam *)backend)->run;
@@ -241,6 +254,9 @@ static int seam_wait(struct cau_backend *backend, cau_msec deadline, struct cau_
     do_due(run);
     show(run);
     int rc = inner->ops->wait(inner, deadline, ret);
+    if (rc == -EACCES) {
+        interrupt_for_password(run);
+    }
     if (rc > 0 && ret->kind == CAU_EV_VIEW && run->plan.mode == CAU_MODE_WHAT_IF) {
         preflight_add_refusals(run, &ret->view);
     }

@@ -3,6 +3,7 @@
 #include "real-backend/run/live.h"
 
 #include "core/driver/exit.h"
+#include "core/driver/password.h"
 #include "core/driver/plan_file.h"
 #include "core/driver/redact.h"
 #include "core/driver/report/downtime.h"
@@ -185,7 +186,7 @@ static bool is_secret(const struct run_live_new *what, const char *word)
         }
     }
     CAU_OWNED char *shown = cau_redact(word);
-    return !streq(shown, word);
+    return !streq(shown, word) || cau_password_is_exposed_by(word);
 }
 
 /* A word that may hold a secret is read from a variable instead. */
@@ -281,6 +282,7 @@ int run_live_create(struct run_live *ret, const struct run_live_new *what, char 
     struct run_manifest manifest = {.cluster = what->scenario->cluster,
                                     .spelled = real != NULL ? real : (char *)what->spelled,
                                     .credential = (char *)what->credential,
+                                    .password_source = (char *)cau_password_later_source(),
                                     .clusterless = what->clusterless,
                                     .run = what->plan->run,
                                     .orchestrator = what->plan->orchestrator};

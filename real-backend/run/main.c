@@ -4,6 +4,7 @@
 #include "core/driver/exit.h"
 #include "real-backend/capture/calibrate.h"
 #include "real-backend/capture/capture.h"
+#include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/run/check/offline.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/forecast.h"
@@ -93,9 +94,8 @@ static const struct run_command capture_for_file = {
     "Prints the scenario and the findings of a saved configuration, with these options.",
     NULL};
 
-int main(int argc, char **argv)
+static int dispatch(int argc, char **argv)
 {
-    cau_talk_begin();
     if (argc > 1 && strcmp(argv[0], "capture") == 0 &&
         (streq(argv[1], "--for-run") || streq(argv[1], "--for-plan"))) {
         struct run_command command = capture_for_run;
@@ -126,4 +126,22 @@ int main(int argc, char **argv)
     }
     cau_say("", "caucus-run is not meant to be run directly; see `caucus help run`");
     return CAU_EXIT_USAGE;
+}
+
+/* A refused password has an exit code that invites no retry, which could lock the account. A run
+ * that has reached its end keeps its own. */
+int main(int argc, char **argv)
+{
+    cau_talk_begin();
+    int code = dispatch(argc, argv);
+    if (session_sudo_refuser() == NULL) {
+        return code;
+    }
+    if (code != CAU_EXIT_UNREACHABLE) { /* which has been explained */
+        cau_say(argv[0],
+                "sudo on %s did not accept the password; it was not tried again on any node",
+                session_sudo_refuser());
+    }
+    bool is_run = streq(argv[0], "run") || streq(argv[0], "rollback");
+    return is_run && code <= CAU_EXIT_CANCELED ? code : CAU_EXIT_INPUT;
 }

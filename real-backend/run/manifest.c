@@ -26,6 +26,9 @@ char *run_manifest_text(const struct run_manifest *manifest)
     if (manifest->credential != NULL) {
         json_put_string(&json, "credential", manifest->credential);
     }
+    if (manifest->password_source != NULL) {
+        json_put_string(&json, "sudo_password_from", manifest->password_source);
+    }
     json_put_string(&json, "backend", manifest->clusterless ? "local" : "pacemaker");
     json_put_string(&json, "run", cau_word_guid(manifest->run, guid));
     json_put_string(&json, "orchestrator", cau_word_guid(manifest->orchestrator, guid));
@@ -43,6 +46,7 @@ static bool take(struct run_manifest *ret, const cJSON *json)
     const char *spelled = json_get_string(json, "reached_by", NULL);
     const char *backend = json_get_string(json, "backend", NULL);
     const char *credential = json_get_string(json, "credential", NULL);
+    const char *source = json_get_string(json, "sudo_password_from", NULL);
     const char *run = json_get_string(json, "run", "");
     const char *orchestrator = json_get_string(json, "orchestrator", "");
     if (cluster == NULL || spelled == NULL || backend == NULL ||
@@ -53,6 +57,7 @@ static bool take(struct run_manifest *ret, const cJSON *json)
     ret->cluster = xstrdup(cluster);
     ret->spelled = xstrdup(spelled);
     ret->credential = credential != NULL ? xstrdup(credential) : NULL;
+    ret->password_source = source != NULL ? xstrdup(source) : NULL;
     ret->clusterless = strcmp(backend, "local") == 0;
     ret->ended = json_get(json, "exit") != NULL;
     ret->exit_code = (int)json_get_int(json, "exit", 0);
@@ -83,5 +88,6 @@ void run_manifest_done(struct run_manifest *manifest)
     free(manifest->cluster);
     free(manifest->spelled);
     free(manifest->credential);
+    free(manifest->password_source);
     *manifest = (struct run_manifest){0};
 }

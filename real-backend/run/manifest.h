@@ -6,9 +6,10 @@
 #include "core/plan.h"
 
 struct run_manifest {
-    char *cluster;    /* its name */
-    char *spelled;    /* CLUSTER as it was given; a file by its absolute path */
-    char *credential; /* USER[:KEYFILE] as it was given, or NULL */
+    char *cluster;         /* its name */
+    char *spelled;         /* CLUSTER as it was given; a file by its absolute path */
+    char *credential;      /* USER[:KEYFILE] as it was given, or NULL */
+    char *password_source; /* see cau_password_later_source; or NULL */
     struct cau_guid run, orchestrator;
     bool clusterless, ended;
     int exit_code; /* when ended */

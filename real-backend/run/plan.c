@@ -4,6 +4,7 @@
 #include "core/driver/exit.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
+#include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/drive.h"
@@ -414,6 +415,9 @@ int run_plan(struct run *run)
         run_read_past(run, &answer, told);
     } else if (request->command->which == RUN_SCAN) {
         told = run_nodes_ask(&run->cluster, &answer.snapshot, NULL, NULL, NULL, RUN_ASK_MS);
+    }
+    if (session_sudo_refuser() != NULL) {
+        code = CAU_EXIT_INPUT;
     }
     if (code == 0) {
         code = plan_from(run, &answer, told);

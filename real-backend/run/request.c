@@ -6,6 +6,7 @@
 #include "core/cli/options_unused.h"
 #include "core/cli/wrap.h"
 #include "core/driver/exit.h"
+#include "core/driver/password.h"
 #include "core/util/utf8.h"
 #include "real-backend/capture/names.h"
 #include "real-backend/capture/scenario.h"
@@ -99,6 +100,7 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_TEXT, RUN_CHECK, AT(corosync)},
     {"--backend", "pacemaker|local", "local: a single machine without Pacemaker", CAU_FLAG_SECOND,
      RUN_ANY, AT(clusterless)},
+    CAU_PASSWORD_FLAG_ROW,
 };
 
 /* Options of a run that other commands take too, and how --help describes them there. */

@@ -5,7 +5,9 @@
  * rest is appended, so that no byte a person has seen changes. Only the journal was synced at each
  * turn: where trace or records differ, or go on beyond it, they are cut off. */
 #include "core/driver/exit.h"
+#include "core/driver/password.h"
 #include "core/driver/redact.h"
+#include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/forecast.h"
@@ -215,6 +217,13 @@ static int open_cluster(struct run *run)
     const struct run_manifest *manifest = &run->live.manifest;
     const char *given = run->request->options.credential;
     char *why = NULL;
+    if (manifest->password_source != NULL && cau_password_later_source() == NULL) {
+        const char *mistake = cau_password_select(manifest->password_source);
+        if (mistake != NULL) {
+            run_say(run->request, "%s: sudo_password_from: %s", run->live.path, mistake);
+            return CAU_EXIT_INPUT;
+        }
+    }
     int code = real_cluster_init(&run->cluster, cluster_of(run),
                                  given != NULL ? given : manifest->credential,
                                  manifest->clusterless, &why);
@@ -228,7 +237,7 @@ static int check_holder(struct run *run, uint64_t *ret_epoch)
     RUN_ANSWER answer = {0};
     const struct cau_lock *lock = &answer.snapshot.lock;
     if (!run_try_refresh(&run->cluster, &answer)) {
-        return 0;
+        return session_sudo_refuser() != NULL ? CAU_EXIT_INPUT : 0;
     }
     *ret_epoch = lock->epoch;
     run->cluster.large_look_ms = trim_look_ms(&answer.look);

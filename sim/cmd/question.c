@@ -120,10 +120,17 @@ static void choose_example_or_host(struct question *question)
 static int capture(const char *command, const char *cluster, const struct sim_over *over,
                    struct scenario **ret)
 {
-
-    const char *argv[2 * SIM_OVER_MAX + 7] = {"caucus", "capture", "--for-run", cluster};
+    const char *argv[2 * SIM_OVER_MAX + 8] = {"caucus", "capture", "--for-run", cluster};
     const char *start = NULL; /* the one setting that is no option of a run */
     size_t count = 4;
+    char *why = NULL;
+    int code = cau_password_load(&why);
+    if (code != 0) {
+        return cau_say_why(command, why, code);
+    }
+    if (cau_password_line() != NULL) {
+        argv[count++] = CAU_PASSWORD_CHILD_FLAG;
+    }
     if (over->profile != NULL) {
         argv[count++] = "--profile";
         argv[count++] = over->profile;
@@ -137,7 +144,8 @@ static int capture(const char *command, const char *cluster, const struct sim_ov
         }
     }
     CAU_OWNED char *text = NULL;
-    int code = process_capture(&(struct process){argv, .sibling = true}, SCENARIO_BYTES_MAX, &text);
+    code =
+        cau_password_capture(&(struct process){argv, .sibling = true}, SCENARIO_BYTES_MAX, &text);
     if (code < 0 || code > 128) {
         return cau_fail(command, CAU_EXIT_INTERNAL, "%s: cannot be captured: `caucus capture`: %s",
                         cluster, code < 0 ? strerror(-code) : strsignal(code - 128));
@@ -147,7 +155,6 @@ static int capture(const char *command, const char *cluster, const struct sim_ov
     }
     const struct scenario_over last = {
         .settings = &start, .setting_count = start != NULL, .assume = over->assume};
-    char *why = NULL;
     *ret = scenario_read(text, strlen(text), &last, &why);
     return *ret != NULL ? 0 : cau_say_why(command, why, CAU_EXIT_INPUT);
 }
@@ -323,7 +330,8 @@ static bool has_secrets(const struct scenario *scenario)
 
 struct sim_subject question_subject(const struct question *question)
 {
-    bool hide = question->over.count > 0 && has_secrets(question->scenario);
+    bool hide = (question->over.count > 0 && has_secrets(question->scenario)) ||
+                cau_password_is_exposed_by(question->command_line);
     const char *name = question->file_name != NULL ? question->file_name : question->subject;
     return (struct sim_subject){name, question_is_live(question),
                                 hide ? "caucus ..." : question->command_line};

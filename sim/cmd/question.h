@@ -7,6 +7,7 @@
 #include "analysis/output/output.h"
 #include "core/cli/command.h"
 #include "core/driver/output.h"
+#include "core/driver/password.h"
 #include "sim/cmd/scenario/scenario.h"
 #include "sim/rivals/rivals.h"
 #include "sim/study/again.h"

@@ -6,6 +6,7 @@
 #include "real-backend/coordinator/cluster_making.h"
 
 #include "core/driver/exit.h"
+#include "core/driver/password.h"
 #include "core/util/owned.h"
 #include "core/util/units.h"
 
@@ -105,6 +106,13 @@ static bool put_credential(struct making *making, struct strv *ssh)
     return true;
 }
 
+static bool load_password(struct making *making)
+{
+    CAU_OWNED char *why = NULL;
+    int code = cau_password_load(&why);
+    return code == 0 || cluster_fail(making, code, "%s", why);
+}
+
 bool cluster_make_ssh(struct making *making)
 {
     /* Nobody is there to type a password. A node gets nothing of this machine's: no agent, no
@@ -121,5 +129,5 @@ bool cluster_make_ssh(struct making *making)
     strv_add_all(&ssh, &making->options);
     strv_split(&ssh, last, " ");
     making->cluster->ssh = ssh.list;
-    return valid;
+    return valid && load_password(making);
 }

@@ -8,6 +8,8 @@
  *
  * A node of another architecture says so instead of hello; STARTING is repeated with its helper.
  *
+ * With a password for sudo, STARTING and COPYING begin with the exchange of session_sudo.h.
+ *
  * Login scripts may print before the helper starts. That is skipped, and quoted if no hello comes.
  *
  * A child has ended when its process is gone and its output is read to the end. A connection shared
@@ -16,10 +18,12 @@
  * reaches the coordinator only. */
 #include "real-backend/coordinator/session.h"
 
+#include "core/driver/password.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/utf8.h"
 #include "real-backend/coordinator/session_command.h"
+#include "real-backend/coordinator/session_sudo.h"
 #include "real-backend/coordinator/session_text.h"
 
 #include <fcntl.h>
@@ -53,6 +57,9 @@ struct real_session {
     struct cau_pool pool; /* of the line being told */
     struct cau_text line; /* what came of the next line */
     struct session_text text;
+    struct session_sudo sudo;
+    char *upload; /* the helper's file, until it is sent */
+    size_t upload_size;
     char *why;     /* why we end the child ourselves, or NULL */
     char *machine; /* the architecture named by the last line before the hello, or NULL */
     struct real_helper helper;
@@ -100,6 +107,7 @@ static void timer_closed(uv_handle_t *handle)
     cau_text_done(&session->line);
     free(session->why);
     free(session->machine);
+    free(session->upload);
     free(session->destination);
     free(session);
 }
@@ -181,6 +189,7 @@ static void greeted(struct real_session *session, const struct wire_said *said)
                                      said->version, WIRE_VERSION));
         return;
     }
+    session_sudo_succeed(&session->sudo);
     uv_timer_stop(&session->timer);
     session->state = UP;
     session->text.banner_size = 0;
@@ -282,7 +291,7 @@ static void on_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buf)
     if (got > 0 && out) {
         take_output(session, buf->base, (size_t)got);
     } else if (got > 0) {
-        session_text_add_errors(&session->text, buf->base, (size_t)got);
+        session_sudo_parse(&session->sudo, &session->text, buf->base, (size_t)got);
     } else if (got < 0) {
         uv_read_stop(stream);
         session->out_ended = session->out_ended || out;
@@ -336,6 +345,59 @@ static void end_input(struct real_session *session)
     }
 }
 
+static void send_upload(struct real_session *session)
+{
+    char *bytes = session->upload;
+    session->upload = NULL;
+    if (bytes != NULL && send_bytes(session, bytes, session->upload_size)) {
+        end_input(session);
+    } else {
+        end_child(session, xasprintf("%s: cannot be read", session->helper.path));
+    }
+}
+
+/* ---- sudo ---- */
+
+static void on_sudo_phase(void *ctx)
+{
+    struct real_session *session = ctx;
+    if (session->exited || session->why != NULL) {
+        return;
+    }
+    if (session->state == STOPPING) {
+        uv_timer_start(&session->timer, on_timer, STOP_MS, 0);
+        end_input(session);
+    } else if (session->sudo.phase == SUDO_WAITING) {
+        uv_timer_stop(&session->timer); /* the login whose turn it is has a limit */
+    } else {
+        uv_timer_start(&session->timer, on_timer, session->state == COPYING ? COPY_MS : START_MS,
+                       0);
+    }
+    if (session->state == COPYING && session->sudo.phase == SUDO_OVER) {
+        send_upload(session);
+    }
+}
+
+static void on_sudo_failed(void *ctx, char *why)
+{
+    end_child(ctx, why);
+}
+
+static const struct session_sudo_calls sudo_calls = {on_sudo_phase, on_sudo_failed};
+
+/* Ends the exchange with sudo when the child has gone. */
+static void end_sudo(struct real_session *session)
+{
+    bool failed = session_sudo_is_authenticating(&session->sudo);
+    bool broken = session->term_signal != 0 || session->exit_status > 128;
+    char *why = session_sudo_end(&session->sudo, &session->text, broken);
+    if (why != NULL) {
+        cau_replace(&session->why, why);
+    } else if (failed) { /* its exit status must not be taken for a missing helper */
+        session->why = why_it_ended(session);
+    }
+}
+
 /* ---- the child ---- */
 
 static int spawn(struct real_session *session, char *command)
@@ -371,6 +433,12 @@ static void start(struct real_session *session, char *command, uint64_t limit_ms
     session->text = (struct session_text){0};
     session->exit_status = session->term_signal = 0;
     session->process.data = session;
+    bool has_password = cau_password_line() != NULL && *session->destination != '\0';
+    session->sudo = (struct session_sudo){.calls = &sudo_calls,
+                                          .ctx = session,
+                                          .destination = session->destination,
+                                          .input = (uv_stream_t *)&session->in,
+                                          .phase = has_password ? SUDO_LOGGING_IN : SUDO_OVER};
     int rc = spawn(session, command);
     session->handles = 4;
     if (rc < 0) {
@@ -397,17 +465,13 @@ static void begin(struct real_session *session)
 
 static void begin_copy(struct real_session *session)
 {
-    size_t size = 0;
-    char *bytes = cau_read_path(session->helper.path, INT32_MAX, &size);
-    CAU_OWNED char *command = session_copy_command(&session->helper, size);
+    cau_replace(&session->upload,
+                cau_read_path(session->helper.path, INT32_MAX, &session->upload_size));
+    CAU_OWNED char *command = session_copy_command(&session->helper, session->upload_size);
     session->state = COPYING;
     start(session, command, COPY_MS);
-    if (session->exited) { /* it could not even be started */
-        free(bytes);
-    } else if (bytes != NULL && send_bytes(session, bytes, size)) {
-        end_input(session);
-    } else {
-        end_child(session, xasprintf("%s: cannot be read", session->helper.path));
+    if (!session->exited && session->sudo.phase == SUDO_OVER) {
+        send_upload(session);
     }
 }
 
@@ -448,6 +512,7 @@ static bool change_helper(struct real_session *session)
 static void ended(struct real_session *session)
 {
     uv_timer_stop(&session->timer);
+    end_sudo(session);
     if (session->state == STOPPING) {
         uv_close((uv_handle_t *)&session->timer, timer_closed);
     } else if (session->state == STARTING && session->why == NULL && change_helper(session)) {
@@ -512,8 +577,11 @@ void real_session_stop(struct real_session *session)
 {
     enum state was = session->state;
     session->state = STOPPING;
-    if (was == STOPPING) {
-        return;
+    if (was == STOPPING || session_sudo_is_authenticating(&session->sudo)) {
+        return; /* an abandoned authentication would count as a failed one */
+    }
+    if (session->sudo.phase != SUDO_OVER) {
+        free(session_sudo_end(&session->sudo, &session->text, true));
     }
     if (was == RESTING && session->handles == 0) {
         uv_close((uv_handle_t *)&session->timer, timer_closed);

@@ -4,7 +4,9 @@
  * no single quote, backslash, exclamation mark or line break inside. */
 #include "real-backend/coordinator/session_command.h"
 
+#include "core/driver/password.h"
 #include "core/util/owned.h"
+#include "real-backend/coordinator/session_sudo.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -28,20 +30,57 @@
     "safe() { fix=; walk $1; r=$(readlink -m $1); test \"$r\" = $1 || walk \"$r\"; "               \
     "test -z \"$fix\"; }; "
 
-/* Runs `script` on a machine that the helper fits: directly for root and for a user who was given
- * the helpers' folder, otherwise through sudo. If sudo refuses, the script runs without it where
- * the condition `unprivileged` holds. sudo would pass on the user's umask and directory. */
+#define CHECK_MACHINE                                                                              \
+    "case $(uname -m) in %s) ;; *) echo \"" SESSION_OTHER_MACHINE "$(uname -m)\"; exit 1;; esac; "
+
+/* Root needs no sudo, nor does a user who was given the helpers' folder. */
+#define NEEDS_NO_SUDO "test $(id -u) -eq 0 || test -w " HELPERS " || test -w /var/lib/caucus"
+
+/* sudo would pass on the user's umask and directory. */
+#define RESET "umask 022; cd /; "
+
+/* Prints its process id, and becomes the sudo that runs $1. The prompt ends with a line break. With
+ * -k, the result does not depend on an earlier authentication, and no later sudo profits from it.
+ */
+#define START_SUDO                                                                                 \
+    "echo $$ >&2; p=$(echo " SUDO_PROMPT "; echo .); "                                             \
+    "exec sudo -S -k -p \"${p%%.}\" /bin/sh -c \"echo " SUDO_ROOT " >&2; " RESET "$1\""
+
+/* Passes on the standard error of START_SUDO, and kills sudo at its second prompt. If sudo found
+ * the end of its input there, pam_faillock would count a second failure. */
+#define WATCH_SUDO                                                                                 \
+    "read -r pid; asked=; while read -r line || test -n \"$line\"; do "                            \
+    "case $line in *\"" SUDO_PROMPT "\") test -z \"$asked\" || kill -9 $pid; asked=1;; esac; "     \
+    "echo \"$line\"; case $line in *\"" SUDO_ROOT "\") exec cat;; esac; done"
+
+/* The node's side of session_sudo.h. `sudo -n` is not tried first, because sudo 1.9.9 starts an
+ * authentication for it, which fails. Descriptor 4 carries sudo's exit status out of the pipeline.
+ */
+static char *as_root_with_password(const struct real_helper *helper, const char *script)
+{
+    return xasprintf("exec sh -c '" CHECK_MACHINE "if " NEEDS_NO_SUDO "; then echo " SUDO_ROOT
+                     " >&2; eval \"$1\"; exit; fi; "
+                     "echo " SUDO_READY " >&2; read -r turn || exit 1; exec 3>&1; "
+                     "exit $({ { sh -c \"$2\" sh \"$1\" 2>&1 >&3 3>&- 4>&-; echo $? >&4; } | "
+                     "{ " WATCH_SUDO "; } >&2 3>&- 4>&-; } 4>&1)' sh '%s' '" START_SUDO "'",
+                     helper->machines, script);
+}
+
+/* Runs `script` on a machine that the helper fits, through sudo if that is needed. If sudo refuses
+ * and no password was given, the script runs without it where the condition `unprivileged` holds.
+ */
 static char *as_root(const struct real_helper *helper, const char *script, const char *unprivileged)
 {
-    return xasprintf("exec sh -c 'case $(uname -m) in %s) ;; "
-                     "*) echo \"" SESSION_OTHER_MACHINE "$(uname -m)\"; exit 1;; esac; "
-                     "if test $(id -u) -eq 0 || test -w " HELPERS
-                     " || test -w /var/lib/caucus; then :; "
+    if (cau_password_line() != NULL) {
+        return as_root_with_password(helper, script);
+    }
+    return xasprintf("exec sh -c '" CHECK_MACHINE "if " NEEDS_NO_SUDO "; then :; "
                      "elif why=$(sudo -n /bin/sh -c : 2>&1 </dev/null); then "
-                     "exec sudo -n /bin/sh -c \"umask 022; cd /; $1\"; "
+                     "exec sudo -n /bin/sh -c \"" RESET "$1\"; "
                      "elif %s; then :; "
                      "else set -f; echo \"user $(id -un) cannot become root there (\"$why\"); "
-                     "allow sudo -n /bin/sh, or log in as root\" >&2; exit 1; fi; "
+                     "allow sudo -n /bin/sh, use " CAU_PASSWORD_FLAG
+                     " terminal, or log in as root\" >&2; exit 1; fi; "
                      "eval \"$1\"' sh '%s'",
                      helper->machines, unprivileged, script);
 }

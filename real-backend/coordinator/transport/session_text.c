@@ -20,6 +20,19 @@ void session_text_add_errors(struct session_text *text, const char *data, size_t
     text->errors[text->errors_size] = '\0';
 }
 
+bool session_text_remove_error(struct session_text *text, const char *ending)
+{
+    size_t size = strlen(ending);
+    if (text->errors_size < size ||
+        memcmp(text->errors + text->errors_size - size, ending, size) != 0) {
+        return false;
+    }
+    const char *previous = memrchr(text->errors, '\n', text->errors_size - size);
+    text->errors_size = previous != NULL ? (size_t)(previous - text->errors) + 1 : 0;
+    text->errors[text->errors_size] = '\0';
+    return true;
+}
+
 void session_text_add_banner(struct session_text *text, const char *line, size_t size)
 {
     bool gap = true;

@@ -1,6 +1,7 @@
 /* See commands.h. */
 #include "real-backend/run/account/commands.h"
 
+#include "core/driver/password.h"
 #include "core/driver/report/items.h"
 #include "core/driver/report/json_tree.h"
 #include "core/util/plain.h"
@@ -207,12 +208,18 @@ char *run_take_over_options(const struct run_request *request)
 
 /* ---- commands ---- */
 
+static void append_login(struct cau_text *text, const struct run_request *request)
+{
+    append_flag(text, "--credential", request->options.credential);
+    append_flag(text, CAU_PASSWORD_FLAG, cau_password_later_source());
+}
+
 char *run_cluster_argument(const struct run_request *request)
 {
     CAU_TEXT(argument);
     cau_text_word(&argument, request->cluster != NULL ? request->cluster : "CLUSTER");
     cau_text_say(&argument, request->clusterless ? " --backend local" : "");
-    append_flag(&argument, "--credential", request->options.credential);
+    append_login(&argument, request);
     return cau_text_take(&argument);
 }
 
@@ -232,7 +239,7 @@ char *run_repeat_command(const struct run_request *request)
         cau_text_say(&command, "caucus run");
         append_flag(&command, "--plan", request->plan.dir);
         append_flag(&command, "--digest", request->plan.digest);
-        append_flag(&command, "--credential", request->options.credential);
+        append_login(&command, request);
     } else {
         JSON_OWNED *options = run_advice_options(request);
         return run_update_command(cluster, options);

@@ -1,6 +1,7 @@
 /* The command line of `caucus report list|show|export|keep`, and which runs it means. */
 #include "core/cli/command.h"
 #include "core/cli/wrap.h"
+#include "core/driver/password.h"
 #include "core/util/clock.h"
 #include "core/util/json_write.h"
 #include "core/util/strv.h"
@@ -76,6 +77,7 @@ static const struct cau_flag flag_list[] = {
      ANY, AT(reach.clusterless)},
     {"--credential", "USER[:KEYFILE]", "the account to log in with [yours]", CAU_FLAG_TEXT, ANY,
      AT(reach.options.credential)},
+    CAU_PASSWORD_FLAG_ROW,
     {"--cluster-name", "NAME", CAU_CLUSTER_NAME_HELP, CAU_FLAG_TEXT, ANY,
      AT(reach.options.cluster_name)},
 };

@@ -3,6 +3,7 @@
 #include "core/cli/help.h"
 #include "core/cli/options_notes.h"
 #include "core/driver/exit.h"
+#include "core/driver/password.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
@@ -423,6 +424,9 @@ static const char *check_request(const struct run_request *request, const struct
     if (request->clusterless) {
         return "needs Pacemaker; on a single machine let a timer start `caucus run`";
     }
+    if (verb->on_node != NULL && cau_password_later_source() != NULL) {
+        return "the role cannot use a password for sudo";
+    }
     if (options && !verb->takes_options) {
         return "accepts neither a schedule nor options of a run; `caucus role set` changes them";
     }
@@ -455,6 +459,10 @@ int run_cmd_role(struct run_request *request)
     int code = run_reach(request, &cluster, &task.answer);
     if (code != 0) {
         return code;
+    }
+    if (verb->takes_options && cau_password_line() != NULL) {
+        run_say(request, "note: the password serves only this command; the role cannot use one, so "
+                         "each node must reach the others as root or with sudo's NOPASSWD");
     }
     task.place = (struct role_place){request, &cluster, task.answer.contact};
     code = role_read(&task.role, &task.place);

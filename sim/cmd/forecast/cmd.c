@@ -36,6 +36,7 @@ static const struct cau_flag flag_list[] = {
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
+    CAU_PASSWORD_FLAG_ROW,
 };
 
 static int forecast(const struct request *request)

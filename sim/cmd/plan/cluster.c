@@ -43,7 +43,7 @@ static struct reply call(const struct strv *argv, const char *input)
         process.in = PROCESS_TO(in);
     }
     if (reply.code == 0) {
-        reply.code = process_capture(&process, OUTPUT_MAX, &reply.output);
+        reply.code = cau_password_capture(&process, OUTPUT_MAX, &reply.output);
         lseek(err, 0, SEEK_SET);
         reply.errors = cau_read_all(err, OUTPUT_MAX, &(size_t){0});
     }
@@ -88,6 +88,9 @@ static struct strv make_command(const struct plan *plan, const char *words, bool
     struct strv argv = {0};
     strv_split(&argv, words, " ");
     strv_add(&argv, plan->question.subject);
+    if (cau_password_line() != NULL) {
+        strv_add(&argv, CAU_PASSWORD_CHILD_FLAG);
+    }
     for (uint32_t i = 0; i < plan->skip.count; i++) {
         strv_addf(&argv, "--skip=%s", plan->skip.list[i]);
     }
@@ -136,6 +139,11 @@ static int capture(struct plan *plan, struct strv *argv, cJSON **ret_answer)
 
 int plan_capture(struct plan *plan)
 {
+    char *why = NULL;
+    int code = cau_password_load(&why);
+    if (code != 0) {
+        return cau_say_why(PLAN_COMMAND, why, code);
+    }
     STRV argv = make_command(plan, "caucus capture --for-plan", true);
     sim_progress_say(&plan->progress, "reading the cluster, and scanning for updates");
     return capture(plan, &argv, &plan->captured);
@@ -161,7 +169,7 @@ static int check(struct plan *plan)
     CAU_AT_END(reply_clear)
     struct reply reply = call(&argv, json_get_string(plan->captured, "Profile", ""));
     plan->check = cJSON_Parse(reply.output);
-    if (plan->check == NULL) {
+    if (plan->check == NULL || reply.code == CAU_EXIT_INPUT) { /* also a refused password */
         return fail(plan, &reply);
     }
     plan_add_findings(plan);

@@ -430,6 +430,7 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_NUMBER(plan, runs, 10, SIM_RUNS_MAX)},
     QUESTION_FLAGS,
     QUESTION_FORMAT_FLAG,
+    CAU_PASSWORD_FLAG_ROW,
 };
 
 static const struct cau_command command = {

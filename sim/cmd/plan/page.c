@@ -285,6 +285,10 @@ static void output_execution(struct output *out, const struct plan *plan)
         cau_text_word(&command, dir != NULL ? dir : plan->question.out);
         cau_text_printf(&command, " --digest=%.*s", PLAN_SHORT_DIGEST,
                         plan_file_digest(plan->json));
+        if (cau_password_later_source() != NULL) {
+            cau_text_say(&command, " " CAU_PASSWORD_FLAG " ");
+            cau_text_word(&command, cau_password_later_source());
+        }
         output_command(out, "To run it", command.data);
     }
 }

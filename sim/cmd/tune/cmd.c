@@ -102,6 +102,7 @@ static const struct cau_flag flag_list[] = {
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
+    CAU_PASSWORD_FLAG_ROW,
     {"--subject-to", "TEXT...", "the same as --require", CAU_FLAG_CALL, .take = required_add,
      .offset = offsetof(struct arguments, required)},
     {"--decider", "NAME", "not supported: only the options of Caucus can be tuned", CAU_FLAG_CALL,

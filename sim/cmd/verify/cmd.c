@@ -101,6 +101,7 @@ static const struct cau_flag flag_list[] = {
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
+    CAU_PASSWORD_FLAG_ROW,
     {.what = "Large searches"},
     {"--plain", NULL,
      "simulate every run to its end, and do not reuse what is known from other runs; slower, with "
