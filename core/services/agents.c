@@ -26,12 +26,22 @@ static const char *const stateless[] = {
 #undef STATELESS
 };
 
+/* To Pacemaker, the systemd units NAME and NAME.service are the same. */
+static size_t length_without_suffix(const char *type, size_t length)
+{
+    static const char suffix[] = ".service";
+    const size_t size = sizeof suffix - 1;
+    return length > size && memcmp(type + length - size, suffix, size) == 0 ? length - size
+                                                                            : length;
+}
+
 static bool lists_type(const char *agents, const char *type)
 {
-    size_t size = strlen(type);
+    size_t size = length_without_suffix(type, strlen(type));
     for (const char *start = agents, *at = agents;; at++) {
         bool ends = *at == ' ' || *at == '\0';
-        if (ends && (size_t)(at - start) == size && memcmp(start, type, size) == 0) {
+        if (ends && length_without_suffix(start, (size_t)(at - start)) == size &&
+            memcmp(start, type, size) == 0) {
             return true;
         }
         if (*at == '\0') {

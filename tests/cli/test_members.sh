@@ -74,6 +74,13 @@ rm "$paper/installer" "$tmp/lags-n1"
 exits 0
 updated 'n1 n2'
 
+echo "the suffix .service changes nothing"
+cluster 3 "<clone id='all'><primitive id='kv' class='systemd' type='etcd.service'/></clone>"
+serve etcd --listen-client-urls http://localhost:12379
+touch "$tmp/lags-n3"
+until_logged 'n1 will wait before its drain: kv would have fewer .*; the replica on n3 has no leader' what_if
+rm "$tmp/lags-n3"
+
 echo "a broker that a queue needs is not drained, and mirrors are synchronized only after a drain"
 cluster 3 "$(clone mq rabbitmq-cluster)"
 serve beam.smp -s rabbit boot

@@ -72,10 +72,12 @@ static void add_instance(struct db_instances *instances, const char *element)
             return;
         }
     }
-    bool generic = node_xml_attribute_is(element, "type", "anything");
+    CAU_OWNED char *given = node_xml_attribute(element, "type");
+    bool generic = streq(given, "anything");
     for (size_t i = 0; i < ARRAY_SIZE(agents); i++) {
         const char *type = agents[i].type;
-        if (generic ? streq(type, "etcd") : node_xml_attribute_is(element, "type", type)) {
+        const char *suffix = skip_prefix(given, type);
+        if (generic ? streq(type, "etcd") : streq(suffix, "") || streq(suffix, ".service")) {
             char *agent = generic || *provider == '\0' ? xstrdup(type)
                                                        : xasprintf("ocf:%s:%s", provider, type);
             *ARRAY_APPEND(instances->list, instances->count) = (struct db_instance){
@@ -90,8 +92,12 @@ bool db_instances_discover(struct db_instances *instances)
     CAU_TEXT(types);
     for (size_t i = 0; i < ARRAY_SIZE(agents); i++) {
         /* The drivers of primaries and replicas need the parameters of an OCF agent. */
-        cau_text_item(&types, " or ", "@type='%s'%s", agents[i].type,
-                      cau_agent_has(agents[i].type, CAU_AGENT_PEERS) ? "" : " and @class='ocf'");
+        if (cau_agent_has(agents[i].type, CAU_AGENT_PEERS)) {
+            cau_text_item(&types, " or ", "@type='%s' or @type='%s.service'", agents[i].type,
+                          agents[i].type);
+        } else {
+            cau_text_item(&types, " or ", "@type='%s' and @class='ocf'", agents[i].type);
+        }
     }
     /* Only a clone can have replicas. etcd has no agent of its own, so `anything` may start it. */
     CAU_OWNED char *xpath =

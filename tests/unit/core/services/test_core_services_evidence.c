@@ -198,6 +198,10 @@ static void test_agents(void)
         {"ocf:heartbeat:pgsqlms", CAU_EVIDENCE_MEASURED, false},
         {"ocf:pgsql:Dummy", CAU_EVIDENCE_NONE, false},
         {"ocf:local:mypgsql", CAU_EVIDENCE_NONE, false},
+        {"systemd:etcd.service", CAU_EVIDENCE_MEASURED, false},
+        {"service:etcd.service Dummy", CAU_EVIDENCE_MEASURED, false},
+        {"systemd:etcd.socket", CAU_EVIDENCE_NONE, false},
+        {"systemd:.service", CAU_EVIDENCE_NONE, false},
         {"Dummy galera", CAU_EVIDENCE_SCORE, false},
         {"ocf:heartbeat:pgsql ocf:linbit:drbd", CAU_EVIDENCE_MEASURED, true},
     };
@@ -205,6 +209,9 @@ static void test_agents(void)
         CHECK_ROW(cau_agent_evidence(rows[i].name) == rows[i].evidence);
         CHECK_ROW(cau_agent_has(rows[i].name, CAU_AGENT_LOCK_FILE) == rows[i].has_lock_file);
     }
+    CU_ASSERT(cau_agent_is_stateless("systemd:haproxy.service"));
+    CU_ASSERT_EQUAL(cau_agent_client_recovery("systemd:nfs-ganesha.service").seconds, 90);
+    CU_ASSERT_EQUAL(cau_agent_client_recovery("ocf:heartbeat:ganesha-nfs").seconds, 90);
 }
 
 static const struct unit_test tests[] = {
