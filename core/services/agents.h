@@ -49,6 +49,8 @@ enum cau_agent_trait {
     CAU_AGENT_WIPES_DATA = 1 << 16,
     /* Without peer discovery, a starting member serves alone and then loses what it received. */
     CAU_AGENT_STARTS_ALONE = 1 << 17,
+    /* With ENSA1, ERS ends once ASCS has started beside it, and ASCS is not failed back. */
+    CAU_AGENT_COPY_ENDS = 1 << 18,
 };
 
 /* `agents` is "ocf:heartbeat:pgsql", the type alone, or several of these separated by blanks, as

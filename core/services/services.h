@@ -260,6 +260,23 @@ bool cau_service_newly_failed(const struct cau_service *service,
 bool cau_service_keeps_failing(const struct cau_service *service,
                                const struct cau_service_history *history);
 
+/* ---- takeover.c: a failure that is expected [SPEC 9.23] ---- */
+
+/* For a copy that ends by design once its server has started on the same node. */
+struct cau_takeover_facts {
+    cau_msec started_at; /* its latest start or stop there, by the cluster's clock; 0: it starts */
+    cau_msec monitor_ms; /* the copy's monitor interval */
+    bool has_server;     /* the server is on the node, or has left only after the failure */
+};
+
+/* Does the latest of these failures of the copy belong to the takeover? */
+bool cau_takeover_explains(const struct cau_takeover_facts *takeover,
+                           const struct cau_failures *failures);
+
+/* Counts the one failure that belongs to the takeover among the noted ones. */
+void cau_takeover_excuse(const struct cau_takeover_facts *takeover,
+                         struct cau_service_history *history);
+
 /* ---- facts.c: the facts of a node with a note [SPEC 9.3 to 9.5, 9.17, 9.18] ---- */
 
 /* Has it gone down, to stay down unless something changes? */

@@ -10,6 +10,7 @@
 #include "core/util/strv.h"
 #include "real-backend/coordinator/guard_hold.h"
 #include "real-backend/coordinator/marks/marks.h"
+#include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
 #include <string.h>
@@ -53,17 +54,19 @@ static bool belongs_elsewhere(const struct snapshot *snapshot, const struct snap
 }
 
 /* Returns the roles that a failback is to bring back: those on the node, and those that are still
- * away from an earlier attempt [SPEC 9.6]. A node in our standby keeps its list. */
+ * away from an earlier attempt [SPEC 9.6, 9.23]. A node in our standby keeps its list. */
 static char *roles_to_drain(const struct snapshot *snapshot, const struct snapshot_node *node)
 {
     if (node->facts.standby == CAU_STANDBY_OURS) {
         return xstrdup(node->away);
     }
+    CAU_OWNED char *staying = enqueue_list_staying(snapshot);
     char *list = xstrdup("");
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
         bool own = strcmp(role->node, node->name) == 0 || snapshot_has_word(node->away, role->home);
-        if (*role->home != '\0' && own && !belongs_elsewhere(snapshot, node, role->home)) {
+        if (*role->home != '\0' && own && !snapshot_has_word(staying, role->home) &&
+            !belongs_elsewhere(snapshot, node, role->home)) {
             snapshot_add_word(&list, role->home);
         }
     }

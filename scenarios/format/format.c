@@ -222,6 +222,7 @@ static const struct scn_row role_rows[] = {
     KEY(scenario_role, migration_threshold, INT, UNLESS("0", 0), .max = SCENARIO_INFINITY),
     SPAN(scenario_role, failure_timeout, SECONDS(0)),
     KEY(scenario_role, client_recovery, SPAN, OR_NONE(-1), .max = INT64_C(86400000000000)),
+    KEY(scenario_role, takes_over, TEXT, OR_EMPTY),
     KEY(scenario_role, promotable, BOOL, NO),
     SPAN(scenario_role, promote, SECONDS(2)),
     SPAN(scenario_role, demote, SECONDS(2)),

@@ -183,6 +183,8 @@ struct scenario_role {
     char *parent;       /* its group, clone or bundle; "": none */
     char *service_name; /* as written; "": not given */
     char *agent;
+    char *takes_over;      /* as written; "": not given */
+    uint32_t copy, server; /* 1 + the role that it takes over, and that takes it over; or 0 */
     sim_nsec stop, start, promote, demote, monitor;
     sim_nsec migrate;             /* 0: no live migration, unless it has a size */
     sim_nsec catch_up;            /* may be SIM_NEVER */

@@ -92,6 +92,9 @@ bool scenario_has_service_events(const struct scenario *s)
     for (uint32_t i = 0; i < s->update_count && !has; i++) {
         has = s->updates[i].destabilize_count > 0;
     }
+    for (uint32_t i = 0; i < s->role_count && !has; i++) {
+        has = s->roles[i].copy != 0;
+    }
     for (uint32_t i = 0; i < s->fault_count && !has; i++) {
         has = scenario_fault_traits[s->faults[i].kind] & (WITH_SERVICES | WITH_ANY_SERVICES);
     }
@@ -300,6 +303,30 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
     }
 }
 
+static bool is_single(const struct scenario *scenario, const struct scenario_role *role)
+{
+    return !role->clone && scenario->services[role->service].role_count == 1;
+}
+
+static void link_takeover(struct scn_reader *reader, const struct scn_at *at, uint32_t index)
+{
+    struct scenario *scenario = reader->scenario;
+    struct scenario_role *server = &scenario->roles[index];
+    uint32_t copy = scn_index_find(&reader->index[SCN_REF_ROLE], server->takes_over);
+
+    if (copy == CAU_NO_NODE || copy == index) {
+        scn_fail(reader, at, "\"%s\" takes over \"%s\", which must be the name of another role",
+                 server->name, server->takes_over);
+    } else if (!is_single(scenario, server) || !is_single(scenario, &scenario->roles[copy])) {
+        scn_fail(reader, at,
+                 "\"%s\" takes over \"%s\", so each must be a service with one instance",
+                 server->name, server->takes_over);
+    } else {
+        server->copy = copy + 1;
+        scenario->roles[copy].server = index + 1;
+    }
+}
+
 void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     struct scenario *scenario = reader->scenario;
@@ -323,5 +350,10 @@ void scn_check_roles(struct scn_reader *reader, const struct scn_at *at, void *e
     }
     for (uint32_t i = 0; i < scenario->service_count && !reader->failed; i++) {
         describe_service(reader, at, i, last_on);
+    }
+    for (uint32_t i = 0; i < scenario->role_count && !reader->failed; i++) {
+        if (*scenario->roles[i].takes_over != '\0') {
+            link_takeover(reader, at, i);
+        }
     }
 }

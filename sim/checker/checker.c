@@ -160,6 +160,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     }
     if (record->transient && cau_reason_has(record->why, CAU_REASON_REMARK)) {
         fencing_remark(c, coordinator, record);
+        takeover_remark(c, record);
         return; /* neither an error nor a step */
     }
     c->now = checker_time(c, coordinator, record->at);

@@ -74,8 +74,8 @@ void checker_note_role_stop(struct sim_checker *c, const struct sim_world *world
     const struct scenario *s = c->scenario;
     const struct scenario_role *role = &s->roles[event->value];
     uint8_t mode = run_options(c)->policy.failback;
-    bool stays =
-        mode == CAU_FAILBACK_NONE || (mode == CAU_FAILBACK_KEEP_PROMOTED && role->promoted);
+    bool stays = role->copy != 0 || mode == CAU_FAILBACK_NONE ||
+                 (mode == CAU_FAILBACK_KEEP_PROMOTED && role->promoted);
     if (!stays || role->clone || role->with_promoted || s->place_count > 0 || s->order_count > 0) {
         return;
     }

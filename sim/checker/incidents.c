@@ -1,11 +1,39 @@
 /* Rules about failovers, failures that Pacemaker repairs, and an administrator's changes: S73, S74,
- * S77, S78, S85 and S86 [SPEC 9.12, 9.17 to 9.19, 11.5]. They are part of the judge, which keeps
- * the world. */
+ * S77, S78, S85, S86 and S92 [SPEC 9.12, 9.17 to 9.19, 9.23, 11.5]. They are part of the judge,
+ * which keeps the world. */
 #include "core/driver/words.h"
 #include "sim/checker/services.h"
 #include "sim/checker/state.h"
 
 #define LEAST_WAIT_MS 120000 /* for a repair, even after a stop */
+
+/* ---- S92: the failure that belongs to a takeover ---- */
+
+#define TAKEOVER_SLACK (120000 * MS)
+
+/* Returns whether this is that failure, which no other rule counts. */
+static bool consume_takeover(struct sim_checker *c, const struct sim_event *event)
+{
+    const struct scenario_role *copy = &c->scenario->roles[event->value];
+    sim_nsec *takeover_at = &c->judged[event->node].takeover_at;
+    bool belongs = copy->server != 0 && *takeover_at != 0 &&
+                   event->at <= *takeover_at + copy->monitor + TAKEOVER_SLACK;
+    *takeover_at = belongs ? 0 : *takeover_at;
+    return belongs;
+}
+
+void takeover_remark(struct sim_checker *c, const struct cau_record *record)
+{
+    const struct scenario *s = c->scenario;
+    bool is_judged = c->judge.world != NULL && record->why == CAU_WHY_MONITOR_FAILED;
+    for (uint32_t i = 0; is_judged && i < s->role_count; i++) {
+        if (s->roles[i].server != 0 && s->services[s->roles[i].service].id == record->service &&
+            violates(c, RULE_S92, c->judge.failed_monitors == 0 && s->fail_count_count == 0)) {
+            checker_violation(c, c->now, "S92: %s is reported for the failure of a takeover on %s",
+                              s->roles[i].name, node_name(c, record->node));
+        }
+    }
+}
 
 /* ---- S77: failures that count ---- */
 
@@ -30,6 +58,9 @@ static void on_monitor_failed(struct sim_checker *c, const struct sim_event *eve
 {
     uint32_t service = c->scenario->roles[event->value].service;
     struct judged_run *run = &c->judged[event->node].run;
+    if (consume_takeover(c, event)) {
+        return;
+    }
     c->judge.failed_monitors++;
     if (!counts_failures_of(c, event->node, service)) {
         return;
@@ -160,6 +191,10 @@ static void check_blame(struct sim_checker *c, const struct cau_record *error)
 static void check_blame_for_failure(struct sim_checker *c, const struct cau_record *result)
 {
     bool is_harmless = c->judge.failed_monitors == 0 && !c->judge.happened[SIM_START_FAILED];
+    if (is_harmless && c->judge.happened[SIM_MONITOR_FAILED] &&
+        violates(c, RULE_S92, result->why == CAU_WHY_SERVICE_FAILED)) {
+        checker_violation(c, c->now, "S92: the run ends with ServiceFailed for a takeover");
+    }
     if (is_harmless && was_changed(c) &&
         violates(c, RULE_S78, result->why == CAU_WHY_SERVICE_FAILED)) {
         checker_violation(c, c->now, "S78: the run ends with ServiceFailed, but none has failed");
@@ -339,6 +374,8 @@ void incidents_event(struct sim_checker *c, const struct sim_event *event)
         forget_failures(c, event->node);
     } else if (event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_BANNED) {
         c->judge.services_changed_at = event->at;
+    } else if (event->kind == SIM_ROLE_STARTED && c->scenario->roles[event->value].copy != 0) {
+        c->judged[event->node].takeover_at = event->at;
     }
 }
 

@@ -252,9 +252,10 @@ struct judged_node {
         uint8_t false_blame;        /* a reason that it got while Pacemaker could start nothing */
         bool changed;               /* updated or restarted */
         bool crash_is_known, was_shut_down, has_failed;
-    } run;                              /* in the run that has the lock, or had it last */
-    sim_nsec since[JUDGED_FACTS];       /* when `holds` last changed */
-    sim_nsec fenced_at;                 /* last, or 0 */
+    } run;                        /* in the run that has the lock, or had it last */
+    sim_nsec since[JUDGED_FACTS]; /* when `holds` last changed */
+    sim_nsec takeover_at;         /* a role that takes one over has started; 0 after the failure */
+    sim_nsec fenced_at;           /* last, or 0 */
     uint64_t reported_by[JUDGED_FACTS]; /* coordinators that have made a remark of the fact */
     bool holds[JUDGED_FACTS];
     bool exit_was_orderly; /* it is down because somebody shut it down */
@@ -394,6 +395,7 @@ void failover_sample(struct sim_checker *c, sim_nsec now);
 void check_failover_awaited(struct sim_checker *c, const struct cau_record *result);
 void check_none_observed(struct sim_checker *c, const struct sim_event *event);
 void incidents_event(struct sim_checker *c, const struct sim_event *event);
+void takeover_remark(struct sim_checker *c, const struct cau_record *record);
 void incidents_record(struct sim_checker *c, const struct cau_record *record);
 
 /* limits.c */

@@ -370,6 +370,7 @@ static void rewrite_node(const struct reader *reader, uint32_t index)
     for (uint32_t i = 0; w->starts_can_fail && i < w->scenario->service_count; i++) {
         struct service_record *record = sim_record_of(reader->copy, i, index);
         sim_time_shift(&record->last_failure, sim_core_time(w));
+        sim_time_shift(&record->changed_at, sim_core_time(w));
         sim_time_shift(&record->noted_last, sim_core_time(w));
         hide_handle(&record->timer_expiry);
     }

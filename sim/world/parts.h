@@ -249,6 +249,13 @@ bool sim_role_is_monitored(const struct sim_world *w, uint32_t role);
 void sim_monitor_fails(struct sim_world *w, uint32_t role);     /* of a role that is monitored */
 void sim_role_change_fails(struct sim_world *w, uint32_t role); /* a promotion or demotion */
 /* If an update destabilizes the role on its node, sets the time of its next failure. */
+/* Records a start or stop of a role that takes one over, and ignores any other role. */
+void sim_takeover_record(struct sim_world *w, uint32_t role);
+/* The role has started. It ends its copy, if that runs on the same node [SPEC 9.23]. */
+void sim_takeover_on_start(struct sim_world *w, uint32_t role);
+/* Describes the server of such a copy on a node. All zero for any other service. */
+struct cau_takeover_facts sim_takeover_facts(const struct sim_world *w, uint32_t service,
+                                             uint32_t node);
 void sim_instability_schedule(struct sim_world *w, uint32_t role);
 void sim_instability_strikes(struct sim_world *w, uint32_t role);
 void sim_service_set_banned(struct sim_world *w, uint32_t service, uint32_t node, bool banned);

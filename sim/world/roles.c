@@ -62,6 +62,9 @@ static bool is_nowhere(uint8_t state)
 
 void sim_role_set_state(struct sim_world *w, uint32_t role, enum sim_role_state state)
 {
+    if (w->has_service_events && roles(w)[role].state == SIM_ROLE_RUNNING) {
+        sim_takeover_record(w, role);
+    }
     w->roles_nowhere += (uint32_t)is_nowhere(state) - (uint32_t)is_nowhere(roles(w)[role].state);
     w->failed_roles +=
         (uint32_t)(state == SIM_ROLE_FAILED) - (uint32_t)(roles(w)[role].state == SIM_ROLE_FAILED);
@@ -97,7 +100,7 @@ void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from)
 {
     struct role *r = &roles(w)[role];
 
-    if (r->away_from == from) {
+    if (r->away_from == from || w->scenario->roles[role].copy != 0) { /* [SPEC 9.23] */
         return;
     }
     if (r->away_from != NONE) {
@@ -149,6 +152,7 @@ static void place(struct sim_world *w, uint32_t role, uint32_t node)
         }
     }
     if (w->has_service_events) {
+        sim_takeover_on_start(w, role);
         sim_instability_schedule(w, role);
     }
     sim_happen_node(w, SIM_ROLE_STARTED, node, role);

@@ -219,6 +219,7 @@ struct role {
     uint32_t queue, queue_before, queue_behind; /* see wish.c */
     uint32_t previous;                          /* on its node */
     bool queued, wakes_next;
+    bool taken_over; /* it has ended for its server's start, and fails its next monitor */
     uint64_t work;
     uint32_t node, target;
     uint32_t next;      /* on the same node */
@@ -282,6 +283,7 @@ struct service {
 /* What Pacemaker knows of a service on a node. */
 struct service_record {
     cau_msec last_failure; /* by the cluster's clock; 0: none is on record */
+    cau_msec changed_at;   /* of a role that takes one over: its latest start or stop there; or 0 */
     cau_msec noted_last;   /* these three are the cau_failures of the node's note */
     uint32_t noted_count, noted_kind;
     uint32_t fail_count;

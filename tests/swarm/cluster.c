@@ -270,6 +270,7 @@ struct draft {
     const char *failure_keys; /* of all roles */
     bool nights;              /* a bad update, and the runs that follow it */
     char earlier[256];        /* the directory of a made-up earlier run, or "" */
+    bool takeover;            /* it has SAP's ASCS and ERS with ENSA1 */
 };
 
 /* Writes one of the alternatives in `values`: see struct row. */
@@ -407,6 +408,10 @@ static void put_roles(struct draft *d)
     }
     if (d->services) {
         put_services(d);
+    }
+    if (d->services && d->takeover) {
+        put(d, ",{'name':'ascs','node':'@','takes_over':'ers'},"
+               "{'name':'ers','node':'@','monitor':'<1-120>s'}");
     }
     put(d, "]");
 }
@@ -587,13 +592,20 @@ static bool starts_with(const char *text, const char *prefix)
     return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
+/* Does a role begin here? Not ERS: it fails by design, so a threshold or on_fail would take it down
+ * in every run. */
+static bool takes_failure_keys(const char *text)
+{
+    return starts_with(text, "\"name\":") && !starts_with(text, "\"name\":\"ers\"");
+}
+
 /* Adds the keys about failed monitors. They depend on the cluster's number alone. */
 static char *add_failure_keys(const struct draft *d, char *text)
 {
     const char *roles = strstr(text, "\"roles\":"), *end = strstr(roles, "\"plugins\":");
     CAU_TEXT(changed);
     for (const char *p = text; *p != '\0'; p++) {
-        if (p > roles && p < end && starts_with(p, "\"name\":")) {
+        if (p > roles && p < end && takes_failure_keys(p)) {
             cau_text_say(&changed, d->failure_keys);
         } else if (d->unstable && starts_with(p, "\"breaks")) {
             cau_text_say(&changed, "\"failure_interval\":\"90s\",\"destabilizes");
@@ -642,7 +654,7 @@ static void put_with_recovery_keys(struct draft *d, const char *text)
             put(d, "'fence_needs':");
             put(d, needs);
             put(d, ",");
-        } else if (has_role_keys && p > roles && p < end && starts_with(p, "\"name\":")) {
+        } else if (has_role_keys && p > roles && p < end && takes_failure_keys(p)) {
             put_leading_rows(d, recovery_role_rows);
         }
         fputc(*p, d->file);
@@ -694,6 +706,7 @@ struct scenario *swarm_cluster_with_text(uint64_t number, char **ret_text)
     d.tolerant = d.nodes >= 7 && chance(&d.dice, 30);
     d.unstable = number % 5 == 3;
     d.failure_keys = failure_keys[number % 11 < 4 ? number % 11 : 4];
+    d.takeover = number % 7 == 1;
     d.nights = number % 8 == 7;
     d.rolls_back = number % 16 == 15 || number % 24 == 4;
     d.theme = !d.tolerant && chance(&d.dice, 25)

@@ -259,6 +259,17 @@ static void step_blames_daemon(void *state, const struct cau_event *event, struc
     step_changing_facts(state, event, ret, fail_daemon);
 }
 
+static void fail_copy(struct cau_node_facts *facts)
+{
+    facts->monitor_failed = facts->roles > 1 ? cau_service_id("ers") : facts->monitor_failed;
+}
+
+static void step_reports_takeover(void *state, const struct cau_event *event,
+                                  struct cau_actions *ret)
+{
+    step_changing_facts(state, event, ret, fail_copy);
+}
+
 static void excuse_exit(struct cau_node_facts *facts)
 {
     facts->shut_down = true;
@@ -538,6 +549,7 @@ const struct mutant mutants[] = {
     {"withholds more than the suspects", "S75", init, step_withholds_all, false},
     {"takes every replica for lagging", "S74", init, step_all_behind, false},
     {"blind to failed monitors", "S77", init, step_no_monitor_failed, false},
+    {"expects no failure at a takeover", "S92", init, step_reports_takeover, false},
     {"stops for one failed monitor", "S78", init, step_blames_monitor, false},
     {"directs services to any node", "S79", init, step_directs_to_first_node, false},
     {"tries suspects together with new updates", "S89", init, step_mixes_try, false},

@@ -4,6 +4,7 @@
 #include "core/services/agents.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
+#include "real-backend/coordinator/snapshot_xml.h"
 
 #include <string.h>
 
@@ -76,6 +77,110 @@ static bool has_stop_order(const struct cib *cib, const struct service *server,
         }
     }
     return false;
+}
+
+/* ---- the first generation (ENSA1) ---- */
+
+/* Only ENSA1 has a rule by which the server follows its ERS. */
+const struct service *enqueue_find_ending_copy(const struct snapshot *snapshot,
+                                               const struct service *server)
+{
+    return server->follows_attribute && cau_agent_has(server->agent, CAU_AGENT_COPY_ENDS)
+               ? enqueue_find_copy(snapshot, server)
+               : NULL;
+}
+
+/* Returns the outermost resource around a primitive or group, or "" for a clone or bundle. */
+static const char *find_role(const struct cib *cib, const char *id)
+{
+    const struct cib_resource *resource = cib_find_resource(cib, id);
+    return resource != NULL && resource->top->kind <= CIB_GROUP ? resource->top->id : "";
+}
+
+static void add_with_colocated(char **list, const struct cib *cib, const char *role)
+{
+    if (*role == '\0' || strchr(role, ' ') != NULL || snapshot_has_word(*list, role)) {
+        return;
+    }
+    snapshot_add_word(list, role);
+    CIB_EACH(constraint, cib->constraints)
+    {
+        if (constraint->relation == CIB_COLOCATION && constraint->score > 0) {
+            const char *first = find_role(cib, constraint->resource);
+            const char *second = find_role(cib, constraint->other);
+            add_with_colocated(list, cib,
+                               streq(first, role)    ? second
+                               : streq(second, role) ? first
+                                                     : "");
+        }
+    }
+}
+
+char *enqueue_list_staying(const struct snapshot *snapshot)
+{
+    char *list = xstrdup("");
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service *service = &snapshot->services.list[i];
+        if (enqueue_find_ending_copy(snapshot, service) != NULL) {
+            add_with_colocated(&list, &snapshot->cib, service->parent);
+        }
+    }
+    return list;
+}
+
+/* Returns the latest start or stop that the service has finished on the node, or NULL. */
+static const struct cib_result *find_last_change(const struct cib *cib,
+                                                 const struct service *service, const char *name)
+{
+    const struct cib_node *node = cib_find_node(cib, name);
+    const struct cib_result *last = NULL;
+    CIB_EACH(history, node != NULL ? node->histories : NULL)
+    {
+        CIB_EACH(result, streq(history->resource, service->name) ? history->results : NULL)
+        {
+            bool counts = (result->action == CIB_START || result->action == CIB_STOP) &&
+                          result->rc == 0 && !result->pending && result->changed_at > 0 &&
+                          result->changed_at < INT64_MAX / 2000;
+            last = counts && (last == NULL || result->call > last->call) ? result : last;
+        }
+    }
+    return last;
+}
+
+static cau_msec longest_monitor_interval(const struct cib *cib, const struct service *service)
+{
+    const struct cib_resource *resource = cib_find_resource(cib, service->primitive);
+    cau_msec longest = 0;
+    CIB_EACH(op, resource != NULL ? resource->operations : NULL)
+    {
+        longest = streq(op->name, "monitor") ? cau_msec_max(longest, op->interval_ms) : longest;
+    }
+    return longest;
+}
+
+struct cau_takeover_facts enqueue_describe_takeover(const struct snapshot *snapshot,
+                                                    const struct service *copy, const char *node)
+{
+    bool may_be_copy = copy->failure_count > 0 && cau_agent_has(copy->agent, CAU_AGENT_COPY_ENDS);
+    for (uint32_t i = 0; may_be_copy && i < snapshot->services.count; i++) {
+        const struct service *server = &snapshot->services.list[i];
+        if (enqueue_find_ending_copy(snapshot, server) != copy) {
+            continue;
+        }
+        const struct service_instance *own = service_instance_on(server, node);
+        bool runs = own != NULL && own->role != SERVICE_INACTIVE;
+        bool starts = !runs && service_instance_on(services_find(&snapshot->planned, server->name),
+                                                   node) != NULL;
+        const struct cib_result *last = find_last_change(&snapshot->cib, server, node);
+        bool was_there =
+            last != NULL && (last->action == CIB_START ||
+                             guard_failures(copy, node).last <= last->changed_at * 1000);
+        return (struct cau_takeover_facts){
+            .started_at = was_there && !starts ? last->changed_at * 1000 : 0,
+            .monitor_ms = longest_monitor_interval(&snapshot->cib, copy),
+            .has_server = starts || was_there};
+    }
+    return (struct cau_takeover_facts){0};
 }
 
 /* ---- what a drain stops ---- */

@@ -463,12 +463,15 @@ static struct cau_service_history history_of(const struct sim_world *w, uint32_t
 {
     const struct service_record *record = sim_record_of(w, service, node);
     uint8_t flags = sim_failures_of(w, node)[service];
-
-    return (struct cau_service_history){
+    const struct cau_takeover_facts takeover = sim_takeover_facts(w, service, node);
+    struct cau_service_history history = {
         .failures = sim_failures_on_record(w, service, node),
         .noted_failures = {record->noted_last, record->noted_count, (uint8_t)record->noted_kind},
         .was_down = (flags & NOTED_DOWN) != 0,
         .added = (flags & NOTED_ABSENT) != 0};
+
+    cau_takeover_excuse(&takeover, &history);
+    return history;
 }
 
 static void add_failures(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
@@ -504,9 +507,10 @@ static void add_unnoted_failures(struct sim_world *w, uint32_t coordinator,
     for (uint32_t i = 0; nodes(w)[facts->node].fail_counts > 0 && i < w->scenario->service_count;
          i++) {
         struct cau_failures failures = sim_failures_on_record(w, i, facts->node);
+        const struct cau_takeover_facts takeover = sim_takeover_facts(w, i, facts->node);
         struct cau_service row;
 
-        if (failures.kind != CAU_FAILURE_NONE) {
+        if (failures.kind != CAU_FAILURE_NONE && !cau_takeover_explains(&takeover, &failures)) {
             sim_baseline_describe(w, coordinator, i, &row);
             cau_facts_add_unnoted_failure(facts, &row, failures);
         }

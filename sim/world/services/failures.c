@@ -272,10 +272,55 @@ void sim_monitor_fails(struct sim_world *w, uint32_t role)
     sim_role_fail(w, role, w->scenario->roles[role].on_fail.monitor);
 }
 
-/* Returns how long the role runs on its node before an update makes it fail, or SIM_NEVER. */
+void sim_takeover_record(struct sim_world *w, uint32_t role)
+{
+    const struct scenario_role *server = &w->scenario->roles[role];
+    uint32_t node = roles(w)[role].node;
+
+    if (server->copy != 0 && node != NONE) {
+        sim_record_of(w, server->service, node)->changed_at = sim_core_time(w);
+        sim_touch(w, node);
+    }
+}
+
+void sim_takeover_on_start(struct sim_world *w, uint32_t role)
+{
+    uint32_t copy = w->scenario->roles[role].copy - 1;
+
+    roles(w)[role].taken_over = false;
+    if (copy == NONE) {
+        return;
+    }
+    sim_takeover_record(w, role);
+    if (roles(w)[copy].node == roles(w)[role].node && roles(w)[copy].state == SIM_ROLE_RUNNING) {
+        roles(w)[copy].taken_over = true;
+        sim_instability_schedule(w, copy);
+    }
+}
+
+struct cau_takeover_facts sim_takeover_facts(const struct sim_world *w, uint32_t service,
+                                             uint32_t node)
+{
+    const struct scenario_role *copy = settings_of(w, service);
+
+    if (copy->server == 0) {
+        return (struct cau_takeover_facts){0};
+    }
+    const struct role *server = &roles(w)[copy->server - 1];
+    cau_msec at = sim_record_of(w, w->scenario->roles[copy->server - 1].service, node)->changed_at;
+    bool runs = server->node == node && server->state == SIM_ROLE_RUNNING;
+
+    return (struct cau_takeover_facts){
+        .started_at = at,
+        .monitor_ms = copy->monitor / MS(1),
+        .has_server = at != 0 && (runs || sim_record_of(w, service, node)->last_failure <= at)};
+}
+
+/* Returns how long the role runs on its node before it fails, or SIM_NEVER. */
 static sim_nsec time_to_failure(const struct sim_world *w, uint32_t role)
 {
-    sim_nsec least = SIM_NEVER;
+    sim_nsec monitor = w->scenario->roles[role].monitor;
+    sim_nsec least = roles(w)[role].taken_over && monitor > 0 ? monitor : SIM_NEVER;
 
     for (uint32_t k = 0; k < w->harmful_count; k++) {
         uint32_t u = harmful(w)[k];

@@ -375,6 +375,45 @@ static void test_failures(void)
     }
 }
 
+/* [SPEC 9.23] The server has started at 1000 s, and the copy's monitor runs every 60 s. */
+static void test_takeover(void)
+{
+    enum { NOT_NEW, ONCE, UNDATED, FAILED };
+    static const struct {
+        const char *name;
+        struct cau_failures now, noted;
+        int verdict;
+    } rows[] = {
+        {"the expected one", CRASHED(1, 1060000), {0}, NOT_NEW},
+        {"during the start", CRASHED(1, 900000), {0}, NOT_NEW},
+        {"after last month's", CRASHED(4, 1060000), CRASHED(3, 4), NOT_NEW},
+        {"after a reset", CRASHED(1, 1060000), CRASHED(3, 4), NOT_NEW},
+        {"only the count", CRASHED(4, 4), CRASHED(3, 4), NOT_NEW},
+        {"before a restart", CRASHED(1, 300000), {0}, NOT_NEW},
+        {"too late", CRASHED(1, 1181000), {0}, ONCE},
+        {"a later one too", CRASHED(2, 1181000), {0}, ONCE},
+        {"an earlier one too", CRASHED(2, 1060000), {0}, UNDATED},
+        {"two more", CRASHED(3, 1060000), {0}, FAILED},
+        {"its start fails", NO_START(1060000), {0}, FAILED},
+    };
+    const struct cau_service copy = {WEB(1)};
+    struct cau_takeover_facts takeover = {1000000, 60000, true};
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct cau_node_facts facts = {0};
+        struct cau_service_history history = {rows[i].now, .noted_failures = rows[i].noted};
+        cau_takeover_excuse(&takeover, &history);
+        cau_facts_add_failure(&facts, &copy, &history);
+        CHECK_ROW(rows[i].verdict == (facts.service_failed != 0      ? FAILED
+                                      : facts.monitor_failed == 0    ? NOT_NEW
+                                      : facts.monitor_failed_at == 0 ? UNDATED
+                                                                     : ONCE));
+    }
+    takeover.has_server = false;
+    struct cau_service_history history = {.failures = rows[0].now};
+    cau_takeover_excuse(&takeover, &history);
+    CU_ASSERT_TRUE(cau_service_newly_failed(&copy, &history));
+}
+
 /* A failed start on record excuses the next one only if the service had not got over it. */
 static void test_old_failed_start(void)
 {
@@ -521,6 +560,7 @@ static const struct unit_test tests[] = {
     {"recovery", test_recovery},
     {"two services", test_two_services},
     {"failures", test_failures},
+    {"a takeover", test_takeover},
     {"an old failed start", test_old_failed_start},
     {"waiting", test_waiting},
     {"budget", test_budget_applies},
