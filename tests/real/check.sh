@@ -200,7 +200,7 @@ settle
 healthy
 # These have their faults in tests/cli/.
 printf '%s\n' capabilities drains drain-waits fence-devices hana-scale-out holds managed-units qdevice sbd-disks \
-    guest-memory peer-discovery references sap-locks unmeasured unused-probes writable >>"$work/rules"
+    fence-power fence-race guest-memory peer-discovery references sap-locks unmeasured unused-probes writable >>"$work/rules"
 { "$caucus" check testbed --skip none 2>&1 || true; } | sed 's/.*rules are //; s/, /\n/g' | sort |
     diff - <(sort -u "$work/rules") || fail "a rule had no fault"
 say "a fault of each of $(sort -u "$work/rules" | wc -l) rules was found"
