@@ -210,7 +210,7 @@ foreach(entry IN ITEMS
         cli.patched=20 cli.pins=150 cli.plan_run=100
         cli.rare=60 cli.replication=20 cli.replication_local=10 cli.resume_startup=20 cli.role_ends=70
         cli.role_schedule=30 cli.rollback_partial=20 cli.shared_cib=20 cli.slurm=30
-        cli.stop_waiting=10 cli.tables=30 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
+        cli.stop_waiting=10 cli.sudo=20 cli.tables=30 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
         golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.cases_apt=10
         plugin.cases_dnf=80 plugin.cases_zypper=110 plugin.effect_apt=20
         plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350

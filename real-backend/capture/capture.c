@@ -5,6 +5,7 @@
 
 #include "core/cli/command.h"
 #include "core/driver/output.h"
+#include "core/driver/password.h"
 #include "core/util/file.h"
 #include "core/util/owned.h"
 #include "core/util/strv.h"
@@ -126,6 +127,7 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, plugin)},
     {"--credential", "USER[:KEYFILE]", "the ssh user and key for logging in to the nodes",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, credential)},
+    CAU_PASSWORD_FLAG_ROW,
 };
 
 /* ---- the scheduler ---- */
