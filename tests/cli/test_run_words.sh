@@ -37,6 +37,10 @@ want "./node3 must be the file" grep -qx elsewhere called
 for option in -a -x -k ClearAllForwardings=yes; do
     want "ssh must be called with $option" grep -qx -e "$option" called
 done
+printf '[web]\nnode1\n' >hosts.ini
+status ./hosts.ini
+want "an inventory: exit code must be 65, is $code" [ "$code" -eq 65 ]
+expect_wording err 'hosts.ini: .*root@node1'
 chmod 666 node3
 status ./node3
 want "a file that others may write: exit code must be 65, is $code" [ "$code" -eq 65 ]

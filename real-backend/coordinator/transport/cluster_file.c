@@ -238,7 +238,11 @@ bool cluster_read_file(struct making *making, const char *path)
     }
     JSON_OWNED *root = json_parse(text, size, &why);
     if (root == NULL) {
-        return cluster_fail(making, CAU_EXIT_INPUT, "%s: %s", path, why);
+        return cluster_fail(making, CAU_EXIT_INPUT, "%s: %s%s", path, why,
+                            memmem(text, size, "caucus_cluster", strlen("caucus_cluster")) != NULL
+                                ? ""
+                                : "; it is no cluster file: name one node, as in root@node1, or "
+                                  "write {\"caucus_cluster\": 1, \"contacts\": [\"root@node1\"]}");
     }
     if (!read_members(making, root)) {
         cau_replace(&making->why, xasprintf("%s: %s", path, making->why));
