@@ -10,6 +10,7 @@
 #include "real-backend/capture/placement_table.h"
 #include "real-backend/capture/roles.h"
 #include "real-backend/capture/transition.h"
+#include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
 #include <inttypes.h>
@@ -310,10 +311,11 @@ static char *to_bring(const struct table *table, uint32_t place, uint32_t now, u
 {
     const struct snapshot *snapshot = table->snapshot;
     CAU_OWNED char *away = xstrdup("");
+    CAU_OWNED char *staying = enqueue_list_staying(snapshot);
     for (uint32_t i = 0; i < snapshot->role_count; i++) {
         const struct snapshot_role *role = &snapshot->roles[i];
         if (table->places[place].at[i] == node && table->places[now].at[i] != node &&
-            *role->home != '\0') {
+            *role->home != '\0' && !snapshot_has_word(staying, role->home)) {
             snapshot_add_word(&away, role->home);
         }
     }

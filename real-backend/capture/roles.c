@@ -8,6 +8,7 @@
 #include "real-backend/capture/scenario.h"
 #include "real-backend/capture/times.h"
 #include "real-backend/coordinator/replication.h"
+#include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
 #include <string.h>
@@ -411,6 +412,23 @@ static void find_parts(const struct snapshot *snapshot, struct role *role)
     }
 }
 
+/* Names the role of an ERS that ends when this role starts beside it [SPEC 9.23]. */
+static void append_takeover(struct writer *writer, const struct role *role)
+{
+    const struct snapshot *snapshot = writer->snapshot;
+    const struct service *copy = NULL;
+    for (uint32_t i = 0; copy == NULL && i < role->part_count; i++) {
+        copy = enqueue_find_ending_copy(snapshot, role->parts[i]);
+    }
+    for (uint32_t i = 0; copy != NULL && i < snapshot->role_count; i++) {
+        CAU_OWNED char *name = capture_role_name(snapshot, i);
+        if (name != NULL && i != role->index && capture_is_part_of(copy, snapshot->roles[i].id)) {
+            json_put_string(&writer->json, "takes_over", name);
+            return;
+        }
+    }
+}
+
 static void append_role(struct writer *writer, const struct role *role, const char *name)
 {
     const struct snapshot_role *own = role->role;
@@ -436,6 +454,7 @@ static void append_role(struct writer *writer, const struct role *role, const ch
         append_failure_limits(writer, role);
         append_failure_handling(writer, role);
         append_client_recovery(writer, role);
+        append_takeover(writer, role);
     }
 }
 

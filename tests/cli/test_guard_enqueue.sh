@@ -51,6 +51,33 @@ start --nodes n1
 exits 0
 want "the report must name the risk" [ "$(jq -r '.ClusterResult.Risks[].Service | values' "$tmp"/runs/*/report.json)" = ascs ]
 
+# With ENSA1, ERS publishes its node, and ends when ASCS has started there [SPEC 9.23].
+cluster 2 "$(instance ascs T01_ASCS00_a resource-stickiness=5000)$(primitive disk)
+    <primitive id='ers' class='ocf' provider='heartbeat' type='SAPInstance'>$(pairs instance_attributes ers InstanceName=T01_ERS10_e)
+    $(pairs meta_attributes ers migration-threshold=9)<operations><op id='m' name='monitor' interval='2s'/></operations></primitive>" \
+    "$(location ascs n2 10)$optional$follows<rsc_colocation id='apart' rsc='ers' with-rsc='ascs' score='-5000'/>
+    <rsc_colocation id='with' rsc='disk' with-rsc='ascs' score='INFINITY'/>"
+echo n2 >"$tmp/ascs"
+cat >"$paper/agent" <<END
+for node in n1 n2; do
+    case \$1 in *" ers@\$node "*) value=1 ;; *) value=0 ;; esac
+    crm_attribute --node \$node --lifetime reboot --name runs_ers_T01 --update \$value
+    case \$1 in *" ascs@\$node "*) [ "\$(tail -n 1 $tmp/ascs)" != \$node ] || continue ;; *) continue ;; esac
+    echo \$node >>$tmp/ascs
+    [ \$value = 0 ] || { crm_simulate -x $paper/cib -S -O $paper/next --op-inject ers_monitor_2000@\$node=7 >/dev/null &&
+        sed '/<cib /s/ execution-date="[0-9]*"//' $paper/next >$paper/cib; }
+done
+END
+converge
+"$CAUCUS" capture root@n1 --out "$tmp/ensa1.json" 2>/dev/null
+want "a capture must know the pair" [ "$(jq -r '.roles[] | select(.name == "ascs").takes_over' "$tmp/ensa1.json")" = ers ]
+start --node-order n1,n2 --recover-limit 30s
+exits 0
+want "ASCS must move once: $(xargs <"$tmp/ascs")" [ "$(xargs <"$tmp/ascs")" = 'n2 n1' ]
+want "ERS must have failed" grep -q 'fail-count-ers' "$paper/cib"
+want "nothing is to be reported: $(cat "$tmp/log")" \
+    [ "$(cat "$tmp"/runs/*/records.ndjson | grep -c 'MonitorFailed\|FailbackIncomplete')" = 0 ]
+
 system n2 '<rsc_order id="o" first="ascs" then="disk"/>' "<group id='g'>$(primitive disk)$(instance ers T01_ERS10_e)</group>"
 refuses n1 "a mandatory order restarts the group of ERS"
 system n1 ''

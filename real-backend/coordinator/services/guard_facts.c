@@ -3,6 +3,7 @@
 
 #include "core/util/owned.h"
 #include "real-backend/coordinator/capabilities.h"
+#include "real-backend/coordinator/services/enqueue.h"
 
 #define LOSSES_MAX 4u /* in one message */
 
@@ -30,12 +31,16 @@ static struct cau_service_history history_of(const struct guard *guard,
 {
     const struct guard_noted *own = &note_of(guard, node)->services[index];
     struct cau_hosts hosts = guard_hosts(guard, index);
-    return (struct cau_service_history){
-        .failures = guard_failures(&guard->snapshot->services.list[index], node->name),
-        .noted_failures = own->failures,
-        .added = own->added,
-        .was_down = own->was_down,
-        .noted_up = own->was_down && cau_hosts_noted_up(&hosts)};
+    const struct service *service = &guard->snapshot->services.list[index];
+    const struct cau_takeover_facts takeover =
+        enqueue_describe_takeover(guard->snapshot, service, node->name);
+    struct cau_service_history history = {.failures = guard_failures(service, node->name),
+                                          .noted_failures = own->failures,
+                                          .added = own->added,
+                                          .was_down = own->was_down,
+                                          .noted_up = own->was_down && cau_hosts_noted_up(&hosts)};
+    cau_takeover_excuse(&takeover, &history);
+    return history;
 }
 
 /* ---- the facts ---- */
@@ -89,8 +94,13 @@ static void add_unnoted_failures(const struct guard *guard, const struct snapsho
                                  struct cau_node_facts *facts)
 {
     for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
-        cau_facts_add_unnoted_failure(
-            facts, &guard->rows[i], guard_failures(&guard->snapshot->services.list[i], node->name));
+        const struct service *service = &guard->snapshot->services.list[i];
+        const struct cau_failures failures = guard_failures(service, node->name);
+        const struct cau_takeover_facts takeover =
+            enqueue_describe_takeover(guard->snapshot, service, node->name);
+        if (!cau_takeover_explains(&takeover, &failures)) {
+            cau_facts_add_unnoted_failure(facts, &guard->rows[i], failures);
+        }
     }
 }
 
