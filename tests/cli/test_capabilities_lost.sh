@@ -126,6 +126,13 @@ for option in --force --drain-only-for-restart; do
         .ErrorRecordData | tostring | contains("mail.service")' "$tmp"/runs/*/report.json)" = true ]
 done
 
+echo "the node that was not drained stays marked until its daemon runs"
+rm "$paper/installer"
+ends 1 run root@n1 --force --recover-limit 2s "$@"
+want "the node must still be broken: $(cat "$tmp/out")" grep -q StillBroken "$tmp/out"
+has_units n1 'mail.service active' | sh
+ends 0 run root@n1 --force "$@"
+
 echo "it makes a daemon restart again and again"
 before_update
 has_units n1 'mail.service activating' >"$paper/installer"

@@ -153,6 +153,9 @@ void mark_record_failures(struct mark *mark, const struct guard *guard)
     }
     /* The baseline ends the drain's note, which may be that of an abandoned run. */
     if (node != NULL && *mark->baseline == '\0' && needs_baseline(mark)) {
-        cau_replace(&mark->baseline, xstrdup(wire_text(strchr(node->note, READING_SIGN))));
+        const char *noted = strchr(node->note, READING_SIGN);
+        CAU_TEXT(measured); /* a node that was updated without a drain has no note */
+        readings_print(daemons_baseline(guard, (uint32_t)(node - snapshot->nodes)), &measured);
+        cau_replace(&mark->baseline, noted != NULL ? xstrdup(noted) : cau_text_take(&measured));
     }
 }
