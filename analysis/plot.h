@@ -23,6 +23,7 @@ extern const unsigned char analysis_campaign_risk_gp[];
 extern const unsigned char analysis_campaign_sensitivity_gp[];
 extern const unsigned char analysis_campaign_convergence_gp[];
 extern const unsigned char analysis_campaign_heat_gp[];
+extern const unsigned char analysis_campaign_sweep_gp[];
 extern const unsigned char analysis_tradeoff_tradeoff_gp[];
 extern const unsigned char analysis_tune_front_gp[];
 

@@ -36,6 +36,25 @@ static void append_choice(struct cau_text *text, const struct report *report)
     }
 }
 
+/* The answer if the averages over the cases cannot give it. */
+static void append_choice_by_case(struct cau_text *text, const struct report *report)
+{
+    const struct choice_row *chosen = report->chosen;
+    bool all_tie = true;
+    for (size_t i = 0; i < report->case_count; i++) {
+        all_tie &= report->cases[i].reason == NULL;
+    }
+    if (all_tie) {
+        cau_text_printf(text, "The choice makes no difference in any of the %zu cases.",
+                        report->case_count);
+    } else if (chosen != NULL) {
+        cau_text_printf(text, "%s %s: nothing else is better in any of the %zu cases.",
+                        chosen->preferred ? "Keep" : "Choose", chosen->name, report->case_count);
+    } else {
+        cau_text_printf(text, "No single choice is best in all %zu cases.", report->case_count);
+    }
+}
+
 static void append_one_cell(struct cau_text *text, const struct report *report)
 {
     const struct summary *summary = &report->cells->summary;
@@ -104,7 +123,9 @@ static void append_few_bad_updates(struct cau_text *text, const struct report *r
 
 void report_append_answer(struct cau_text *text, const struct report *report)
 {
-    if (report->candidate_count > 1) {
+    if (report->by_case) {
+        append_choice_by_case(text, report);
+    } else if (report->candidate_count > 1) {
         append_choice(text, report);
     } else if (report->cell_count > 1) {
         append_sweep(text, report);
@@ -172,24 +193,11 @@ static void append_runs(struct cau_text *text, const struct report *report)
 /* What it means that a candidate's figures are averages. */
 static void append_conditions(struct cau_text *text, const struct report *report)
 {
-    const struct choice_row *chosen = report->candidates->best;
-    const struct choice_row *example = NULL;
-    size_t beaten = 0;
-    for (size_t k = 0; k < chosen->case_count; k++) {
-        const struct choice_row *cell = chosen->cases[k];
-        beaten += cell->beaten_in < CHOICE_CRITERIA;
-        example = example == NULL && cell->beaten_in < CHOICE_CRITERIA ? cell->best : example;
-    }
-    if (chosen->case_count > 1) {
+    if (report->case_count > 1) {
         cau_text_printf(text,
                         "The plan tries %zu cases and does not say how likely each is, so a share "
                         "of the cases, or an average over them, is not a probability.\n",
-                        chosen->case_count);
-    }
-    if (example != NULL) {
-        cau_text_printf(text,
-                        "In %zu of the cases, %s is not the best choice; for example, choose %s.\n",
-                        beaten, chosen->name, example->name);
+                        report->case_count);
     }
 }
 
@@ -242,7 +250,9 @@ static void append_grounds(struct cau_text *text, const struct report *report)
     for (size_t i = 0; i < report->candidate_count; i++) {
         has_current |= report->candidates[i].preferred;
     }
-    choice_append_gains(&gains, &report->choice);
+    if (!report->by_case) {
+        choice_append_gains(&gains, &report->choice);
+    }
     for (char *rest = gains.data; *rest != '\0';) {
         cau_text_printf(text, "Gain of %s\n", strsep(&rest, "\n"));
     }
@@ -255,8 +265,9 @@ static void append_grounds(struct cau_text *text, const struct report *report)
         choice_append_strength(&strength, &report->choice, report->strengths);
         cau_text_printf(text, "%s\n", strength.data);
     } else if (report->assumed != NULL) {
-        cau_text_say(text,
-                     "The choice was not tried at other rates. To do so, make them a factor.\n");
+        cau_text_printf(text,
+                        "The choice %s not tried at other rates. To do so, make them a factor.\n",
+                        report->by_case ? "in each case was" : "was");
     }
 }
 

@@ -132,12 +132,91 @@ static void add_to_candidate(struct report *report, struct report_cell *cell)
     cell->candidate = (size_t)(row - report->candidates);
 }
 
+static bool same_conditions(const struct report *report, const struct report_cell *a,
+                            const struct report_cell *b)
+{
+    bool same = true;
+    for (size_t f = 0; same && f < report->factor_count; f++) {
+        same = report->is_option[f] || streq(a->values[f], b->values[f]);
+    }
+    return same;
+}
+
+/* Without options among the factors, each point is a case, even if two have the same values. */
+static void add_to_case(struct report *report, struct report_cell *cell)
+{
+    bool has_options = false;
+    for (size_t f = 0; f < report->factor_count; f++) {
+        has_options |= report->is_option[f];
+    }
+    struct report_case *to = &report->cases[has_options ? 0 : cell->point];
+    while (to->count > 0 && !same_conditions(report, report_cell_of(to->rows[0], 0), cell)) {
+        to++;
+    }
+    report->case_count += to->count == 0;
+    *RUN_APPEND(report->memory, to->rows, to->count) = &cell->row;
+}
+
+static void choose_in_case(const struct report *report, struct report_case *of)
+{
+    struct choice choice = report->choice;
+    struct choice_reason reasons[CHOICE_REASONS_MAX];
+    choice.rows = of->rows;
+    choice.count = of->count;
+    for (size_t i = 0; i < of->count; i++) {
+        of->rows[i]->preferred =
+            report->candidates[report_cell_of(of->rows[i], 0)->candidate].preferred;
+    }
+    choice_make(&choice);
+    if (choice_remaining(&choice) < choice.count) {
+        bool found = choice_find_reasons(&choice, reasons) > 0; /* it omits safety violations */
+        size_t criterion = found ? reasons[0].criterion : CHOICE_VIOLATIONS;
+        of->reason = choice_info(&report->choice, criterion)->better;
+    }
+}
+
+static bool is_best_in_all_cases(const struct report *report, const struct choice_row *candidate)
+{
+    bool best = candidate->case_count == report->case_count;
+    for (size_t k = 0; best && k < candidate->case_count; k++) {
+        best = choice_remains(candidate->cases[k]);
+    }
+    return best;
+}
+
+/* Returns a candidate that is among the best in every case, or NULL. The current policy comes
+ * first, and then the one that is chosen in most cases. */
+static const struct choice_row *find_best_in_all_cases(const struct report *report)
+{
+    const struct choice_row *found = NULL;
+    size_t most = 0;
+    for (size_t i = 0; i < report->candidate_count; i++) {
+        const struct choice_row *row = &report->candidates[i];
+        if (!is_best_in_all_cases(report, row)) {
+            continue;
+        }
+        if (row->preferred) {
+            return row;
+        }
+        size_t wins = 0;
+        for (size_t k = 0; k < row->case_count; k++) {
+            wins += row->cases[k]->best == row->cases[k];
+        }
+        if (found == NULL || wins > most) {
+            found = row;
+            most = wins;
+        }
+    }
+    return found;
+}
+
 void report_choose(struct report *report)
 {
     size_t count = report->cell_count;
     struct choice *choice = &report->choice;
     choice->rows = report_alloc(report, count, sizeof(struct choice_row *));
     report->candidates = report_alloc(report, count, sizeof *report->candidates);
+    report->cases = report_alloc(report, count, sizeof *report->cases);
     describe_risk(report);
     const char **options = report_alloc(report, report->factor_count + 1, sizeof *options);
     for (size_t k = 0; k <= report->factor_count; k++) {
@@ -150,22 +229,21 @@ void report_choose(struct report *report)
             report_label(report, cell, REPORT_POLICY | REPORT_OPTIONS | REPORT_CONDITIONS);
         *RUN_APPEND(report->memory, cell->row.cases, cell->row.case_count) = &cell->row;
         add_to_candidate(report, cell);
+        add_to_case(report, cell);
     }
-    for (size_t condition = 0; condition == 0 || choice->count > 0; condition++) {
-        choice->count = 0;
-        for (size_t i = 0; i < report->candidate_count; i++) {
-            if (condition < report->candidates[i].case_count) {
-                choice->rows[choice->count] = report->candidates[i].cases[condition];
-                choice->rows[choice->count++]->preferred = report->candidates[i].preferred;
-            }
-        }
-        choice_make(choice);
+    for (size_t i = 0; i < report->case_count; i++) {
+        choose_in_case(report, &report->cases[i]);
     }
     for (size_t i = 0; i < report->candidate_count; i++) {
         average(&report->candidates[i]);
         choice->rows[choice->count++] = &report->candidates[i];
     }
     choice_make(choice);
+    report->comparable = count == report->candidate_count * report->case_count;
+    report->has_gaps |= !report->comparable;
+    report->by_case =
+        !report->comparable || !is_best_in_all_cases(report, report->candidates->best);
+    report->chosen = report->by_case ? find_best_in_all_cases(report) : report->candidates->best;
 }
 
 bool report_choose_again(struct report *scaled, const struct report *report,

@@ -1,6 +1,7 @@
 #include "analysis/campaign/cmd.h"
 
 #include "analysis/campaign/report.h"
+#include "analysis/campaign/sweep.h"
 #include "core/cli/command.h"
 #include "core/driver/output.h"
 #include "core/util/file.h"
@@ -8,6 +9,7 @@
 struct request {
     const char *dir;
     int risk;
+    struct sweep_request sweep;
     bool json;
 };
 
@@ -52,6 +54,10 @@ static int make(void *arguments)
         return cau_say_why("campaign", why, CAU_EXIT_INPUT);
     }
     int rc = report_read(&report, request->dir, (enum summary_event)request->risk, &why);
+    if (rc == 0 && (why = sweep_lay_out(&report, &request->sweep)) != NULL) {
+        report_done(&report);
+        return cau_say_why("campaign", why, CAU_EXIT_USAGE);
+    }
     if (rc == 0) {
         rc = write_report(&report, request->json, &why);
     }
@@ -79,16 +85,33 @@ int campaign_cmd_report(char **args)
          "failed, partially_failed, canceled, refused, node_failed, left_suspended, not_ended or "
          "not_through (the run is aborted)",
          CAU_FLAG_CALL, .take = take_risk},
+        {"--plot", "MEASURE",
+         "what the figure `sweep` shows: a column of summary.csv that has an interval, such as "
+         "nodes_unpatched or quorum_lost [length_p90_min, or not_through if over 10 % of a cell's "
+         "runs are aborted]",
+         CAU_FLAG_TEXT, CAU_FLAG_AT(request, sweep.measure)},
+        {"--against", "FACTOR",
+         "the factor on its horizontal axis [the numeric one with most values, preferably no "
+         "option]",
+         CAU_FLAG_TEXT, CAU_FLAG_AT(request, sweep.against)},
+        {"--lines", "FACTOR",
+         "the factor, or `policy`, that gets a line for each value; all others get panels [the "
+         "policy, or else an option]",
+         CAU_FLAG_TEXT, CAU_FLAG_AT(request, sweep.lines)},
         {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,
          CAU_FLAG_AT(request, json)},
     };
     static const struct cau_command command = {
         .name = "campaign report",
-        .usage = "campaign report DIR [--risk EVENT]",
+        .usage = "campaign report DIR [--risk EVENT] [--plot MEASURE] [--against FACTOR]",
         .about =
-            "Recommends a policy and explains why. Writes into DIR: campaign.html, summary.csv "
+            "Recommends a policy and explains why, or names the best one in each case if that "
+            "differs. Writes into DIR: campaign.html, summary.csv "
             "(one row for each cell), comparison.csv (each policy against the first one, under the "
-            "same random conditions) and figures/, which has each picture with its data as CSV.",
+            "same random conditions) and figures/, which has each picture with its data as CSV. "
+            "For a grid, figures/sweep.svg plots a measure against a factor, and the gnuplot "
+            "script "
+            "figures/sweep.gp draws it again as a PDF.",
         CAU_FLAGS(flags),
         .exit_codes = "0 success; 64 usage error; 65 DIR has no complete results.",
         .run = make};

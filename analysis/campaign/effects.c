@@ -9,7 +9,6 @@
 
 #include "core/util/owned.h"
 #include "core/util/sort.h"
-#include "core/util/units.h"
 
 #include <math.h>
 
@@ -64,18 +63,6 @@ static void level_by_value(const struct analysis *a)
     }
 }
 
-/* A value as a number; NAN: it is none. */
-static double number_of(const char *text)
-{
-    char *end;
-    int64_t ns = 0;
-    double number = strtod(text, &end);
-    if (*text != '\0' && *end == '\0') {
-        return number;
-    }
-    return cau_duration_read(text, false, &ns) == 0 ? (double)ns : NAN;
-}
-
 /* A level for each third of the cells, from the lowest number on; unless there are texts. */
 static void level_by_thirds(const struct analysis *a)
 {
@@ -83,7 +70,7 @@ static void level_by_thirds(const struct analysis *a)
     size_t low[THIRDS] = {cells, cells, cells}, high[THIRDS] = {cells, cells, cells};
     double *numbers = a->scratch;
     for (size_t i = 0; i < cells; i++) {
-        numbers[i] = number_of(value_of(a, i));
+        numbers[i] = report_value_number(value_of(a, i));
         if (isnan(numbers[i])) {
             return;
         }
@@ -103,9 +90,13 @@ static void level_by_thirds(const struct analysis *a)
     }
 }
 
-/* A policy that never finishes shows nothing about a factor. */
+/* A policy that never finishes shows nothing about a factor. Neither does a grid with gaps, whose
+ * levels do not meet the same conditions. */
 static bool counts(const struct analysis *a, size_t cell)
 {
+    if (a->report->has_gaps) {
+        return false;
+    }
     return a->factor == a->report->factor_count || a->finishes[a->report->cells[cell].policy_index];
 }
 
@@ -175,7 +166,8 @@ void report_find_effects(struct report *report)
         combinations *= (double)effect->count;
     }
     for (size_t f = 0; f < count; f++) {
-        bool sampled = f < report->factor_count && combinations > (double)cells;
+        bool sampled =
+            f < report->factor_count && !report->has_gaps && combinations > (double)cells;
         if (sampled && report->effects[f].count > THIRDS) {
             level_by_thirds(&all[f]);
         }

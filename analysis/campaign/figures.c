@@ -2,6 +2,7 @@
  * settings that say how much there is to draw. One that would show nothing is not drawn. */
 #include "analysis/campaign/report.h"
 
+#include "analysis/campaign/sweep.h"
 #include "analysis/plot.h"
 #include "analysis/tradeoff/tradeoff.h"
 #include "core/util/csv.h"
@@ -13,9 +14,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define ROWS_MAX  60u   /* of one picture */
-#define LABEL_MAX 70u   /* characters */
-#define NONE      "NaN" /* for gnuplot: nothing here */
+#define ROWS_MAX     60u   /* of one picture */
+#define UNFOLDED_MAX 20u   /* cells; a sweep's page folds away longer lists of them */
+#define LABEL_MAX    70u   /* characters */
+#define NONE         "NaN" /* for gnuplot: nothing here */
 
 static void print_text(FILE *to, const char *text)
 {
@@ -114,7 +116,7 @@ static bool is_contender(const struct report *report, const struct choice_row *r
 {
     size_t risk = report->choice.shown[CHOICE_RISK] ? CHOICE_RISK : MEASURE_QUORUM_LOST;
     bool good = row->figures[CHOICE_VIOLATIONS] == 0;
-    for (size_t c = 0; good && c < CHOICE_CRITERIA; c++) {
+    for (size_t c = 0; good && !report->by_case && c < CHOICE_CRITERIA; c++) {
         good = c == risk || c == MEASURE_DURATION ||
                !choice_is_worse(&report->choice, row, row->best, c);
     }
@@ -140,13 +142,13 @@ static void risk_data(FILE *to, const struct report *report)
 {
     const struct choice_row *rows = report->candidates;
     fputs("kind,index,p90_min,risk,policy,risk_low,risk_high\n", to);
-    for (size_t i = 0; i < report->candidate_count; i++) {
+    for (size_t i = 0; report->comparable && i < report->candidate_count; i++) {
         print_mark(to, "policy", i, &rows[i], report);
     }
     for (size_t i = 0; i < report->cell_count; i++) {
         print_mark(to, "cell", report->cells[i].candidate, &report->cells[i].row, report);
     }
-    for (double limit = INFINITY;;) {
+    for (double limit = INFINITY; report->comparable;) {
         const struct choice_row *next = NULL;
         for (const struct choice_row *row = rows; row < rows + report->candidate_count; row++) {
             double risk = row->figures[CHOICE_RISK];
@@ -173,7 +175,7 @@ static void risk_settings(FILE *to, const struct report *report)
         bool contender = count == 1 || is_contender(report, row);
         const char *remark = count == 1                            ? ""
                              : row->figures[CHOICE_VIOLATIONS] > 0 ? " (safety violations)"
-                             : row == row->best                    ? " (the choice)"
+                             : row == report->chosen               ? " (the choice)"
                              : contender                           ? ""
                                                                    : " (worse in other ways)";
         CAU_OWNED char *name = xasprintf("%s%s", row->name, remark);
@@ -191,7 +193,7 @@ static bool has_risks(const struct report *report)
         risk |= report->cells[i].summary.hits[report->risk] > 0;
         duration |= isfinite(minutes_of(&report->cells[i].row)) != 0;
     }
-    return risk && duration && report->cell_count > 1;
+    return risk && duration && report->cell_count > 1 && report->comparable;
 }
 
 /* ---- heat: a row for each point, a column for each policy ---- */
@@ -208,13 +210,13 @@ static void heat_data(FILE *to, const struct report *report)
 
 static void heat_settings(FILE *to, const struct report *report)
 {
-    size_t width = 0, column_width = 0;
+    size_t width = 0, column_width = 0, columns = 0;
     for (size_t i = 0; i < report->cell_count; i++) {
         const struct report_cell *cell = &report->cells[i];
-        if (cell->point == 0) {
-            print_tic(to, "xtics", cell->policy, cell->policy_index, &column_width);
+        if (cell->policy_index == columns) {
+            print_tic(to, "xtics", cell->policy, columns++, &column_width);
         }
-        if (cell->policy_index == 0 && cell->point < ROWS_MAX) {
+        if ((i == 0 || cell->point != cell[-1].point) && cell->point < ROWS_MAX) {
             print_tic(to, "ytics", report_label(report, cell, REPORT_OPTIONS | REPORT_CONDITIONS),
                       cell->point, &width);
         }
@@ -363,6 +365,12 @@ static int draw(const struct report *report, const struct figure *figure, const 
     return rc < 0 ? 0 : rc;
 }
 
+void report_remove_figure(const struct report *report, const char *file)
+{
+    CAU_OWNED char *path = xasprintf("%s/figures/%s", report->dir, file);
+    unlink(path);
+}
+
 int report_figures(const struct report *report, const char *gnuplot, char **reterr_why)
 {
     CAU_OWNED char *dir = xasprintf("%s/figures", report->dir);
@@ -375,10 +383,19 @@ int report_figures(const struct report *report, const char *gnuplot, char **rete
         CAU_OWNED char *name = xasprintf("figures/%s.csv", figures[i].name);
         rc = report_put(report, name, figures[i].data, reterr_why);
     }
+    if (rc == 0) {
+        rc = sweep_write(report, reterr_why);
+    }
     for (size_t i = 0; rc == 0 && i < FIGURES; i++) {
         rc = draw(report, &figures[i], gnuplot, dir, reterr_why);
     }
-    if (rc == 0 && report->candidate_count > 1) {
+    if (rc == 0) {
+        rc = sweep_draw(report, gnuplot, reterr_why);
+    }
+    if (report->by_case) { /* this chart is about a recommendation */
+        report_remove_figure(report, TRADEOFF_NAME ".svg");
+        report_remove_figure(report, TRADEOFF_NAME ".png");
+    } else if (rc == 0 && report->candidate_count > 1) {
         rc = tradeoff_draw(&report->choice, NULL, gnuplot, dir, reterr_why);
     }
     return rc;
@@ -394,9 +411,18 @@ void report_add_figures(struct output *out, const struct report *report)
     }
     for (size_t i = 0; i < FIGURES; i++) {
         CAU_OWNED char *path = xasprintf("%s/%s.svg", dir, figures[i].name);
-        if (access(path, R_OK) == 0) {
-            output_heading(out, figures[i].heading);
-            output_figure(out, dir, figures[i].name, figures[i].caption);
+        if (access(path, R_OK) != 0) {
+            continue;
+        }
+        bool folded = figures[i].data == cells_data && report->sweep != NULL &&
+                      report->cell_count > UNFOLDED_MAX;
+        output_heading(out, figures[i].heading);
+        if (folded) {
+            output_fold(out, "A chart with a row for each cell");
+        }
+        output_figure(out, dir, figures[i].name, figures[i].caption);
+        if (folded) {
+            output_fold(out, NULL);
         }
     }
 }

@@ -5,6 +5,8 @@
 #include "core/util/owned.h"
 #include "core/util/units.h"
 
+#include <math.h>
+
 /* Four digits are enough, and whole seconds of a long time; whole numbers stay. */
 static void say_plain(struct cau_text *to, const char *text, size_t size)
 {
@@ -84,6 +86,17 @@ void report_append_value(struct cau_text *to, const char *value)
     } else {
         say_plain(to, value, strlen(value));
     }
+}
+
+double report_value_number(const char *value)
+{
+    char *end;
+    int64_t ns = 0;
+    double number = strtod(value, &end);
+    if (end != value && isfinite(number) && (*end == '\0' || streq(end, "%"))) {
+        return *end == '%' ? number / 100 : number;
+    }
+    return cau_duration_read(value, false, &ns) == 0 ? (double)ns / 1e9 : NAN;
 }
 
 const char *report_label(const struct report *report, const struct report_cell *cell,

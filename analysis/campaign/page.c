@@ -1,9 +1,11 @@
 /* The report as a page, as text and as JSON: the answer, a table, the findings. */
 #include "analysis/campaign/report.h"
+#include "analysis/campaign/sweep.h"
 
 #include <math.h>
 
 #define TEXT_ROWS_MAX 24u
+#define AVERAGES      "Figures are averages over the cases; the duration is their median."
 
 /* The candidates, or the cells, with the columns that are shown. */
 struct table {
@@ -12,10 +14,12 @@ struct table {
     size_t rows, width, columns[CHOICE_CRITERIA];
 };
 
-/* The cells of a single candidate are never merged into one row. */
+/* The cells of a single candidate are never merged into one row, nor are those of candidates that
+ * have different cases. */
 static struct table table_of(const struct report *report, bool of_cells)
 {
-    struct table table = {.report = report, .of_cells = of_cells || report->candidate_count == 1};
+    of_cells |= report->candidate_count == 1 || !report->comparable;
+    struct table table = {.report = report, .of_cells = of_cells};
     table.rows = table.of_cells ? report->cell_count : report->candidate_count;
     table.width = choice_columns(&report->choice, table.columns);
     return table;
@@ -26,9 +30,16 @@ static const struct choice_row *row_of(const struct table *table, size_t row)
     return table->of_cells ? &table->report->cells[row].row : &table->report->candidates[row];
 }
 
+/* Returns whether the table marks a choice, and the figures that are worse than it. */
+static bool has_marks(const struct table *table)
+{
+    return table->report->candidate_count > 1 && (table->of_cells || !table->report->by_case);
+}
+
 static bool is_chosen(const struct table *table, const struct choice_row *row)
 {
-    return table->report->candidate_count > 1 && row == row->best;
+    return table->report->candidate_count > 1 &&
+           row == (table->of_cells ? row->best : table->report->chosen);
 }
 
 /* The text has the first rows, and the page has all of them, with marks. */
@@ -52,8 +63,9 @@ static void add_table(struct output *out, const struct table *table, const char 
         output_cell(out, "%s", row->name)->chosen = is_chosen(table, row);
         for (size_t c = 0; c < table->width; c++) {
             size_t k = table->columns[c];
-            bool worse = page && ((isinf(row->figures[k]) && isfinite(row->best->figures[k])) ||
-                                  choice_is_worse(choice, row, row->best, k));
+            bool worse = page && has_marks(table) &&
+                         ((isinf(row->figures[k]) && isfinite(row->best->figures[k])) ||
+                          choice_is_worse(choice, row, row->best, k));
             output_cell(out, "%s%s", worse ? "! " : "",
                         choice_format(choice, k, row->figures[k], buf))
                 ->bad = worse;
@@ -61,15 +73,87 @@ static void add_table(struct output *out, const struct table *table, const char 
     }
     if (!page && table->rows > TEXT_ROWS_MAX) {
         output_paragraph(out, "The page has all %zu rows.", table->rows);
-    } else if (page && table->report->candidate_count > 1) {
+    } else if (!table->of_cells && !has_marks(table)) {
+        output_paragraph(out, "%s", AVERAGES);
+    } else if (page && has_marks(table)) {
         output_paragraph(out,
                          "* marks the choice%s. ! marks a figure that is worse than that of the "
                          "choice, by enough to matter and not by chance.%s",
                          table->of_cells ? " in each case" : "",
-                         row_of(table, 0)->case_count > 1
-                             ? " Figures are averages over the cases; the duration is their median."
-                             : "");
+                         row_of(table, 0)->case_count > 1 ? " " AVERAGES : "");
     }
+}
+
+/* Lists the candidates that tie for the best in a case: "limit=1, 3" or "one; two". */
+static void append_best(struct cau_text *text, const struct report *report,
+                        const struct report_case *of)
+{
+    for (size_t i = 0; i < of->count; i++) {
+        const char *name = report->candidates[report_cell_of(of->rows[i], 0)->candidate].name;
+        bool is_one_option = report->policy_count == 1 && strchr(name, ',') == NULL;
+        if (!choice_remains(of->rows[i])) {
+            continue;
+        }
+        if (is_one_option && text->size > 0) {
+            cau_text_printf(text, ", %s", name + strcspn(name, "=") + 1);
+        } else {
+            cau_text_item(text, "; ", "%s", name);
+        }
+    }
+}
+
+static const char *case_name(const struct report *report, const struct report_case *of)
+{
+    return report_label(report, report_cell_of(of->rows[0], 0), REPORT_CONDITIONS);
+}
+
+static void add_best_by_case(struct output *out, const struct report *report,
+                             enum output_target target)
+{
+    static const char name[] = "The best choice in each case";
+    bool page = target == OUTPUT_PAGE;
+    output_select(out, target);
+    output_heading(out, name);
+    output_table(out, name, page ? "Case|Best|Main reason" : "Case|Best");
+    for (size_t i = 0; i < report->case_count && (page || i < TEXT_ROWS_MAX); i++) {
+        const struct report_case *of = &report->cases[i];
+        CAU_TEXT(best);
+        append_best(&best, report, of);
+        output_cell(out, "%s", case_name(report, of));
+        output_cell(out, "%s", best.data);
+        if (page) {
+            output_cell(out, "%s",
+                        of->reason != NULL ? of->reason
+                        : of->count > 1    ? "all tie"
+                                           : "nothing else is possible");
+        }
+    }
+    if (page) {
+        output_paragraph(out, "Where several are listed, they differ by too little to show, or by "
+                              "chance. More runs may separate them.");
+    } else if (report->case_count > TEXT_ROWS_MAX) {
+        output_paragraph(out, "The page has all %zu cases.", report->case_count);
+    }
+}
+
+static void put_cases(struct json_writer *json, const struct report *report)
+{
+    json_begin_array(json, "Cases");
+    for (const struct report_case *of = report->cases; of < report->cases + report->case_count;
+         of++) {
+        json_begin_object(json, NULL);
+        json_put_string(json, "Name", case_name(report, of));
+        json_begin_array(json, "Best");
+        for (size_t i = 0; i < of->count; i++) {
+            if (choice_remains(of->rows[i])) {
+                size_t candidate = report_cell_of(of->rows[i], 0)->candidate;
+                json_put_string(json, NULL, report->candidates[candidate].name);
+            }
+        }
+        json_end(json);
+        json_end(json);
+    }
+    json_end(json);
 }
 
 struct output *report_output(const struct report *report)
@@ -81,8 +165,18 @@ struct output *report_output(const struct report *report)
     report_append_answer(&answer, report);
     report_append_findings(&findings, report);
     output_lead(out, OUTPUT_NEUTRAL, "%s", answer.data);
-    add_table(out, &table, "Results", OUTPUT_TEXT);
-    add_table(out, &table, "Results", OUTPUT_PAGE);
+    output_select(out, OUTPUT_PAGE);
+    if (report->missing == NULL) {
+        sweep_add_figure(out, report);
+    }
+    if (report->by_case) {
+        add_best_by_case(out, report, OUTPUT_TEXT);
+        add_best_by_case(out, report, OUTPUT_PAGE);
+    }
+    if (report->comparable) {
+        add_table(out, &table, "Results", OUTPUT_TEXT);
+        add_table(out, &table, "Results", OUTPUT_PAGE);
+    }
     output_select(out, OUTPUT_BOTH);
     for (char *rest = findings.data; *rest != '\0';) {
         output_item(out, "%s", strsep(&rest, "\n"));
@@ -94,7 +188,7 @@ struct output *report_output(const struct report *report)
         report_add_figures(out, report);
         report_add_timelines(out, report);
     }
-    if (cells.rows > table.rows) {
+    if (cells.rows > table.rows || !report->comparable) {
         add_table(out, &cells, "Results in each case", OUTPUT_PAGE);
     }
     output_heading(out, "What the columns mean");
@@ -124,7 +218,11 @@ char *report_json(const struct report *report)
     json_put_string(&json, "Campaign", report->name);
     json_put_string(&json, "Answer", answer.data);
     json_put_string(&json, "Findings", findings.data);
-    json_put_bool(&json, "KeepCurrent", report->candidates->best->preferred);
+    json_put_bool(&json, "KeepCurrent", report->chosen != NULL && report->chosen->preferred);
+    json_put_bool(&json, "DependsOnCase", report->chosen == NULL);
+    if (report->candidate_count > 1 && report->case_count > 1) {
+        put_cases(&json, report);
+    }
     if (report->has_strength) {
         choice_put_strength(&json, &report->choice, report->strengths);
     }

@@ -36,6 +36,7 @@ void report_check_plan(struct report *report)
                         run_memory_text(report->memory, cJSON_GetStringValue(note)));
     }
     report->is_checked = json_get_bool(check, "Valid");
+    report->has_gaps |= cJSON_GetNumberValue(json_get(check, "ImpossibleCells")) > 0;
     report->has_bad_updates = json_get_bool(check, "HasBadUpdates");
     size_t size = strlen(text.data) + 1; /* run_memory_text() would replace the line breaks */
     report->notes = memcpy(run_memory_get(report->memory, size), text.data, size);
@@ -59,10 +60,12 @@ static const struct timeline {
 static const struct report_cell *cell_of(const struct report *report, const struct timeline *which,
                                          uint64_t *ret_run)
 {
-    const struct choice_row *first = report->candidates;
-    const struct report_cell *cell = report_cell_of(which->chosen ? first->best : first, 0);
+    const struct report_cell *first = report->cells;
+    const struct report_cell *best =
+        report_cell_of(report->chosen != NULL ? report->chosen : first->row.best, 0);
+    const struct report_cell *cell = which->chosen ? best : first;
     *ret_run = which->longest ? cell->summary.worst_run : cell->summary.median_run;
-    return which->chosen && first->best == first ? NULL : cell;
+    return which->chosen && best == first ? NULL : cell;
 }
 
 /* What the lanes are drawn from: which node was in which state from when to when. */

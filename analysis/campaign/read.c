@@ -36,7 +36,25 @@ static void add_convergence(struct report *report, FILE *csv, const struct resul
     }
 }
 
-/* Policies are numbered as they come, and the first one begins a point. */
+/* Returns whether a cell is at the point of the one before it. Sampled points can have the same
+ * values, but no point has a policy twice. */
+static bool continues_point(const struct report *report, const struct report_cell *cell)
+{
+    for (size_t f = 0; f < report->factor_count; f++) {
+        if (!streq(cell->values[f], cell[-1].values[f])) {
+            return false;
+        }
+    }
+    for (const struct report_cell *next = cell;
+         next > report->cells && next[-1].point == cell[-1].point; next--) {
+        if (next[-1].policy_index == cell->policy_index) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Numbers policies and points as they come. */
 static void number_cell(struct report *report, struct report_cell *cell)
 {
     const struct report_cell *same = report->cells;
@@ -44,7 +62,7 @@ static void number_cell(struct report *report, struct report_cell *cell)
         same++;
     }
     cell->policy_index = same == cell ? report->policy_count++ : same->policy_index;
-    cell->point = cell == report->cells ? 0 : cell[-1].point + (cell->policy_index == 0);
+    cell->point = cell == report->cells ? 0 : cell[-1].point + !continues_point(report, cell);
 }
 
 static int read_cells(struct report *report, struct results *results, char **reterr_why)
@@ -64,12 +82,14 @@ static int read_cells(struct report *report, struct results *results, char **ret
         if (cell->point == 0) {
             add_convergence(report, csv, &next);
         }
-        if (cell->policy_index == 0) {
+        report->has_gaps |= next.cell != report->cell_count;
+        if (cell == report->cells || cell->point != cell[-1].point) {
             struct result_cell spare = baseline;
             baseline = next;
             next = spare;
         } else {
             comparison_make(&next, &baseline, &cell->comparison);
+            cell->baseline = baseline.policy;
         }
         report->cell_count++;
     }
@@ -153,7 +173,8 @@ int report_read(struct report *report, const char *dir, enum summary_event risk,
     report_check_plan(report);
     report_choose(report);
     report_find_effects(report);
-    return report->candidate_count > 1 ? read_strength(report, reterr_why) : 0;
+    bool has_choice = report->candidate_count > 1 && !report->by_case;
+    return has_choice ? read_strength(report, reterr_why) : 0;
 }
 
 void report_done(struct report *report)

@@ -2,7 +2,8 @@
  *
  * A factor is an option, which the user chooses (policy.*, settings.*), or a condition, which the
  * user has to live with. The candidates are the policies, with each combination of the options.
- * Each has a cell under each condition, and the report chooses one of them. */
+ * The cases are the combinations of the conditions. A candidate has a cell in each case, unless
+ * that is impossible, and the report chooses a candidate only if it is among the best in all. */
 #ifndef CAMPAIGN_REPORT_H
 #define CAMPAIGN_REPORT_H
 
@@ -15,6 +16,7 @@ struct report_cell {
     const char *policy, **values;
     struct summary summary;
     struct comparison comparison; /* with the first policy of the same point; of itself nothing */
+    const char *baseline;         /* the name of that policy */
     size_t policy_index, point, candidate;
 };
 
@@ -22,6 +24,12 @@ static inline const struct report_cell *report_cell_of(const struct choice_row *
 {
     return (const struct report_cell *)row->cases[index];
 }
+
+struct report_case {
+    struct choice_row **rows; /* of its cells */
+    size_t count;
+    const char *reason; /* for the best of them, such as "it is faster"; NULL: all tie */
+};
 
 /* A level of a factor: a value, a policy, or a third of a factor's values. */
 struct report_level {
@@ -49,7 +57,14 @@ struct report {
     size_t factor_count, policy_count, cell_count, candidate_count;
     struct report_cell *cells;
     struct choice_row *candidates;
-    struct choice choice; /* among the candidates */
+    struct choice choice; /* among the candidates, by their averages */
+    struct report_case *cases;
+    size_t case_count;
+    bool has_gaps;   /* impossible cells were left out */
+    bool comparable; /* all candidates have a cell in every case, so their averages compare */
+    bool by_case;    /* `choice` does not hold in every case, and is not reported */
+    const struct choice_row *chosen; /* a candidate; NULL: the best depends on the case */
+    const struct sweep *sweep;       /* see sweep.h; NULL: there is no such figure */
     enum summary_event risk;
     bool roles_only;        /* an early version measured the downtime of roles, not of services */
     const char *notes;      /* lines about the plan */
@@ -88,6 +103,8 @@ enum { REPORT_POLICY = 1, REPORT_OPTIONS = 2, REPORT_CONDITIONS = 4 };
 const char *report_label(const struct report *report, const struct report_cell *cell,
                          unsigned parts);
 void report_append_value(struct cau_text *to, const char *value);
+/* A value as a number, which for a duration is seconds; NAN: it is none. */
+double report_value_number(const char *value);
 
 /* answer.c: which candidate to choose and why; further findings, one a line. */
 void report_append_answer(struct cau_text *text, const struct report *report);
@@ -103,9 +120,13 @@ int report_put(const struct report *report, const char *name, report_writer *wri
 void report_print_number(FILE *to, double number, const char *none);
 void report_print_interval(FILE *to, const struct stats_interval *interval, const char *none);
 
+/* What follows the name of a column's mean in a CSV; see RESULT_SUFFIX. */
+const char *report_mean_suffix(const struct report *report, int column);
+
 /* The files; 0, or < 0 with a message. report_figures may also return PLOT_NO_GNUPLOT. */
 int report_tables(const struct report *report, char **reterr_why);
 int report_figures(const struct report *report, const char *gnuplot, char **reterr_why);
+void report_remove_figure(const struct report *report, const char *file); /* from figures/ */
 
 /* page.c; the JSON is malloc'd. */
 struct output *report_output(const struct report *report);

@@ -12,6 +12,9 @@ const char *const summary_event_phrases[SUMMARY_EVENTS] = {
     [SUMMARY_NOT_THROUGH] = "the run is aborted",
 };
 
+const char *const summary_quantile_words[SUMMARY_QUANTILES] = {"length_p50_min", "length_p90_min",
+                                                               "length_p99_min"};
+
 uint32_t summary_events(const struct result *result)
 {
     bool aborted = isinf(result_through(result));

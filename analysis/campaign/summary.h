@@ -19,6 +19,7 @@ extern const char *const summary_event_words[SUMMARY_EVENTS];
 extern const char *const summary_event_phrases[SUMMARY_EVENTS]; /* "quorum is lost" */
 
 enum summary_quantile { SUMMARY_P50, SUMMARY_P90, SUMMARY_P99, SUMMARY_QUANTILES };
+extern const char *const summary_quantile_words[SUMMARY_QUANTILES]; /* in summary.csv */
 
 struct summary {
     uint64_t cell, runs, added;                  /* `runs` are the plain ones */

@@ -28,8 +28,7 @@ static void say_names(FILE *to, const char *name, const char *suffix)
     fprintf(to, ",%s%s,%s%s_low,%s%s_high", name, suffix, name, suffix, name, suffix);
 }
 
-/* See RESULT_SUFFIX. */
-static const char *suffix_of(const struct report *report, int column)
+const char *report_mean_suffix(const struct report *report, int column)
 {
     for (size_t f = 0; column > RESULT_SERVICES_LOST && f < report->factor_count; f++) {
         if (strcmp(report->factors[f], result_columns[column].mean) == 0) {
@@ -65,7 +64,7 @@ static void print_mean_names(FILE *file, const struct report *report, int from, 
 {
     for (int c = from; c < to; c++) {
         if (result_columns[c].mean != NULL) {
-            say_names(file, result_columns[c].mean, suffix_of(report, c));
+            say_names(file, result_columns[c].mean, report_mean_suffix(report, c));
         }
     }
 }
@@ -99,14 +98,13 @@ static void say_shared(FILE *to, const struct stats_interval *events,
 
 static void write_summary(FILE *to, const struct report *report)
 {
-    static const char *const lengths[] = {"length_p50_min", "length_p90_min", "length_p99_min"};
     say_key_names(to, report);
     fputs(",runs", to);
     for (int o = 0; o < RESULT_OUTCOMES; o++) {
         fprintf(to, ",%s", result_outcome_words[o]);
     }
     for (int q = 0; q < SUMMARY_QUANTILES; q++) {
-        say_names(to, lengths[q], "");
+        say_names(to, summary_quantile_words[q], "");
     }
     say_shared_names(to, report);
     fputs(",median_run,worst_run", to);
@@ -144,7 +142,7 @@ static void write_comparison(FILE *to, const struct report *report)
         }
         say_key(to, report, &report->cells[i]);
         fputc(',', to);
-        cau_csv_print(to, report->cells[0].policy);
+        cau_csv_print(to, report->cells[i].baseline);
         fprintf(to, ",%" PRIu64 ",%" PRIu64, c->pairs, c->through);
         report_print_interval(to, &c->length, "");
         say_shared(to, c->events, c->means);

@@ -285,6 +285,36 @@ static void test_option(void)
     write_plan(NULL);
 }
 
+/* Two cases, in each of which `a` takes 100 minutes. With 0 minutes, a cell is left out. */
+static void write_cases(int first_of_b, int second_of_b)
+{
+    const int minutes[] = {100, first_of_b, 100, second_of_b};
+    FILE *file = begin();
+    for (int run = 0; run < 80; run++) {
+        int cell = run / 20;
+        if (minutes[cell] == 0) {
+            continue;
+        }
+        fprintf(file, "%d,%s,%d,1,%d,%d,Succeeded,%d,0,16,0,3,0,0,0,0,0,0,0,5,300,0,0\n", cell,
+                cell % 2 ? "b" : "a", cell / 2, run % 20, run % 20, minutes[cell] * 60000);
+    }
+    fclose(file);
+}
+
+static void test_best_differs_between_cases(void)
+{
+    write_cases(20, 120); /* `b` is faster on average */
+    answers("No single choice is best in all 2 cases.\n\nCase  Best\nx=0   b\nx=1   a\n");
+    CU_ASSERT_PTR_NULL(strchr(printed, '*'));
+    CU_ASSERT_PTR_NULL(strstr(printed, "Gain"));
+    write_cases(20, 100);
+    answers("Choose b: it is faster than with a");
+    write_cases(0, 20);
+    answers("No single choice is best in all 2 cases.\n\nCase  Best\nx=0   a\nx=1   b\n");
+    write_cases(0, 120);
+    answers("Choose a: nothing else is better in any of the 2 cases.\n");
+}
+
 /* One run in a hundred of `fast` has a long outage, which is too rare to decide. */
 static void test_worse_worst_case(void)
 {
@@ -599,6 +629,7 @@ int main(void)
         {"reasons are about the choice", test_reasons_are_about_the_choice},
         {"aborting is no merit", test_aborting_is_no_merit},
         {"an option", test_option},
+        {"the best differs between cases", test_best_differs_between_cases},
         {"a worse worst case", test_worse_worst_case},
         {"a sweep", test_sweep},
         {"effects in space", test_effects_in_space},
