@@ -23,7 +23,8 @@ static bool check_platform(const struct design *design, char **reterr_why)
 {
     for (uint32_t cell = 0; design->campaign->scenario->platform.given && cell < design->cells;
          cell++) {
-        struct scenario *scenario = design_scenario(design, cell, reterr_why);
+        CAU_OWNED char *impossible = NULL;
+        struct scenario *scenario = design_scenario(design, cell, &impossible);
         if (scenario != NULL) {
             *reterr_why = sim_simgrid_check(scenario);
         }
@@ -39,6 +40,39 @@ static void note_platform(struct strv *notes, const struct campaign *campaign)
 {
     sim_note_inputs(notes, campaign->scenario);
     sim_note_engine(notes, campaign->scenario, campaign_engine(campaign));
+}
+
+/* Adds a note for each key of the scenario that makes cells impossible, with the first such cell.
+ */
+static void note_impossible(struct strv *notes, const struct design *design)
+{
+    STRV keys = {0};
+    STRV examples = {0};
+    CAU_OWNED uint32_t *counts = xcalloc(design->cells, sizeof *counts);
+    for (uint32_t cell = 0; cell < design->cells; cell++) {
+        CAU_OWNED char *why = NULL;
+        scenario_free(design_scenario(design, cell, &why));
+        if (why == NULL) {
+            continue;
+        }
+        CAU_OWNED char *name = design_name(design, cell);
+        const char *reason = why + strlen(name) + strlen(": ");
+        CAU_OWNED char *key = xstrndup(reason, strcspn(reason, ":"));
+        uint32_t k = 0;
+        while (k < keys.count && !streq(keys.list[k], key)) {
+            k++;
+        }
+        if (counts[k]++ == 0) {
+            strv_add(&keys, key);
+            strv_add(&examples, why);
+        }
+    }
+    for (uint32_t k = 0; k < keys.count; k++) {
+        strv_addf(notes, "%" PRIu32 " of the %" PRIu32 " cells %s %s", counts[k], design->cells,
+                  counts[k] == 1 ? "is impossible and is left out, namely"
+                                 : "are impossible and are left out, such as",
+                  examples.list[k]);
+    }
 }
 
 static bool open_plan(struct open_campaign *c, const char *plan, char **reterr_why)
@@ -84,7 +118,7 @@ static int finish(struct open_campaign *c, const char *dir, const struct work_en
     }
     cau_wrap_stream(&stdout);
     printf("%" PRIu64 " runs of %" PRIu32 " cell%s are in %s, %" PRIu64 " of them new\n", end->in,
-           c->design.cells, c->design.cells == 1 ? "" : "s", dir, end->made);
+           end->cells, end->cells == 1 ? "" : "s", dir, end->made);
     if (end->added > 0) {
         printf("%" PRIu64 " runs were added for rare bad updates\n", end->added);
     }
@@ -326,6 +360,7 @@ static int run(const struct request *request)
     code = code == 0 ? set_other_runs_aside(request) : code;
     STRV notes = {0};
     if (code == 0 && !request->parts.sharded) {
+        note_impossible(&notes, &plan.design);
         note_platform(&notes, plan.campaign);
     }
     for (uint32_t i = 0; i < notes.count; i++) {
@@ -348,6 +383,7 @@ static void find_notes(struct strv *notes, const struct design *design)
 {
     CAU_OWNED bool *noted = xcalloc(design->campaign->policy_count, sizeof *noted);
     uint32_t least = UINT32_MAX, most = 0; /* max_lost_nodes, where it is not given */
+    note_impossible(notes, design);
     for (uint32_t cell = 0; cell < design->cells; cell++) {
         CAU_OWNED char *why = NULL;
         struct scenario *scenario =
@@ -398,16 +434,16 @@ static void put_basis(struct json_writer *json, const struct design *design)
     struct scenario *current = campaign_current(design->campaign);
     CAU_OWNED char *assumed = NULL;
     bool has_bad_updates = false;
-    uint32_t found = UINT32_MAX;
-    for (uint32_t cell = 0; cell < design->cells && found == UINT32_MAX; cell++) {
+    uint32_t found = UINT32_MAX, first = design_first_possible(design);
+    for (uint32_t cell = first; cell < design->cells && found == UINT32_MAX; cell++) {
         CAU_OWNED char *why = NULL;
         struct scenario *scenario = design_scenario(design, cell, &why);
         if (scenario != NULL && current != NULL && design_rival(design, cell) == NULL &&
             has_same_options(scenario, current)) {
             found = cell;
         }
-        assumed = cell == 0 && scenario != NULL ? scenario_assumptions(scenario) : assumed;
-        for (uint32_t kind = 0; cell == 0 && scenario != NULL && kind < BAD_KINDS; kind++) {
+        assumed = cell == first && scenario != NULL ? scenario_assumptions(scenario) : assumed;
+        for (uint32_t kind = 0; cell == first && scenario != NULL && kind < BAD_KINDS; kind++) {
             has_bad_updates |= scenario->bad_updates.rates[kind] > 0;
         }
         scenario_free(scenario);
@@ -416,6 +452,15 @@ static void put_basis(struct json_writer *json, const struct design *design)
     json_put_raw(json, "CurrentCell", found != UINT32_MAX ? "%" PRIu32 : "null", found);
     json_put_string(json, "Assumed", assumed);
     json_put_bool(json, "HasBadUpdates", has_bad_updates);
+}
+
+static uint32_t count_impossible(const struct design *design)
+{
+    uint32_t count = 0;
+    for (uint32_t cell = 0; cell < design->cells; cell++) {
+        count += !design_is_possible(design, cell);
+    }
+    return count;
 }
 
 /* `error` is NULL if the plan is valid. */
@@ -427,6 +472,7 @@ static void print_check_json(const char *plan, const char *error, const struct o
     answer_begin_check(&json, plan, error);
     if (error == NULL) {
         json_put_uint(&json, "Cells", c->design.cells);
+        json_put_uint(&json, "ImpossibleCells", count_impossible(&c->design));
         json_put_uint(&json, "RunsPerCell", c->campaign->runs);
         json_put_bool(&json, "MayStopEarly", c->campaign->until.given);
         put_basis(&json, &c->design);
@@ -564,7 +610,7 @@ static const struct cau_command command = {
              "campaign verify DIR [CELL RUN] [--format text|json]\n"
              "campaign columns [--format text|json]\n"
              "campaign deciders [--format text|json]\n"
-             "campaign report DIR [--risk EVENT]",
+             "campaign report DIR [--risk EVENT] [--plot MEASURE] [--against FACTOR]",
     .about =
         "Runs a large study: one scenario, several policies, and factors that vary. Each "
         "combination of a policy and factor values is called a cell, and is simulated many times. "
@@ -577,8 +623,8 @@ static const struct cau_command command = {
         "depend on interruptions or on how the work is divided.",
     CAU_FLAGS(flag_list),
     .notes =
-        "check\tValidates the plan, counts its cells, and points out options that have less or "
-        "more effect than you may expect.\n"
+        "check\tValidates the plan, counts its cells, and points out impossible cells, which are "
+        "left out, and options that have less or more effect than you may expect.\n"
         "schema\tPrints the JSON Schema of plans.\n"
         "merge\tCombines the directories written with --shard into DIR, and writes results.csv if "
         "no run is missing.\n"
@@ -592,7 +638,7 @@ static const struct cau_command command = {
         "an earlier version, it names the columns that it cannot compare.\n"
         "columns\tDescribes the columns of results.csv.\n"
         "deciders\tLists the other tools that Caucus can be compared with, and their settings.\n"
-        "report\tRecommends a policy and draws charts.\n"
+        "report\tCompares the policies, and plots a measure against a factor.\n"
         "--help\tAfter `report`, prints the options of that command.",
     .exit_codes =
         "0 success; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 invalid "

@@ -244,6 +244,17 @@ uint32_t design_policy(const struct design *design, uint32_t cell)
     return cell % design->campaign->policy_count;
 }
 
+/* Returns which of a factor's levels a cell of a grid has. */
+static uint32_t level_in(const struct design *design, uint32_t cell, uint32_t factor)
+{
+    const struct campaign *campaign = design->campaign;
+    uint32_t point = cell / campaign->policy_count;
+    for (uint32_t f = campaign->factor_count - 1; f > factor; f--) {
+        point /= levels_of(&campaign->factors[f]);
+    }
+    return point % levels_of(&campaign->factors[factor]);
+}
+
 char *design_value(const struct design *design, uint32_t cell, uint32_t factor)
 {
     const struct campaign *campaign = design->campaign;
@@ -252,10 +263,7 @@ char *design_value(const struct design *design, uint32_t cell, uint32_t factor)
         return place_text(&campaign->factors[factor],
                           design->places[(size_t)point * campaign->factor_count + factor]);
     }
-    for (uint32_t f = campaign->factor_count - 1; f > factor; f--) {
-        point /= levels_of(&campaign->factors[f]);
-    }
-    return level_text(&campaign->factors[factor], point % levels_of(&campaign->factors[factor]));
+    return level_text(&campaign->factors[factor], level_in(design, cell, factor));
 }
 
 /* One for each factor. */
@@ -296,6 +304,29 @@ struct scenario *design_scenario(const struct design *design, uint32_t cell, cha
         *reterr_why = xasprintf("%s: %s", name, why);
     }
     return scenario;
+}
+
+bool design_is_possible(const struct design *design, uint32_t cell)
+{
+    if (design->places != NULL) {
+        return true; /* leaving out a sampled point would change the factors' distributions */
+    }
+    CAU_OWNED char *why = NULL;
+    STRV values = values_of(design, cell);
+    struct scenario *scenario =
+        campaign_cell(design->campaign, design_policy(design, cell), values.list, &why);
+    bool possible = scenario != NULL;
+    scenario_free(scenario);
+    return possible;
+}
+
+uint32_t design_first_possible(const struct design *design)
+{
+    uint32_t cell = 0;
+    while (cell + 1 < design->cells && !design_is_possible(design, cell)) {
+        cell++;
+    }
+    return cell;
 }
 
 /* As design_scenario, at the design's multiple of the failure rates. */
@@ -427,7 +458,10 @@ static const struct probe *same_scenarios(const struct design *design, uint32_t 
                                           struct probe *probes, uint32_t count)
 {
     const char *path = design->campaign->factors[f].path;
-    const uint32_t cells[] = {0, design->cells - 1};
+    uint32_t cells[] = {design_first_possible(design), design->cells - 1};
+    while (cells[1] > cells[0] && !design_is_possible(design, cells[1])) {
+        cells[1]--;
+    }
     const struct probe *same = twin(probes, count);
     for (uint32_t i = 0; same != NULL && i < 2 * design->campaign->policy_count; i++) {
         uint32_t policy = i / 2;
@@ -459,20 +493,77 @@ static int check_effect(const struct design *design, uint32_t f, char **reterr_w
     return same != NULL ? -EINVAL : 0;
 }
 
+/* ---- can the cells be run? ---- */
+
+/* Returns 0 if the cell can be run, 1 if it is impossible, or < 0 with a message. */
+static int check_cell(const struct design *design, uint32_t cell, char **reterr_why)
+{
+    struct scenario *scenario = design_scenario(design, cell, reterr_why);
+    if (scenario == NULL) {
+        if (design_is_possible(design, cell)) {
+            return -EINVAL;
+        }
+        cau_replace(reterr_why, NULL);
+        return 1;
+    }
+    CAU_OWNED char *too_large = sim_too_large(scenario);
+    scenario_free(scenario);
+    if (too_large != NULL) {
+        CAU_OWNED char *name = design_name(design, cell);
+        *reterr_why = xasprintf("%s: %s", name, too_large);
+        return -EINVAL;
+    }
+    return 0;
+}
+
+/* Returns the first cell with a level that no possible cell has, or the number of cells. `axis` is
+ * a factor, or factor_count for the policies. */
+static uint32_t find_unusable_level(const struct design *design, uint32_t axis,
+                                    const bool *impossible)
+{
+    const struct campaign *campaign = design->campaign;
+    bool policies = axis == campaign->factor_count;
+    CAU_OWNED bool *used = xcalloc(
+        policies ? campaign->policy_count : levels_of(&campaign->factors[axis]), sizeof *used);
+    for (uint32_t cell = 0; cell < design->cells; cell++) {
+        used[policies ? design_policy(design, cell) : level_in(design, cell, axis)] |=
+            !impossible[cell];
+    }
+    uint32_t cell = 0;
+    while (cell < design->cells &&
+           used[policies ? design_policy(design, cell) : level_in(design, cell, axis)]) {
+        cell++;
+    }
+    return cell;
+}
+
+/* A value or a policy that is impossible in every combination is a mistake in the plan. */
+static int check_cells(const struct design *design, char **reterr_why)
+{
+    CAU_OWNED bool *impossible = xcalloc(design->cells, sizeof *impossible);
+    bool any = false;
+    for (uint32_t cell = 0; cell < design->cells; cell++) {
+        int rc = check_cell(design, cell, reterr_why);
+        if (rc < 0) {
+            return rc;
+        }
+        impossible[cell] = rc > 0;
+        any |= rc > 0;
+    }
+    for (uint32_t axis = 0; any && axis <= design->campaign->factor_count; axis++) {
+        uint32_t cell = find_unusable_level(design, axis, impossible);
+        if (cell < design->cells) {
+            scenario_free(design_scenario(design, cell, reterr_why));
+            return -EINVAL;
+        }
+    }
+    return 0;
+}
+
 int design_check(const struct design *design, char **reterr_why)
 {
-    int rc = 0;
     *reterr_why = NULL;
-    for (uint32_t cell = 0; rc == 0 && cell < design->cells; cell++) {
-        struct scenario *scenario = design_scenario(design, cell, reterr_why);
-        CAU_OWNED char *too_large = scenario != NULL ? sim_too_large(scenario) : NULL;
-        if (too_large != NULL) {
-            CAU_OWNED char *name = design_name(design, cell);
-            *reterr_why = xasprintf("%s: %s", name, too_large);
-        }
-        rc = scenario == NULL || too_large != NULL ? -EINVAL : 0;
-        scenario_free(scenario);
-    }
+    int rc = check_cells(design, reterr_why);
     for (uint32_t f = 0; rc == 0 && f < design->campaign->factor_count; f++) {
         if (!design_is_setting(&design->campaign->factors[f])) {
             rc = check_effect(design, f, reterr_why);

@@ -43,7 +43,14 @@ char *design_shown(const char *json);
 /* The scenario of a cell; NULL with a sentence (malloc'd) that names the cell. */
 struct scenario *design_scenario(const struct design *design, uint32_t cell, char **reterr_why);
 
-/* The same with its decider, for a sampler (as its `open`); `room` as above. */
+/* Returns false for a cell of a grid whose values give no valid scenario together. Such a cell
+ * keeps its number, and gets no runs. This parses the scenario. */
+bool design_is_possible(const struct design *design, uint32_t cell);
+
+/* Returns the first possible cell, or the last cell if there is none. */
+uint32_t design_first_possible(const struct design *design);
+
+/* A cell's scenario with its decider, for a sampler (as its `open`); `room` as above. */
 bool design_open(const struct design *design, uint32_t cell, struct rival_decider *room,
                  struct sim_cell *ret, char **reterr_why);
 
@@ -59,8 +66,8 @@ bool design_has_strata(const struct design *design);
 int design_strata(const struct design *design, uint32_t cell, uint32_t plain,
                   struct sim_strata *ret, char **reterr_why);
 
-/* Can every cell be run, and does each factor make a difference? 0, or < 0 with a sentence
- * (malloc'd). */
+/* Checks that every possible cell can be run, that each policy and each value of a factor has such
+ * a cell, and that each factor makes a difference. Returns 0, or < 0 with a message (malloc'd). */
 int design_check(const struct design *design, char **reterr_why);
 
 /* "cell 7 (careful, boot=2m)", malloc'd. */

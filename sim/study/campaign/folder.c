@@ -254,6 +254,9 @@ static int write_weighted_cell(struct writer writer, struct store *store, uint32
 {
     CAU_AT_END(sim_strata_clear) struct sim_strata strata = {0};
     int64_t plain = store_count(store, cell, reterr_why);
+    if (plain == 0 && !design_is_possible(writer.design, cell)) {
+        return 0;
+    }
     if (plain < 0 || design_strata(writer.design, cell, (uint32_t)plain, &strata, reterr_why) < 0) {
         return -EIO;
     }

@@ -25,7 +25,7 @@ static bool offers_choice(const struct campaign *campaign)
 static bool has_assumed_rates(const struct design *design)
 {
     CAU_OWNED char *why = NULL;
-    struct scenario *scenario = design_scenario(design, 0, &why);
+    struct scenario *scenario = design_scenario(design, design_first_possible(design), &why);
     CAU_OWNED char *assumed = scenario != NULL ? scenario_assumptions(scenario) : NULL;
     scenario_free(scenario);
     return assumed != NULL;

@@ -22,7 +22,7 @@ struct cell {
     uint32_t in;     /* runs below `target` that are there */
     uint32_t target; /* runs that are to be made before anything else is decided */
     uint32_t here;   /* of them to be made by this shard */
-    bool enough;
+    bool enough, impossible;
 };
 
 struct state {
@@ -124,7 +124,7 @@ static int judge(struct state *state, uint32_t index, char **reterr_why)
     struct cell *cell = &state->cells[index];
     struct look look = {.state = state, .target = cell->target};
     int rc = 0;
-    cell->enough = cell->target >= campaign->runs;
+    cell->enough = cell->impossible || cell->target >= campaign->runs;
     if (!cell->enough) {
         look.lengths = xcalloc(cell->target, sizeof *look.lengths);
         rc = store_keep(state->work->store, reterr_why);
@@ -209,7 +209,7 @@ static void note_defects(struct state *state, uint32_t cell, uint64_t run, const
 static void tell(struct state *state, int64_t now)
 {
     const struct work *work = state->work;
-    uint64_t most = (uint64_t)work->design->cells * state->campaign->runs / work->shard.count;
+    uint64_t most = (uint64_t)state->end->cells * state->campaign->runs / work->shard.count;
     if (work->progress != NULL && now - state->told_at >= TELL_NS) {
         work->progress(work->ctx, state->end->in, most);
         state->told_at = now;
@@ -265,7 +265,8 @@ static bool advance_added(struct state *state, struct sim_task *ret)
         }
         uint32_t cell = state->added.next_cell++, plain = state->cells[cell].target;
         bool known = !by_cells(state) || (is_ours(state, cell, 0) && state->cells[cell].enough);
-        if (known && design_strata(design, cell, plain, strata, &state->added.why) == 0) {
+        if (known && !state->cells[cell].impossible &&
+            design_strata(design, cell, plain, strata, &state->added.why) == 0) {
             state->added.index = plain;
         }
     }
@@ -343,7 +344,10 @@ static int begin_state(struct state *state, const struct work *work, struct work
         first = campaign->until.least_runs;
     }
     for (uint32_t i = 0; rc == 0 && i < work->design->cells; i++) {
-        aim(state, i, first);
+        struct cell *cell = &state->cells[i];
+        cell->impossible = cell->had == NULL && !design_is_possible(work->design, i);
+        ret->cells += !cell->impossible;
+        aim(state, i, cell->impossible ? 0 : first);
         rc = settle(state, i, reterr_why);
     }
     return rc;

@@ -28,6 +28,7 @@ struct work {
 };
 
 struct work_end {
+    uint32_t cells;    /* the possible ones */
     uint64_t in, made; /* rows of this shard now, and of them made here */
     uint64_t added;    /* its added runs, which those two do not count */
     uint64_t died;     /* runs whose process died: a defect of Caucus */
