@@ -11,7 +11,8 @@ installed by DESTDIR.
 - A command must exit with 0, unless it ends with a comment such as `# exit code 2`.
 - From a line `# needs ...` to the end of its block, nothing is executed. There, and in the text
   between backquotes, only the names of the commands and flags of `caucus` are checked.
-- Without that mark, only commands that cannot contact a host are allowed.
+- Without that mark, only commands that cannot contact a host are allowed. Python gets its program as a
+  here-document (python3 - <<'END'), which may import only `csv`.
 """
 import argparse
 import difflib
@@ -146,6 +147,8 @@ def stays_local(words: list[str]) -> bool:
 
 def may_run(example: Example) -> bool:
     command = without_comment(example.command).strip()
+    if re.fullmatch(r"python3 - <<'\w+'", command):
+        return all(line == "import csv" for line in example.document.splitlines() if "import" in line)
     if example.document:
         return re.fullmatch(r"cat( *> *[\w.-]+)? *<<'\w+'( *> *[\w.-]+)?", command) is not None
     unquoted = re.sub(r"""'[^']*'|("[^"]*"|\\.)""", lambda match: match[1] or "", command)

@@ -42,6 +42,9 @@ cat >"$tmp/unmarked.md" <<'END'
     $ echo '#'; true
     $ ls /
     $ caucus check ./missing
+    $ python3 - <<'PROGRAM'
+    import math
+    PROGRAM
 END
 refuses examples.py "$CAUCUS_BUILD" "$tmp/wrong.md" "$tmp/unmarked.md"
 reports "wrong.md:1: there is no command"
@@ -52,7 +55,7 @@ reports "wrong.md:7: the exit code is 0, not 3"
 reports "wrong.md:10: the help of"
 reports "wrong.md:11: there is no command"
 want "a marked block was executed" [ "$(grep -c 'wrong.md:1[2-6]:' "$tmp/out")" = 0 ]
-for line in 1 2 3 4 5 6 7 8; do reports "unmarked.md:$line: this command might"; done
+for line in 1 2 3 4 5 6 7 8 9; do reports "unmarked.md:$line: this command might"; done
 
 refuses pages.py links --top "$tmp"
 reports "missing.md: no such file"
