@@ -88,7 +88,11 @@ campaign 0 plan.json --out independent
 chooses_careful independent
 plan '.factors = [{name: "rate", path: "bad_updates.crashes", values: [0, 0.001, 0.005]}]'
 campaign 0 plan.json --out rates
-chooses_careful rates
-is '[.Rows[].QuorumLost]' '[0.002,0]'
+campaign 0 report rates --format json
+is '[.DependsOnCase, .Cases[].Best[]]' '[true,"fast","careful","careful"]'
+is '[.Rows[] | [.QuorumLost, .NodesHarmedPerBadUpdate]]' '[[0.002,3],[0,1]]'
+plan '.factors = [{name: "rate", path: "bad_updates.crashes", values: [0.001, 0.005]}]'
+campaign 0 plan.json --out bad-rates
+chooses_careful bad-rates
 
 finish "weighted campaigns: $checks checks"

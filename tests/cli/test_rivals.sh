@@ -177,6 +177,6 @@ want "no service is lost" [ "$(total caucus services_lost)" = 0 ]
 want "the bad update costs a playbook its web server" [ "$(total ansible services_lost)" = 5 ]
 want "and it does not wait for the replica" [ "$(total ansible service_down_ms)" -gt 3000000 ]
 call 0 report whole --format json
-is '[.KeepCurrent, (.Rows[] | select(.Chosen).Name)]' '[true,"caucus"]'
-expect_json_wording .Answer ' caucus: .*service'
+is '[.DependsOnCase, .Cases[1]]' '[true,{"Name":"breaks=[web]","Best":["caucus"]}]'
+is '[.Rows[].ServiceLeftDown]' '[0,0.5,0.5,0.5,0.5]'
 finish "rivals: $checks checks"
