@@ -13,6 +13,7 @@
 #include "real-backend/node/cluster/trim.h"
 #include "real-backend/run/check/offline.h"
 #include "real-backend/run/command.h"
+#include "real-backend/run/fleet/fleet.h"
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/trusted.h"
@@ -100,6 +101,9 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_TEXT, RUN_CHECK, AT(corosync)},
     {"--backend", "pacemaker|local", "local: a single machine without Pacemaker", CAU_FLAG_SECOND,
      RUN_ANY, AT(clusterless)},
+    {"--jobs", "N", "how many clusters are asked at once [64; 1 with a password for sudo]",
+     .which = RUN_STATUS, CAU_FLAG_NUMBER(run_request, jobs, 1, FLEET_JOBS_MAX)},
+    {FLEET_CHILD_FLAG, NULL, NULL, CAU_FLAG_TRUTH, RUN_STATUS, AT(for_table)},
     CAU_PASSWORD_FLAG_ROW,
 };
 
@@ -120,7 +124,9 @@ static const struct {
     {"--skip-update-checks", NULL, "do not check packages and disk space", RUN_SCAN},
     {"--stop-on-plugin-failure", NULL, "skip a node's other plug-ins once one has failed",
      RUN_SCAN},
-    {"--notify", "metrics=DIRECTORY", "also write which services have been failing since an update",
+    {"--notify", "metrics=DIRECTORY",
+     "also write which services have been failing since an update, and which of several clusters "
+     "are behind",
      RUN_STATUS},
     {"--credential", "USER[:KEYFILE]", "the account to log in with [yours]", RUN_ANY},
     {"--cluster-name", "NAME", CAU_CLUSTER_NAME_HELP, RUN_ANY},
@@ -220,6 +226,12 @@ static int take_word(void *into, const char *word)
     struct run_request *request = into;
     if (request->command->words > 0 && request->word == NULL) {
         request->word = word;
+    } else if (request->command->which == RUN_STATUS) {
+        if (strv_contains(&request->clusters, word)) {
+            return wrong(request, word, "given more than once");
+        }
+        strv_add(&request->clusters, word);
+        request->cluster = request->cluster != NULL ? request->cluster : word;
     } else if (request->cluster == NULL) {
         request->cluster = word;
     } else if ((request->command->which == RUN_PLUGIN || is_rollback(request)) &&
@@ -536,7 +548,9 @@ static int start(void *into)
     }
     note_unused(request);
     request->options.policy.auto_rollback &= !request->options.policy.rollback;
-    warn_word(request);
+    if (request->clusters.count < 2) { /* or else each cluster's own process does */
+        warn_word(request);
+    }
     warn_profile(request);
     signal(SIGPIPE, SIG_IGN); /* a reader of ours that goes away must not end a run */
     if (!request->json && !streq(request->command->name, "capture")) {
@@ -560,6 +574,7 @@ int run_command_main(const struct run_command *command, int argc, char **argv)
     int code = cau_command_run(&all, &request, argv + 1);
     cau_options_done(&request.options);
     saved_plan_clear(&request.plan);
+    strv_clear(&request.clusters);
     free(request.skip);
     return code;
 }
