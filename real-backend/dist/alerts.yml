@@ -47,3 +47,14 @@ groups:
         expr: caucus_run_active == 1 and time() - caucus_run:latest > 600
         labels: {severity: critical}
         annotations: {summary: "The coordinator of {{ $labels.cluster }} stopped in the middle of a run."}
+      # `caucus status` of several clusters writes these; a timer should start it at least daily.
+      - alert: CaucusClusterNotAnswering
+        expr: caucus_cluster_answered == 0 or time() - caucus_cluster_seen_timestamp_seconds > 2 * 86400
+        for: 1h
+        labels: {severity: warning}
+        annotations: {summary: "caucus status has no recent answer from {{ $labels.address }}."}
+      - alert: CaucusClusterBehind
+        expr: (caucus_cluster_behind == 1 or time() - caucus_cluster_updated_timestamp_seconds > 40 * 86400) and caucus_cluster_answered == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.address }} is behind with its updates; see caucus status."}

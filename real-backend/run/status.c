@@ -6,6 +6,7 @@
 #include "core/driver/words.h"
 #include "real-backend/capture/scenario.h"
 #include "real-backend/run/account/account.h"
+#include "real-backend/run/fleet/fleet.h"
 #include "real-backend/run/history/wait.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/left_out.h"
@@ -454,6 +455,9 @@ int run_cmd_status(struct run_request *request)
             return CAU_EXIT_USAGE;
         }
     }
+    if (request->clusters.count > 1) {
+        return fleet_status(request);
+    }
     int code = run_reach(request, &cluster, &answer);
     if (code != 0) {
         return code;
@@ -462,6 +466,11 @@ int run_cmd_status(struct run_request *request)
     if ((!request->quiet || options->receiver_count > 0) && waited != CAU_EXIT_UNREACHABLE) {
         struct run_told *told = run_nodes_fetch(&cluster, &answer.snapshot, RUN_LEFT_OUT_FILE,
                                                 RUN_RESULT_FILE, NODES_MS);
+        code = request->for_table ? fleet_check_nodes(request, &answer.snapshot, told) : 0;
+        if (code != 0) {
+            run_nodes_done(told, &answer.snapshot);
+            return code;
+        }
         RUN_HOLDER holder = run_holder_read(&answer.snapshot);
         MARKS marks = {0};
         marks_adopt(&marks, &answer.snapshot);

@@ -116,6 +116,13 @@ static char *write_file(const char *path, const struct cau_text *text)
     return rc == 0 ? NULL : xasprintf("%s: %s", path, strerror(-rc));
 }
 
+char *receiver_write_metrics(const char *folder, const char *prefix, const char *cluster,
+                             const struct cau_text *text)
+{
+    CAU_OWNED char *path = format_path(folder, prefix, cluster);
+    return write_file(path, text);
+}
+
 /* It is a file of its own, because `caucus status` and the role also write it, at any time. */
 char *receiver_write_failing(const char *folder, const char *cluster, const cJSON *past)
 {
@@ -144,8 +151,7 @@ char *receiver_write_failing(const char *folder, const char *cluster, const cJSO
         }
         cau_text_say(&text, "} 1\n");
     }
-    CAU_OWNED char *path = format_path(folder, "caucus_services", cluster);
-    return write_file(path, &text);
+    return receiver_write_metrics(folder, "caucus_services", cluster, &text);
 }
 
 /* An automatic rollback must not hide its update. So it changes only the lines that say whether a

@@ -41,6 +41,11 @@ char *receiver_deliver(struct cau_hook receiver, const struct notice *notice);
 /* metrics.c */
 char *receiver_metrics(const char *folder, const struct notice *notice);
 
+/* Replaces the file PREFIX-CLUSTER.prom. Returns as receiver_deliver does. */
+struct cau_text;
+char *receiver_write_metrics(const char *folder, const char *prefix, const char *cluster,
+                             const struct cau_text *text);
+
 /* Writes the file about the services that have been failing since an update. `past` is described in
  * account/past.h. Returns as receiver_deliver does. */
 struct cJSON;
