@@ -171,6 +171,7 @@ caucus_test_long(bench.search_sixteen 300 ${measure} tests/bench/search.sh "${ne
 caucus_test_long(bench.search_wait 20 ${measure} tests/bench/search.sh "${new}/bin/caucus" wait)
 caucus_test_long(bench.sizes 200 ${compare} tests/bench/sizes.sh "${old}/bin/caucus" "${new}/bin/caucus")
 caucus_test_long(bench.spread 100 ${compare} tests/year/spread.sh "${old}" "${CMAKE_BINARY_DIR}")
+caucus_test_long(bench.status 80 ${measure} tests/bench/status.sh "${new}/bin/caucus")
 caucus_test_long(bench.vary 20 ${measure} tests/bench/vary.sh "${new}/bin/caucus")
 caucus_test_long(bench.verify 120 ${measure} tests/bench/verify.sh "${new}/bin/caucus")
 

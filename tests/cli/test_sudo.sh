@@ -143,6 +143,23 @@ done
 want "no node may have been updated" [ ! -s "$paper/updated" ]
 rm /run/account-n?
 
+echo "nor do several clusters multiply the failure, or the question for the password"
+ends 0 status n1 n2 n3 --sudo-password-from "$right; echo >>$tmp/asked"
+want "the password must be read once" [ "$(wc -l <"$tmp/asked")" = 1 ]
+ends 65 status n1 n2 n3 --format json --sudo-password-from 'command:echo wrong'
+failed 1
+is '[.Clusters[].State]' '["NoAnswer","NoAnswer","NoAnswer"]'
+expect_json_wording '.Clusters[2].Message' n1
+for name in a b; do # after a cluster that accepts it, two that would refuse it
+    echo '{"caucus_cluster": 1, "contacts": ["n3"]}' | install -m 600 /dev/stdin "$tmp/$name.json"
+done
+echo '{"caucus_cluster": 1, "contacts": ["n1"], "nodes": {"n3": "n1"}}' | install -m 600 /dev/stdin "$tmp/first.json"
+echo other >/run/account-n3
+ends 65 status "$tmp/first.json" "$tmp/a.json" "$tmp/b.json" --format json --sudo-password-from fd:5 5</run/secret
+failed 1
+is '[.Clusters[].State]' '["Unknown","NoAnswer","NoAnswer"]'
+rm /run/account-n3
+
 echo "a password that changes interrupts the run, which can be resumed"
 echo "[ \$1 != n2 ] || until [ -e $tmp/go ]; do sleep 0.2; done" >"$paper/installer"
 # shellcheck disable=SC2086
