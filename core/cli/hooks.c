@@ -23,6 +23,7 @@ static const struct {
     [CAU_HOOK_WEBHOOK] = {"webhook", "=FILE"},
     [CAU_HOOK_METRICS] = {"metrics", "=DIRECTORY"},
     [CAU_HOOK_JOURNAL] = {"journal", ""},
+    [CAU_HOOK_TURN] = {"turn", "=COMMAND"},
 };
 
 struct cau_hook cau_hook_of(const char *text)
@@ -34,6 +35,11 @@ struct cau_hook cau_hook_of(const char *text)
         }
     }
     return (struct cau_hook){CAU_HOOK_KINDS, "", ""};
+}
+
+bool cau_hook_is_command(struct cau_hook hook)
+{
+    return hook.kind == CAU_HOOK_COMMAND || hook.kind == CAU_HOOK_TURN;
 }
 
 static char *check_value(struct cau_hook hook)
@@ -51,7 +57,7 @@ static char *check_value(struct cau_hook hook)
         return xasprintf("this address contains a secret; put it into a file and write "
                          "prometheus=FILE");
     }
-    if (hook.kind != CAU_HOOK_COMMAND && strpbrk(hook.value, "\r\n") != NULL) {
+    if (!cau_hook_is_command(hook) && strpbrk(hook.value, "\r\n") != NULL) {
         return xasprintf("%s%s must be one line", hook.name, kinds[hook.kind].value);
     }
     return NULL;
@@ -78,5 +84,5 @@ char *cau_hook_check_gate(const char *text)
 
 char *cau_hook_check_receiver(const char *text)
 {
-    return check(text, CAU_HOOK_COMMAND, CAU_HOOK_JOURNAL);
+    return check(text, CAU_HOOK_COMMAND, CAU_HOOK_TURN);
 }

@@ -3,6 +3,8 @@
 #ifndef CAU_HOOKS_H
 #define CAU_HOOKS_H
 
+#include <stdbool.h>
+
 enum cau_hook_kind {
     CAU_HOOK_IDLE,
     CAU_HOOK_HEALTHY,
@@ -14,6 +16,7 @@ enum cau_hook_kind {
     CAU_HOOK_WEBHOOK,
     CAU_HOOK_METRICS,
     CAU_HOOK_JOURNAL,
+    CAU_HOOK_TURN,
     CAU_HOOK_KINDS
 };
 
@@ -24,6 +27,9 @@ struct cau_hook {
 };
 
 struct cau_hook cau_hook_of(const char *text);
+
+/* Is its value a command for the shell? */
+bool cau_hook_is_command(struct cau_hook hook);
 
 /* Each returns NULL, or what is wrong with the text (malloc'd). Neither repeats a secret. */
 char *cau_hook_check_gate(const char *text);

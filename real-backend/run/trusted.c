@@ -38,7 +38,7 @@ static bool arguments_may_name_programs(const struct cau_options *options,
 bool run_has_command(char *const *hooks, uint32_t count)
 {
     for (uint32_t i = 0; i < count; i++) {
-        if (cau_hook_of(hooks[i]).kind == CAU_HOOK_COMMAND) {
+        if (cau_hook_is_command(cau_hook_of(hooks[i]))) {
             return true;
         }
     }

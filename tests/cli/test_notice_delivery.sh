@@ -19,6 +19,12 @@ echo too late >go
 for _ in $(seq 600); do [ -s second/undelivered.txt ] || sleep 0.1; done
 expect_match second/undelivered.txt 'command: too late: .*Succeeded'
 
+echo "a turn goes only to its own receiver, which gets nothing else"
+update 0 /bin/true --notify 'turn=echo "$CAUCUS_EVENT $CAUCUS_NODE" >>turns' --notify 'command=echo "$CAUCUS_EVENT" >>others'
+for _ in $(seq 600); do { [ -s turns ] && grep -qs end others; } || sleep 0.1; done
+want "turns: $(cat turns)" [ "$(uniq turns)" = "turn $(uname -n)" ]
+want "others: $(cat others)" [ "$(xargs <others)" = 'begin end' ]
+
 echo "mail"
 printf '#!/bin/sh\ncat >>%s/mail\n' "$tmp" >stand-ins/sendmail
 chmod +x stand-ins/sendmail

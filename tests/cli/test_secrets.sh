@@ -59,7 +59,7 @@ update 1 /bin/true --gate 'command=echo refused token=s3cret; exit 1' --out type
 no_secret typed out err
 want "cmd.sh asks for it" [ "$(CAUCUS=echo CAUCUS_ARG8=x CAUCUS_ARG10=again sh typed/cmd.sh | grep -c -e '--gate again')" = 1 ]
 
-update 0 /bin/true --gate='command=true s3cret' --set 'notify=command=true s3cret' --gate idle --out plain
+update 0 /bin/true --gate='command=true s3cret' --set 'notify=command=true s3cret' --gate idle --out plain --notify 'turn=true s3cret'
 no_secret plain
 ends 0 run local --backend local --force --cau-plugin-name exec --cau-plugin-arguments 'Command=/bin/true;Argument=s3cret' --out words
 no_secret words

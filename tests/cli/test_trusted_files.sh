@@ -36,7 +36,7 @@ script "$tmp/installer" 777
 refuse_then_fix 1 "$tmp/installer" --max-retries-per-node 0
 
 for options in "\"gate\": [\"command=echo >>$ran\"]" "\"notify\": [\"command=echo >>$ran\"]" \
-    "\"pre_update_script\": \"$tmp/post\"" '"cau_plugin_arguments": [{"Command": "/bin/true"}]'; do
+    "\"notify\": [\"turn=echo >>$ran\"]" "\"pre_update_script\": \"$tmp/post\"" '"cau_plugin_arguments": [{"Command": "/bin/true"}]'; do
     echo "{$options}" >"$tmp/profile"
     chmod 666 "$tmp/profile"
     refuse_then_fix 65 /bin/true --profile "$tmp/profile"

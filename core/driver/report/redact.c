@@ -142,5 +142,8 @@ char *cau_redact_argument(const char *name, const char *value)
 
 char *cau_redact_hook(const char *hook)
 {
-    return starts_with(hook, "command") ? xasprintf("command=" CAU_REDACTED) : cau_redact(hook);
+    const char *kind = starts_with(hook, "command") ? "command"
+                       : starts_with(hook, "turn")  ? "turn"
+                                                    : NULL;
+    return kind != NULL ? xasprintf("%s=" CAU_REDACTED, kind) : cau_redact(hook);
 }

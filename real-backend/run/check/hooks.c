@@ -59,13 +59,14 @@ static char *send_notice(const struct check *check, struct cau_hook receiver)
     return receiver_deliver(receiver, &notice);
 }
 
-/* A test notice would overwrite the metrics of the last run. */
+/* A test notice would overwrite the metrics of the last run, or mute a node that is in service. */
 static char *try_receiver(const struct check *check, struct cau_hook receiver)
 {
-    if (check->request->send_notice && receiver.kind != CAU_HOOK_METRICS) {
+    if (check->request->send_notice && receiver.kind != CAU_HOOK_METRICS &&
+        receiver.kind != CAU_HOOK_TURN) {
         return send_notice(check, receiver);
     }
-    return receiver.kind == CAU_HOOK_COMMAND   ? inspect_command(receiver.value)
+    return cau_hook_is_command(receiver)       ? inspect_command(receiver.value)
            : receiver.kind == CAU_HOOK_WEBHOOK ? contact_webhook(receiver.value)
                                                : NULL;
 }

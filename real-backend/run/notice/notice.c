@@ -28,6 +28,7 @@ struct receiver {
 
 struct watched {
     cau_msec held_since; /* 0: it is not held up */
+    cau_msec turn_at;    /* of the last NOTICE_TURN; 0: it is not being updated */
     uint32_t service;    /* that the service guard named last, or 0 */
     uint8_t held_by;     /* enum cau_reason */
     uint8_t error;       /* of its attempt, not told yet */
@@ -169,8 +170,19 @@ static const struct marks *marks_of(const struct run *run)
     return run->backend != NULL ? real_backend_marks(run->backend) : &none;
 }
 
-/* Frees the text. Metrics are of runs that took the lock: one that was refused would hide another.
- */
+/* Metrics are of runs that took the lock: one that was refused would hide another. */
+static bool is_wanted(enum cau_hook_kind kind, const struct notice *notice)
+{
+    if (kind == CAU_HOOK_TURN || notice->event == NOTICE_TURN) {
+        return kind == CAU_HOOK_TURN && notice->event == NOTICE_TURN;
+    }
+    if (kind == CAU_HOOK_METRICS) {
+        return notice->run.touched && notice->why != CAU_WHY_CONTINUED_ELSEWHERE;
+    }
+    return notice->event != NOTICE_PROGRESS;
+}
+
+/* Frees the text. */
 static void post(struct run *run, enum notice_event event, uint32_t node, uint8_t why, char *text)
 {
     struct notices *all = run->notices;
@@ -200,16 +212,15 @@ static void post(struct run *run, enum notice_event event, uint32_t node, uint8_
     size_t size = offsetof(struct notice, text) + strlen(notice.text) + 1;
     for (uint32_t i = 0; i < all->count; i++) {
         const struct receiver *receiver = &all->receivers[i];
-        bool wanted = receiver->hook.kind == CAU_HOOK_METRICS
-                          ? notice.run.touched && why != CAU_WHY_CONTINUED_ELSEWHERE
-                          : event != NOTICE_PROGRESS;
-        if (wanted &&
+        if (is_wanted(receiver->hook.kind, &notice) &&
             send(receiver->child.socket, &notice, size, MSG_NOSIGNAL | MSG_DONTWAIT) < 0) {
             complain(run, receiver,
                      errno == EAGAIN ? "too many notices are queued" : strerror(errno));
         }
     }
-    all->progress_at = notice.at;
+    if (event != NOTICE_TURN) {
+        all->progress_at = notice.at;
+    }
     free(text);
 }
 
@@ -340,6 +351,32 @@ static void call_somebody(struct run *run, const struct cau_status_run *status)
     }
 }
 
+/* Is the node between the start of its drain or installation and its return to service? Gates,
+ * scripts and soaks are left out: they can wait for hours on a node that serves. */
+static bool is_being_updated(const struct run *run, uint32_t index)
+{
+    struct cau_status_node node;
+    cau_status_of_node(run->driver.state, index, &node);
+    if (node.state == CAU_NODE_WAITING || node.state > CAU_NODE_RESUMING) {
+        return false;
+    }
+    return node.state >= CAU_NODE_SUSPENDING || node.standby == CAU_STANDBY_OURS;
+}
+
+static void post_turns(struct run *run)
+{
+    struct watched *nodes = run->notices->nodes;
+    for (uint32_t i = 0; nodes != NULL && i < run->plan.node_count; i++) {
+        if (!is_being_updated(run, i)) {
+            nodes[i].turn_at = 0;
+        } else if (run_now() - nodes[i].turn_at >= NOTICE_TURN_MS) {
+            nodes[i].turn_at = run_now();
+            post(run, NOTICE_TURN, i, CAU_WHY_NONE,
+                 xasprintf("%s is being updated", run->names.nodes[i]));
+        }
+    }
+}
+
 void notice_tick(struct run *run)
 {
     struct notices *all = run->notices;
@@ -349,6 +386,9 @@ void notice_tick(struct run *run)
     struct cau_status_run status = status_of(run);
     bool resting = status.touched && status.rests_until != 0;
     call_somebody(run, &status);
+    if (run->driver.state != NULL && status.state != CAU_RUN_ENDED && !resting) {
+        post_turns(run);
+    }
     if (resting && !all->resting) {
         post(run, NOTICE_REST, CAU_NO_NODE,
              status.rests_until == CAU_NEVER ? CAU_WHY_HAND_OVER : status.rests_for,

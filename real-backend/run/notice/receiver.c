@@ -3,6 +3,7 @@
 
 #include "core/driver/redact.h"
 #include "core/driver/words.h"
+#include "core/util/clock.h"
 #include "core/util/json_write.h"
 #include "core/util/owned.h"
 #include "core/util/plain.h"
@@ -32,7 +33,8 @@ static struct fields fields_of(const struct notice *notice, char run[37])
 {
     static const char *const events[] = {
         [NOTICE_BEGIN] = "begin", [NOTICE_FAILURE] = "failure",   [NOTICE_ATTENTION] = "attention",
-        [NOTICE_REST] = "rest",   [NOTICE_CONTINUE] = "continue", [NOTICE_END] = "end"};
+        [NOTICE_REST] = "rest",   [NOTICE_CONTINUE] = "continue", [NOTICE_END] = "end",
+        [NOTICE_TURN] = "turn"};
     uint8_t status = notice->event == NOTICE_END ? notice->run.status : CAU_STATUS_NONE;
     return (struct fields){{
         {"Event", "CAUCUS_EVENT", events[notice->event]},
@@ -94,6 +96,13 @@ static char *to_command(const char *command, const struct notice *notice)
     say_json(&json, notice);
     cau_text_say(&json, "\n");
     return failure_of(real_outside_run(argv, json.data, LIMIT_MS));
+}
+
+/* A notice that has waited behind slow commands is dropped: the turn may be over, or the
+ * coordinator dead. Otherwise a newer one follows. */
+static char *to_turn_command(const char *command, const struct notice *notice)
+{
+    return clock_wall_ms() - notice->at > NOTICE_TURN_MS ? NULL : to_command(command, notice);
 }
 
 static char *to_mailer(const char *address, const struct notice *notice)
@@ -201,6 +210,7 @@ static const struct {
     [CAU_HOOK_WEBHOOK] = {to_webhook, real_outside_check_http},
     [CAU_HOOK_METRICS] = {receiver_metrics, check_folder},
     [CAU_HOOK_JOURNAL] = {to_journal, check_journal},
+    [CAU_HOOK_TURN] = {to_turn_command, cau_trust_check_command},
 };
 
 char *receiver_deliver(struct cau_hook receiver, const struct notice *notice)

@@ -7,6 +7,8 @@
 
 #include <limits.h>
 
+#define NOTICE_TURN_MS 60000 /* between two such notices about a node */
+
 enum notice_event {
     NOTICE_BEGIN,
     NOTICE_FAILURE,
@@ -15,6 +17,7 @@ enum notice_event {
     NOTICE_CONTINUE,
     NOTICE_END,
     NOTICE_PROGRESS, /* for metrics alone */
+    NOTICE_TURN,     /* for `turn` alone: the node is out of service */
 };
 
 /* Goes to the receiver's process as it is, up to the end of `text`. */

@@ -82,7 +82,7 @@ static void rewrite_hooks(struct rewrite *rewrite, char **hooks, uint32_t count)
     for (uint32_t i = 0; i < count; i++) {
         struct cau_hook hook = cau_hook_of(hooks[i]);
         bool is_url = starts_with(hook.value, "http://") || starts_with(hook.value, "https://");
-        if (hook.kind == CAU_HOOK_COMMAND) {
+        if (cau_hook_is_command(hook)) {
             rewrite_command(rewrite, &hooks[i], hook.value);
         } else if (hook.kind == CAU_HOOK_WEBHOOK || hook.kind == CAU_HOOK_METRICS ||
                    (hook.kind == CAU_HOOK_PROMETHEUS && !is_url)) {
