@@ -16,6 +16,7 @@ caucus_install_tree(${CMAKE_INSTALL_DATADIR}/caucus scenarios/*.json scenarios/*
 file(GLOB manual RELATIVE "${CMAKE_SOURCE_DIR}" README.md "${dist}/sudoers*" "${dist}/alerts.yml" "${dist}/dashboard.json")
 install(CODE "set(top [[${CMAKE_SOURCE_DIR}]])\nset(destination [[${CMAKE_INSTALL_DOCDIR}]])\nset(pending [[${manual}]])")
 install(SCRIPT "${dist}/install_manual.cmake")
+install(PROGRAMS "${dist}/alertmanager.sh" DESTINATION ${CMAKE_INSTALL_DATADIR}/caucus)
 install(FILES "${dist}/completion.bash" DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME caucus)
 install(FILES "${dist}/caucus-resume.service" DESTINATION lib/systemd/system)
 
