@@ -344,7 +344,7 @@ int sim_cmd_scenario(char **argv)
     const struct cau_command command = {
         .name = "scenario",
         .usage = "scenario list\n"
-                 "scenario new [--nodes N] [--sites N] [--witness] [--database [postgresql]]\n"
+                 "scenario new [--nodes N] [--sites N] [--witness] [OPTION]...\n"
                  "scenario check FILE...\n"
                  "scenario expand FILE\n"
                  "scenario schema\n"
