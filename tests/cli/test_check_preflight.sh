@@ -130,6 +130,14 @@ start --what-if --post-update-script "$tmp/plain"
 exits 0
 
 echo "a directory that cannot be written"
+mkdir -p "$paper/n2/var/lib/caucus"
+mount -t tmpfs -o ro tmpfs "$paper/n2/var/lib/caucus"
+check 1
+expect_log_wording '^error: n2: /var/lib/caucus .*\[writable]'
+start --what-if
+exits 0
+has_logged 'note: n2: /var/lib/caucus '
+umount "$paper/n2/var/lib/caucus"
 mount -t tmpfs tmpfs /var/lib
 mkdir -p /var/lib/caucus /var/lib/pacemaker/cib
 mount -t tmpfs -o ro tmpfs /var/lib/caucus

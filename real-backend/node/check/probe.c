@@ -296,6 +296,7 @@ static const struct {
     {"probes", files},
     {"room", probe_room},
     {"undo-store", probe_undo_store},
+    {"writable", probe_state},
     {"fences", fences},
     {"devices-up", devices_up},
     {"managed-units", managed_unit},

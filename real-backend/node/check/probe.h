@@ -27,4 +27,7 @@ typedef void probe_fn(const struct probe *probe);
 probe_fn probe_packages, probe_auto_updates, probe_sources, probe_proxy, probe_room,
     probe_undo_store;
 
+/* state.c */
+probe_fn probe_state;
+
 #endif
