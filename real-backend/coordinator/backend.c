@@ -524,6 +524,7 @@ void real_backend_free(struct real_backend *backend)
     uv_loop_close(&backend->loop);
     for (uint32_t i = 0; i < backend->link_count; i++) {
         free(backend->links[i].said);
+        strv_clear(&backend->links[i].printed);
         free(backend->links[i].note);
         free(backend->links[i].old_kernel);
         readings_clear(&backend->links[i].recheck.results);

@@ -40,7 +40,6 @@ struct op {
     struct cau_update *updates;
     struct cau_update *first_offer; /* SCAN: before suspects were left out, or NULL */
     struct strv unapproved; /* SCAN: the ids that the list of approved updates has left out */
-    struct strv printed;    /* SCAN: its notes, which a repeated request would print again */
     struct strv unrecorded; /* SCAN: with no_record, the ids that the run may have installed */
     char *suspect_states;   /* SCAN: its latest WIRE_NOTE_SUSPECTS */
     struct cau_mark_change *marks; /* LOCK_WRITE */
@@ -110,8 +109,9 @@ struct recheck {
 struct link {
     struct real_backend *backend;
     struct real_session *session;
-    char *said; /* the last sentence about it, so that it is not said again */
-    char *note; /* what the node itself had for the operator; NULL before its first look */
+    char *said;          /* the last sentence about it, so that it is not said again */
+    struct strv printed; /* the notes of its scans, which each later scan would print again */
+    char *note;          /* what the node itself had for the operator; NULL before its first look */
     char *node_state, *node_state_told; /* state to tell, and as it was told last; NULL = never */
     char *away; /* roles of its last SUSPEND: until the snapshot shows them */
     struct needed needed;

@@ -22,7 +22,6 @@ static void op_free(struct op *op)
     real_child_end(&op->child);
     free(op->updates);
     strv_clear(&op->unapproved);
-    strv_clear(&op->printed);
     strv_clear(&op->unrecorded);
     free(op->suspect_states);
     free(op->first_offer);

@@ -11,7 +11,7 @@
 #define LOOK_WAIT_MS  10000 /* longer than a node waits for all its probes */
 /* Longer than a probe may run, and shorter than the core waits before it repeats a SUSPEND. */
 #define PROBE_WAIT_MS 45000
-#define PRINTED_MAX   256 /* notes in op.printed */
+#define PRINTED_MAX   256 /* notes in link.printed */
 
 bool request_on_node(uint8_t kind)
 {
@@ -262,14 +262,16 @@ bool request_send(struct real_backend *backend, struct op *op)
 static void take_note(struct real_backend *backend, struct op *op, const struct wire_said *said)
 {
     const char *name = wire_text(said->name);
+    struct strv *printed = &backend->links[op->asked_node].printed;
+    bool scan = op->action.kind == CAU_ACT_SCAN;
     op->no_record |= streq(name, PLUGIN_NO_RECORD);
     if (strcmp(name, "simulate") == 0) {
         cau_replace(&op->simulate, xstrdup(wire_text(said->text)));
     } else if (strcmp(name, "progress") != 0 && wire_text(said->text)[0] != '\0' &&
-               !strv_contains(&op->printed, said->text)) {
+               !(scan && strv_contains(printed, said->text))) {
         backend_say(backend, op->action.node, xstrdup(said->text));
-        if (op->action.kind == CAU_ACT_SCAN && op->printed.count < PRINTED_MAX) {
-            strv_add(&op->printed, said->text);
+        if (scan && printed->count < PRINTED_MAX) {
+            strv_add(printed, said->text);
         }
     }
 }

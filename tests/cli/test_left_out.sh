@@ -57,6 +57,7 @@ start --notify "command=cat >$tmp/notice" --notify "metrics=$tmp" --out "$tmp/fi
 exits 0
 expect_wording "$tmp/log" '^Status    Succeeded.'
 has_logged '^Left out  n1, n2: on hold: <db>'
+want "a rescan must not repeat a note" [ "$(grep -c 'note: n2: on hold' "$tmp/log")" = 1 ]
 left_out '[["held","blocked"],["held","source"]]'
 expect_match "$tmp/notice" '"Reason":"LeftOut","Status":"Succeeded"'
 expect_wording "$tmp/notice" -o '[A-Z ]*(held, blocked, source.*2.*: on hold'
