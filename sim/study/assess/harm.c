@@ -6,6 +6,7 @@
 #include "sim/run/bad_update.h"
 #include "sim/run/turns.h"
 #include "sim/study/stats/measures.h"
+#include "sim/study/stats/stats.h"
 #include "sim/study/verify/variant.h"
 
 #include <inttypes.h>
@@ -14,6 +15,7 @@
 
 #define BRIEF_RUNS    64u  /* for a figure that decides nothing */
 #define MARGIN        2.33 /* standard errors, for a one-sided confidence of 99 % */
+#define TWO_SIDED     0.98 /* the same as an interval */
 #define QUORUM_MARGIN 0.02 /* about the standard error of a share of SIM_HARM_DELAYED_RUNS */
 
 #define TASK_RUNS     32u
@@ -108,9 +110,13 @@ static void summarize(const struct kind_runs *runs)
         } else if (runs->kind == BAD_CRASHES) {
             harm->delayed[i] = harmed;
         }
+        if (i < SIM_HARM_KIND_RUNS) {
+            harm->prompt[runs->kind][i] = harmed;
+        }
         *most = MAX(*most, harmed);
         sum += harmed;
     }
+    harm->runs[runs->kind] = runs->numbers.total;
     harm->mean[runs->kind] = sum / runs->numbers.total;
     harm->error[runs->kind] = standard_error(runs);
 }
@@ -169,6 +175,29 @@ struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
     ret.overall = weights > 0 ? sum / weights : NAN;
     ret.overall_error = weights > 0 ? sqrt(variance) / weights : 0;
     return ret;
+}
+
+bool sim_harm_is_clearly_worse(const struct sim_harm *harm, const struct sim_harm *than,
+                               enum scenario_bad_kind kind)
+{
+    const uint32_t *own = kind == BAD_CRASHES ? harm->delayed : harm->prompt[kind];
+    const uint32_t *other = kind == BAD_CRASHES ? than->delayed : than->prompt[kind];
+    uint32_t runs = MIN(harm->runs[kind], than->runs[kind]);
+    double more[SIM_HARM_DELAYED_RUNS];
+    for (uint32_t i = 0; i < runs; i++) {
+        more[i] = (double)own[i] - other[i];
+    }
+    return runs > 1 &&
+           measure_matters(MEASURE_HARMED, harm->mean[kind] - than->mean[kind], than->mean[kind]) &&
+           stats_mean(more, runs, TWO_SIDED).low > 0;
+}
+
+bool sim_harm_clearly_costs_quorum(const struct sim_harm *harm, const struct sim_harm *than)
+{
+    const double runs = SIM_HARM_DELAYED_RUNS;
+    double own = harm->delayed_quorum_losses / runs, other = than->delayed_quorum_losses / runs;
+    return measure_matters(MEASURE_QUORUM_LOST, own - other, other) &&
+           own - other > MARGIN * sqrt((own * (1 - own) + other * (1 - other)) / runs);
 }
 
 char *sim_harm_describe_quorum(const struct sim_harm *harm, const struct sim_harm *than)

@@ -14,9 +14,11 @@ struct sim_harm {
     double mean[BAD_KINDS];  /* NAN: the scenario cannot have that kind */
     double error[BAD_KINDS]; /* the standard error of the mean */
     uint32_t most[BAD_KINDS];
-    uint32_t worst_service;                  /* whose break harms the most nodes */
-    uint32_t delayed[SIM_HARM_DELAYED_RUNS]; /* in each run of BAD_CRASHES */
-    uint32_t delayed_quorum_losses;          /* the number of those runs that lose quorum */
+    uint32_t worst_service;                         /* whose break harms the most nodes */
+    uint32_t delayed[SIM_HARM_DELAYED_RUNS];        /* in each run of BAD_CRASHES */
+    uint32_t delayed_quorum_losses;                 /* the number of those runs that lose quorum */
+    uint32_t prompt[BAD_KINDS][SIM_HARM_KIND_RUNS]; /* in each run of the other kinds */
+    uint32_t runs[BAD_KINDS];
     /* Of all kinds: weighted by their rates, or equally if they have none. */
     double overall, overall_error;
 };
@@ -37,6 +39,15 @@ char *sim_harm_describe_delayed(const struct scenario *scenario, uint64_t seed);
  * `allowed`; or BAD_KINDS. BAD_CRASHES also counts if the runs cannot rule that out. */
 enum scenario_bad_kind sim_harm_find_worse(const struct sim_harm *harm, const struct sim_harm *than,
                                            uint32_t allowed);
+
+/* Does this kind harm over a tenth more nodes under `harm`, with 99 % confidence? Unlike
+ * sim_harm_find_worse, it gives the policy the benefit of the doubt. */
+bool sim_harm_is_clearly_worse(const struct sim_harm *harm, const struct sim_harm *than,
+                               enum scenario_bad_kind kind);
+
+/* The same for the share of the runs in which an update that crashes its node later costs quorum.
+ */
+bool sim_harm_clearly_costs_quorum(const struct sim_harm *harm, const struct sim_harm *than);
 
 /* Does an update that crashes its node later cost quorum noticeably more often under `harm`?
  * Returns a description (malloc'd), or NULL. */

@@ -12,6 +12,7 @@
 
 /* Budgets, in placements times nodes, since the cost of a run grows with its nodes. Faults of
  * nodes, sites, the witness and the coordinator each get a share. */
+#define BRIEF    30000u
 #define QUICK    60000u
 #define THOROUGH 400000u
 #define SHARES   4u
@@ -27,10 +28,15 @@ static const struct verify_search singles = {.faults = 1};
 
 enum loss { NO_LOSS, FOR_A_WHILE, FOR_GOOD };
 
-bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, uint64_t seed,
-                      char **reterr_why)
+/* A list of losses has one for each service, and then one for each enum tune_risk. */
+static uint32_t loss_count(const struct scenario *scenario)
 {
-    const struct verify_space_options options = {.seed = seed, .kinds = VERIFY_ALL_KINDS};
+    return scenario->service_count + TUNE_RISKS;
+}
+
+static bool init(struct tune_faults *ret, const struct scenario *present,
+                 struct verify_space_options options, char **reterr_why)
+{
     *ret = (struct tune_faults){0};
     if (!verify_timings_init(&ret->present, present, &options, &singles, reterr_why)) {
         return false;
@@ -38,8 +44,23 @@ bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, u
     verify_costs_init(&ret->index, &ret->present.search.space->catalog);
     size_t count = (size_t)ret->index.count * ret->present.count;
     ret->next = xcalloc(count, sizeof *ret->next);
-    ret->losses = xcalloc(count, present->service_count + 1);
+    ret->losses = xcalloc(count, loss_count(present));
     return true;
+}
+
+bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, uint64_t seed,
+                      char **reterr_why)
+{
+    const struct verify_space_options options = {.seed = seed, .kinds = VERIFY_ALL_KINDS};
+    return init(ret, present, options, reterr_why);
+}
+
+bool tune_faults_init_quick(struct tune_faults *ret, const struct scenario *present, uint64_t seed,
+                            char **reterr_why)
+{
+    const struct verify_space_options options = {
+        .seed = seed, .kinds = QUICK_KINDS, .permanent = true};
+    return init(ret, present, options, reterr_why);
 }
 
 void tune_faults_done(struct tune_faults *faults)
@@ -66,6 +87,9 @@ static bool run(struct verify_space *space, const struct verify_placement *place
             i < services ? down - judge->planned.down[i] > judge->failover[i] + slack : down > 0;
         uint8_t loss = down == SIM_NEVER ? FOR_GOOD : is_outage ? FOR_A_WHILE : NO_LOSS;
         losses[i] = loss > losses[i] ? loss : losses[i];
+    }
+    if (measures.stale && sim_timing_is_realistic(space->base.timing)) {
+        losses[services + TUNE_WRITES] = FOR_GOOD;
     }
     free(measures.down);
     return measures.violation[0] == '\0';
@@ -103,9 +127,12 @@ static bool is_known_in(struct tune_faults *faults, uint32_t pass, const struct 
                         uint32_t what, uint8_t loss)
 {
     struct verify_space *space = &faults->present.passes[pass].space;
-    size_t index = (size_t)pass * faults->index.count +
-                   (size_t)(verify_costs_find(&faults->index, fault) - faults->index.list);
-    uint8_t *known = &faults->losses[index * (space->base.scenario.service_count + 1)];
+    const struct verify_fault_cost *entry = verify_costs_find(&faults->index, fault);
+    if (entry == NULL) {
+        return false;
+    }
+    size_t index = (size_t)pass * faults->index.count + (size_t)(entry - faults->index.list);
+    uint8_t *known = &faults->losses[index * loss_count(&space->base.scenario)];
     uint64_t stride = stride_for(space, space->catalog.duration_count, THOROUGH);
     while (known[what] < loss && faults->next[index] < space->plain.size) {
         uint64_t number = faults->next[index]++;
@@ -162,7 +189,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
 {
     const struct scenario *scenario = &space->base.scenario;
     uint32_t quorum = scenario->service_count;
-    CAU_OWNED uint8_t *losses = xcalloc(quorum + 1, 1);
+    CAU_OWNED uint8_t *losses = xcalloc(loss_count(scenario), 1);
     CAU_TEXT(text);
     if (!run(space, placement, CANDIDATE_SLACK, losses)) {
         faults->defect = true;
@@ -192,27 +219,51 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     return cau_text_take(&text);
 }
 
-static char *check_timing(struct tune_faults *faults, struct verify_space *space, uint64_t budget)
+/* Calls `visit` for the placements that fit into the budget, until it returns false. Returns their
+ * number. */
+static uint64_t visit_placements(struct verify_space *space, uint64_t budget,
+                                 bool (*visit)(void *ctx, struct verify_space *space,
+                                               const struct verify_placement *placement),
+                                 void *ctx)
 {
     uint64_t by_cause[VERIFY_CAUSES] = {0}, tried = 0;
-    char *why = NULL;
+    bool more = true;
     for (uint32_t i = space->catalog.timeless; i < space->catalog.count; i++) {
         by_cause[verify_kinds[space->catalog.faults[i].kind].cause]++;
     }
-    for (uint64_t number = 0; why == NULL && number < space->plain.size; number++) {
+    for (uint64_t number = 0; more && number < space->plain.size; number++) {
         uint64_t alike = by_cause[verify_kinds[fault_of(space, number)->kind].cause];
         struct verify_placement placement;
         if (find(space, number, stride_for(space, alike, budget), &placement)) {
-            why = check_placement(faults, space, &placement);
-            if (faults->on_run != NULL) {
-                faults->on_run(faults->ctx);
-            }
+            more = visit(ctx, space, &placement);
             tried++;
         }
     }
-    faults->tried = tried;
+    return tried;
+}
+
+struct first_loss {
+    struct tune_faults *faults;
+    char *why;
+};
+
+static bool seek_first_loss(void *ctx, struct verify_space *space,
+                            const struct verify_placement *placement)
+{
+    struct first_loss *first = ctx;
+    first->why = check_placement(first->faults, space, placement);
+    if (first->faults->on_run != NULL) {
+        first->faults->on_run(first->faults->ctx);
+    }
+    return first->why == NULL;
+}
+
+static char *check_timing(struct tune_faults *faults, struct verify_space *space, uint64_t budget)
+{
+    struct first_loss first = {.faults = faults};
+    faults->tried = visit_placements(space, budget, seek_first_loss, &first);
     faults->total = space->plain.size;
-    return why;
+    return first.why;
 }
 
 uint64_t tune_faults_estimate(const struct tune_faults *faults, enum tune_check check)
@@ -244,4 +295,64 @@ char *tune_faults_check(struct tune_faults *faults, const struct scenario *candi
     }
     verify_timings_done(&timings);
     return why;
+}
+
+/* ---- two policies side by side ---- */
+
+/* Does the policy have this risk already? A promotion depends on which node has the primary, which
+ * any change of the order shuffles, so the same kind of fault on another target counts too. */
+static bool has_risk(struct tune_faults *faults, const struct verify_fault *fault,
+                     enum tune_risk risk)
+{
+    uint32_t what = faults->present.scenario->service_count + risk;
+    /* The last timings have few moments, and are made to show a loss of quorum. */
+    for (uint32_t i = 0, count = faults->present.count; i < count; i++) {
+        uint32_t pass = risk == TUNE_QUORUM ? count - 1 - i : i;
+        if (is_known_in(faults, pass, fault, what, FOR_A_WHILE)) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; risk == TUNE_WRITES && i < faults->index.count; i++) {
+        const struct verify_fault *other = &faults->index.list[i].fault;
+        if (other->kind == fault->kind && is_known_in(faults, 0, other, what, FOR_A_WHILE)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct new_risks {
+    struct tune_faults *faults, *other;
+    char **found;
+};
+
+static bool seek_new_risks(void *ctx, struct verify_space *space,
+                           const struct verify_placement *placement)
+{
+    const struct new_risks *risks = ctx;
+    const struct scenario *scenario = &space->base.scenario;
+    CAU_OWNED uint8_t *losses = xcalloc(loss_count(scenario), 1);
+    risks->faults->defect |= !run(space, placement, CANDIDATE_SLACK, losses);
+    for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
+        if (risks->found[risk] == NULL && losses[scenario->service_count + risk] > NO_LOSS &&
+            !has_risk(risks->other, placement->faults, risk)) {
+            CAU_TEXT(text);
+            verify_describe_faults(
+                &text, scenario,
+                &(struct verify_result){.placement = *placement, .timing = space->base.timing});
+            risks->found[risk] = cau_text_take(&text);
+        }
+    }
+    return !risks->faults->defect;
+}
+
+void tune_faults_find_new(struct tune_faults *faults, struct tune_faults *other,
+                          char *ret[TUNE_RISKS])
+{
+    struct new_risks risks = {faults, other, ret};
+    faults->tried = 0;
+    for (uint32_t i = 0; i < faults->present.count && !faults->defect; i++) {
+        faults->tried +=
+            visit_placements(&faults->present.passes[i].space, BRIEF, seek_new_risks, &risks);
+    }
 }

@@ -13,7 +13,7 @@ struct tune_faults {
     struct verify_timings present; /* of the present policy, which is searched on demand */
     struct verify_costs index;     /* numbers the faults, whatever their moment and duration */
     uint64_t *next;  /* by timing and fault: the number at which its search continues */
-    uint8_t *losses; /* by timing and fault: the worst so far for each service, then for quorum */
+    uint8_t *losses; /* by timing and fault: the worst so far for each service, quorum and writes */
     uint64_t tried, total;     /* placements of the last check */
     bool about_quorum;         /* the latest finding is a loss of quorum */
     void (*on_run)(void *ctx); /* is called after each placement; may be NULL */
@@ -24,6 +24,9 @@ struct tune_faults {
 /* Returns false with a message (malloc'd). */
 bool tune_faults_init(struct tune_faults *ret, const struct scenario *present, uint64_t seed,
                       char **reterr_why);
+/* The same with only the faults of TUNE_QUICK, for tune_faults_find_new. */
+bool tune_faults_init_quick(struct tune_faults *ret, const struct scenario *present, uint64_t seed,
+                            char **reterr_why);
 void tune_faults_done(struct tune_faults *faults);
 
 enum tune_check {
@@ -39,5 +42,14 @@ uint64_t tune_faults_estimate(const struct tune_faults *faults, enum tune_check 
 /* Returns NULL, or the first new loss (malloc'd): "quorum is lost if n1 hangs while n2 restarts" */
 char *tune_faults_check(struct tune_faults *faults, const struct scenario *candidate,
                         enum tune_check check);
+
+/* Writes are at risk if a replica is promoted while it is behind. */
+enum tune_risk { TUNE_QUORUM, TUNE_WRITES, TUNE_RISKS };
+
+/* For each risk, finds a fault that causes it under the policy of `faults` but in no timing under
+ * that of `other`: "n1 loses power while n2 restarts" (malloc'd), or NULL. `ret` starts as NULL.
+ * Sets faults->tried and faults->defect. */
+void tune_faults_find_new(struct tune_faults *faults, struct tune_faults *other,
+                          char *ret[TUNE_RISKS]);
 
 #endif

@@ -1,0 +1,279 @@
+/* See change.h. */
+#include "sim/study/tune/change.h"
+
+#include "core/cli/run_count.h"
+#include "core/util/owned.h"
+#include "sim/study/tune/limit.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#define TASK_RUNS 32u
+
+/* A finding reads "SUBJECT FIGURE UNIT instead of FIGURE". MEASURE_HARMED is missing, because few
+ * random runs have a bad update, and each kind is compared by itself. */
+static const struct {
+    const char *subject, *unit;
+    enum measure measure;
+    enum tune_effect if_worse;
+} rows[] = {
+    {"quorum is lost in ", " of the runs", MEASURE_QUORUM_LOST, TUNE_LESS_SAFE},
+    {"a service stays down after ", " of the runs", MEASURE_SERVICE_LOST, TUNE_LESS_SAFE},
+    {"a run loses ", " nodes", MEASURE_NODES_LOST, TUNE_LESS_SAFE},
+    {"there is no spare vote for ", "", MEASURE_NO_SPARE_VOTE, TUNE_LESS_SAFE},
+    {"a service runs on its last copy for ", "", MEASURE_NO_SPARE_COPY, TUNE_LESS_SAFE},
+    {"the worst downtime is ", "", MEASURE_DOWNTIME, TUNE_LESS_SAFE},
+    {"the total downtime is ", "", MEASURE_TOTAL_DOWNTIME, TUNE_LESS_SAFE},
+    {"", " of the runs finish", MEASURE_ABORTED, TUNE_COST},
+    {"a run leaves ", " nodes unpatched", MEASURE_UNPATCHED, TUNE_COST},
+    {"", " of the runs fit one window", MEASURE_OVERRUN, TUNE_COST},
+    {"nodes stay unpatched for ", " days", MEASURE_DAYS, TUNE_COST},
+    {"a run takes ", " (90th percentile)", MEASURE_DURATION, TUNE_COST},
+};
+
+/* What is known about one of the two policies. */
+struct side {
+    const struct scenario *scenario;
+    const char *name;
+    struct tune_sample sample;
+    uint32_t handed_out;
+    struct sim_harm harm;
+    struct tune_faults faults;
+    char *risks[TUNE_RISKS]; /* that the other policy does not have */
+};
+
+static void side_clear(struct side *side)
+{
+    free(side->sample.rows);
+    tune_faults_done(&side->faults);
+    for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
+        free(side->risks[risk]);
+    }
+}
+
+/* ---- simulating ---- */
+
+static bool next_task(void *ctx, struct sim_task *ret)
+{
+    struct side *side = ctx;
+    return sim_task_cut(ret, TASK_RUNS, &side->handed_out, side->sample.runs);
+}
+
+static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
+{
+    const struct side *side = ctx;
+    (void)cell;
+    (void)reterr_why;
+    ret->scenario = (struct scenario *)side->scenario; /* the worker's copy; the only cell */
+    return true;
+}
+
+static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct result *result,
+                      char **reterr_why)
+{
+    struct side *side = ctx;
+    (void)cell;
+    if (result == NULL || result->of[RESULT_VIOLATIONS] > 0) {
+        *reterr_why = xasprintf("run %" PRIu64 " of the %s policy %s, which is a bug in Caucus",
+                                run, side->name, result == NULL ? "crashed" : "broke an invariant");
+        return false;
+    }
+    side->sample.rows[run] = *result;
+    cau_run_count_add();
+    return true;
+}
+
+static int simulate(struct side *side, struct sim_estimate_options options, char **reterr_why)
+{
+    const struct sim_sample sample = {.ctx = side,
+                                      .engine = options.engine,
+                                      .seed = options.seed,
+                                      .jobs = options.jobs,
+                                      .next = next_task,
+                                      .open = open_cell,
+                                      .took = store_row};
+    side->sample = (struct tune_sample){xcalloc(options.runs, sizeof(struct result)), options.runs};
+    int rc = sim_sample_run(&sample, reterr_why);
+    if (rc != 0) {
+        return rc;
+    }
+    options.scenario = side->scenario;
+    side->harm = sim_harm_measure(&options);
+    return tune_faults_init_quick(&side->faults, side->scenario, options.seed, reterr_why)
+               ? 0
+               : -EINVAL;
+}
+
+static int search_faults(struct side *side, struct side *other, char **reterr_why)
+{
+    tune_faults_find_new(&side->faults, &other->faults, side->risks);
+    if (!side->faults.defect) {
+        return 0;
+    }
+    *reterr_why = xasprintf("a fault breaks an invariant under the %s policy, which is a bug in "
+                            "Caucus; `caucus verify` shows it",
+                            side->name);
+    return SIM_ESTIMATE_DEFECT;
+}
+
+/* ---- comparing ---- */
+
+struct comparison {
+    struct tune_change *change;
+    const struct side *before, *after;
+    bool gives_up; /* see TUNE_MORE_ABORTS; what the new policy then saves is no gain */
+};
+
+static enum tune_effect effect_of(const struct comparison *comparison, bool is_worse,
+                                  bool is_better, enum tune_effect if_worse)
+{
+    return is_worse ? if_worse : is_better && !comparison->gives_up ? TUNE_GAIN : TUNE_SAME;
+}
+
+/* Takes the finding's text over. */
+static void add_finding(struct tune_change *change, struct tune_finding finding)
+{
+    if (finding.effect == TUNE_SAME) {
+        cau_replace(&finding.text, NULL);
+    }
+    change->findings[change->count++] = finding;
+}
+
+static void compare_faults(const struct comparison *comparison)
+{
+    static const struct {
+        const char *key, *worse, *better;
+    } risks[TUNE_RISKS] = {
+        [TUNE_QUORUM] = {"QuorumAfterFault", "quorum is lost", "quorum now holds"},
+        [TUNE_WRITES] = {"PromotionAfterFault", "a replica that is behind is promoted",
+                         "a replica that is behind is no longer promoted"}};
+    for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
+        const char *added = comparison->after->risks[risk], *gone = comparison->before->risks[risk];
+        char *text = added != NULL  ? xasprintf("%s if %s", risks[risk].worse, added)
+                     : gone != NULL ? xasprintf("%s if %s", risks[risk].better, gone)
+                                    : NULL;
+        enum tune_effect effect =
+            effect_of(comparison, added != NULL, gone != NULL, TUNE_LESS_SAFE);
+        add_finding(comparison->change,
+                    (struct tune_finding){risks[risk].key, effect, NAN, NAN, text});
+    }
+}
+
+static void compare_bad_updates(const struct comparison *comparison)
+{
+    static const char *const keys[BAD_KINDS] = {[BAD_FAILS] = "NodesHarmedIfUpdateFails",
+                                                [BAD_BREAKS] = "NodesHarmedIfUpdateBreaks",
+                                                [BAD_KILLS] = "NodesHarmedIfUpdateKills",
+                                                [BAD_CRASHES] = "NodesHarmedIfUpdateCrashes"};
+    const struct sim_harm *before = &comparison->before->harm, *after = &comparison->after->harm;
+    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
+        enum tune_effect effect =
+            effect_of(comparison, sim_harm_is_clearly_worse(after, before, kind),
+                      sim_harm_is_clearly_worse(before, after, kind), TUNE_LESS_SAFE);
+        char *text = xasprintf("an update that %s harms %.1f nodes instead of %.1f",
+                               scenario_bad_phrases[kind], after->mean[kind], before->mean[kind]);
+        add_finding(
+            comparison->change,
+            (struct tune_finding){keys[kind], effect, before->mean[kind], after->mean[kind], text});
+    }
+    char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
+    double runs = after->runs[BAD_CRASHES]; /* 0, and so no share, without that kind */
+    struct tune_finding finding = {
+        "QuorumLostIfUpdateCrashes",
+        effect_of(comparison, sim_harm_clearly_costs_quorum(after, before),
+                  sim_harm_clearly_costs_quorum(before, after), TUNE_LESS_SAFE),
+        before->delayed_quorum_losses / runs, after->delayed_quorum_losses / runs, NULL};
+    finding.text = xasprintf("an update that %s costs quorum in %s of the runs instead of %s",
+                             scenario_bad_phrases[BAD_CRASHES], measure_percent(finding.after, one),
+                             measure_percent(finding.before, other));
+    add_finding(comparison->change, finding);
+}
+
+static double figure_of(enum measure measure, const struct side *side)
+{
+    return measure == MEASURE_DURATION
+               ? tune_duration(side->sample, MEASURE_DURATION_QUANTILE).value * RESULT_MINUTE
+               : tune_mean(&(struct tune_limit){.measure = measure}, side->sample);
+}
+
+/* The duration decides nothing, so its percentiles are compared without a test. */
+static bool is_worse(enum measure measure, const struct side *side, const struct side *than)
+{
+    if (measure == MEASURE_DURATION) {
+        double more = figure_of(measure, side) - figure_of(measure, than);
+        return isfinite(more) && measure_matters(measure, more, figure_of(measure, than));
+    }
+    const struct tune_limit limit = {.measure = measure, .rule = TUNE_NOT_BEATEN};
+    return tune_verdict(&limit, side->sample, than->sample) == SIM_FAIL;
+}
+
+static double to_json_unit(enum measure measure, double figure)
+{
+    return measures[measure].inverted             ? 1 - figure
+           : measures[measure].unit == MEASURE_MS ? figure / RESULT_SECOND
+                                                  : figure;
+}
+
+static void compare_runs(const struct comparison *comparison)
+{
+    const struct side *before = comparison->before, *after = comparison->after;
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        enum measure measure = rows[i].measure;
+        if (measure == MEASURE_OVERRUN && (before->scenario->options.window_count == 0 ||
+                                           after->scenario->options.window_count == 0)) {
+            continue;
+        }
+        char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
+        double from = figure_of(measure, before), to = figure_of(measure, after);
+        enum tune_effect effect = effect_of(
+            comparison, is_worse(measure, after, before), is_worse(measure, before, after),
+            measure == MEASURE_ABORTED && comparison->gives_up ? TUNE_LESS_SAFE : rows[i].if_worse);
+        char *text =
+            xasprintf("%s%s%s instead of %s", rows[i].subject, measure_format(measure, to, one),
+                      rows[i].unit, measure_format(measure, from, other));
+        add_finding(comparison->change, (struct tune_finding){measures[measure].key, effect,
+                                                              to_json_unit(measure, from),
+                                                              to_json_unit(measure, to), text});
+    }
+}
+
+int tune_change_compare(struct tune_change *ret, const struct sim_estimate_options *options,
+                        const struct scenario *before, char **reterr_why)
+{
+    CAU_AT_END(side_clear) struct side old = {.scenario = before, .name = "old"};
+    CAU_AT_END(side_clear) struct side new = {.scenario = options->scenario, .name = "new"};
+    int rc;
+    if ((rc = simulate(&old, *options, reterr_why)) != 0 ||
+        (rc = simulate(&new, *options, reterr_why)) != 0 ||
+        (rc = search_faults(&new, &old, reterr_why)) != 0 ||
+        (rc = search_faults(&old, &new, reterr_why)) != 0) {
+        return rc;
+    }
+    double more_aborts = figure_of(MEASURE_ABORTED, &new) - figure_of(MEASURE_ABORTED, &old);
+    const struct comparison comparison = {
+        ret, &old, &new, more_aborts >= TUNE_MORE_ABORTS &&is_worse(MEASURE_ABORTED, &new, &old)};
+    compare_faults(&comparison);
+    compare_bad_updates(&comparison);
+    compare_runs(&comparison);
+    ret->placements = new.faults.tried;
+    for (uint32_t i = 0; i < new.sample.runs; i++) {
+        ret->took_node_out |= new.sample.rows[i].took_node_out;
+    }
+    return 0;
+}
+
+void tune_change_clear(struct tune_change *change)
+{
+    while (change->count > 0) {
+        free(change->findings[--change->count].text);
+    }
+}
+
+uint32_t tune_change_count(const struct tune_change *change, enum tune_effect effect)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < change->count; i++) {
+        count += change->findings[i].effect == effect;
+    }
+    return count;
+}
