@@ -194,18 +194,21 @@ static int policy(char **argv)
     static const struct cau_command command = {
         .name = "policy",
         .usage = "policy explain [OPTION] [--format text|json]\n"
-                 "policy set FILE NAME=VALUE...",
+                 "policy set FILE NAME=VALUE...\n"
+                 "policy check PROFILE --on SCENARIO... [--against OLD]",
         .about =
             "explain\tDescribes one option of a run, or all of them: its values, its default and "
             "its effect.\n"
             "set\tChanges options in a profile, or creates the profile. A profile is a file of "
-            "options for `caucus run --profile`.",
-        .notes = "For details, see `caucus policy set --help`.",
+            "options for `caucus run --profile`.\n"
+            "check\tSimulates a profile, and fails if it is less safe than an earlier one.",
+        .notes = "For details, see `caucus policy set --help` and `caucus policy check --help`.",
         .print_more = print_older_forms,
         CAU_FLAGS(flags),
         .run = explain_options,
     };
-    if (streq(argv[1], "set") || streq(argv[1], "validate") || streq(argv[1], "rare")) {
+    if (streq(argv[1], "set") || streq(argv[1], "check") || streq(argv[1], "validate") ||
+        streq(argv[1], "rare")) {
         return become("caucus-sim", argv);
     }
     if (argv[1] == NULL) {
@@ -216,7 +219,7 @@ static int policy(char **argv)
         return cau_command_run(&command, NULL, argv + 1);
     }
     if (!streq(argv[1], "explain")) {
-        return cau_usage_error("policy", "%s: must be explain or set", argv[1]);
+        return cau_usage_error("policy", "%s: must be explain, set or check", argv[1]);
     }
     bool named = argv[2] != NULL && !starts_with(argv[2], "--format"); /* it may look like a flag */
     return cau_command_run(&command, &(struct explain){.name = named ? argv[2] : NULL},

@@ -7,6 +7,7 @@
 #define SIM(name, usage, what) int sim_cmd_##name(char **argv);
 #include "core/cli/commands.def"
 
+int sim_cmd_policy_check(char **argv);
 int sim_cmd_policy_set(char **argv);
 int sim_cmd_policy_risk(char **argv); /* `policy validate` and `policy rare` */
 

@@ -10,6 +10,7 @@ static const struct {
 } commands[] = {
 #define SIM(name, usage, what) {#name, NULL, sim_cmd_##name},
 #include "core/cli/commands.def"
+    {"policy", "check", sim_cmd_policy_check},
     {"policy", "set", sim_cmd_policy_set},
     {"policy", "validate", sim_cmd_policy_risk},
     {"policy", "rare", sim_cmd_policy_risk},

@@ -59,6 +59,7 @@ done <"$tmp/examples"
 ask 80 scenario test --help
 ask 80 policy explain --help
 ask 80 policy set --help
+ask 80 policy check --help
 ask 80 policy validate --help
 ask 100 policy rare --help
 ask 80 campaign report --help

@@ -62,7 +62,7 @@ int vary_expand(struct vary *vary, const struct scenario *scenario)
     return 0;
 }
 
-static char *print_value(const struct cau_options *options, const struct cau_option *option)
+char *vary_format_value(const struct cau_options *options, const struct cau_option *option)
 {
     char buf[CAU_UNIT_MAX];
     const struct cau_value value = cau_option_get(options, option, buf);
@@ -128,7 +128,7 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
 
 void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base)
 {
-    CAU_OWNED char *value = print_value(&base->options, vary->axes[axis].option);
+    CAU_OWNED char *value = vary_format_value(&base->options, vary->axes[axis].option);
     uint32_t other = 1 - axis;
     size_t count = vary->axis_count > 1 ? vary->shown[other].count : 1;
     for (size_t i = 0; i < count; i++) {

@@ -41,6 +41,9 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
 /* Adds the value that an option has in `base`, and a row for each valid combination with it. */
 void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base);
 
+/* The value of an option without its secrets; malloc'd. */
+char *vary_format_value(const struct cau_options *options, const struct cau_option *option);
+
 /* As it may be shown. */
 const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis);
 
