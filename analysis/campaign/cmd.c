@@ -103,7 +103,7 @@ int campaign_cmd_report(char **args)
     };
     static const struct cau_command command = {
         .name = "campaign report",
-        .usage = "campaign report DIR [--risk EVENT] [--plot MEASURE] [--against FACTOR]",
+        .usage = "campaign report DIR [--risk EVENT] [OPTION]...",
         .about =
             "Recommends a policy and explains why, or names the best one in each case if that "
             "differs. Writes into DIR: campaign.html, summary.csv "

@@ -48,7 +48,7 @@ echo '{"max_failed_nodes": 0}' >strict.json
 check 1 empty.json --on five-strict.json --against strict.json
 
 echo "single faults"
-check 1 --on five.json --max-parallel-nodes 2
+COLUMNS=80 check 1 --on five.json --max-parallel-nodes 2
 effect QuorumAfterFault LessSafe
 effect NoSpareVoteSeconds LessSafe
 effect DurationSeconds Gain

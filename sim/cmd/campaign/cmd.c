@@ -610,7 +610,7 @@ static const struct cau_command command = {
              "campaign verify DIR [CELL RUN] [--format text|json]\n"
              "campaign columns [--format text|json]\n"
              "campaign deciders [--format text|json]\n"
-             "campaign report DIR [--risk EVENT] [--plot MEASURE] [--against FACTOR]",
+             "campaign report DIR [--risk EVENT] [OPTION]...",
     .about =
         "Runs a large study: one scenario, several policies, and factors that vary. Each "
         "combination of a policy and factor values is called a cell, and is simulated many times. "
