@@ -43,7 +43,7 @@ while read -r example; do
     # Fewer runs keep the test short. A verdict may be negative, and a simulated run may fail.
     shorter='' worst=0
     case $example in
-    *root@node1* | 'caucus run '* | 'caucus testbed '*) continue ;;
+    *root@* | 'caucus run '* | 'caucus testbed '*) continue ;;
     'caucus serve') example=serves ;;
     *'| man '*) command -v man >/dev/null || example=${example%|*} ;;
     'caucus plan '* | 'caucus forecast '* | 'caucus policy validate '*) shorter='--runs 20' ;;

@@ -507,7 +507,7 @@ static const struct unit_test tests[] = {
     {"failures", test_failures},
     {"an old fail count", test_old_fail_count},
     {"each failed action", test_each_failed_action},
-        {"a monitor with on-fail=ignore", test_ignored_monitor},
+    {"a monitor with on-fail=ignore", test_ignored_monitor},
     {"an old failed migration", test_old_failed_migration},
     {"changes by an administrator", test_changes_by_an_administrator},
     {"explanations", test_explanations},
