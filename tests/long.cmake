@@ -150,7 +150,7 @@ set(part vm)
 caucus_test_long(vm.machines 5400 ALONE NEEDS vm RUN vm/machines.sh)
 caucus_test_long(vm.previous_boot 600 ALONE NEEDS vm RUN vm/previous_boot.sh)
 caucus_test_long(vm.sbd 2200 ALONE NEEDS vm RUN vm/sbd.sh)
-caucus_test_long(vm.units 900 ALONE NEEDS vm RUN vm/units.sh)
+caucus_test_long(vm.units 650 ALONE NEEDS vm RUN vm/units.sh)
 caucus_test_long(vm.watchdog 1200 ALONE NEEDS vm RUN vm/watchdog.sh)
 
 set(part fuzz)

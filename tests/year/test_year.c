@@ -22,7 +22,7 @@
 #define EXAMPLES          5 /* years that are named for each finding */
 
 /* The limits of the series with auto_rollback, which are judged only with YEARS_LEAST years. They
- * catch a regression; RESULTS.md compares the figures with the goals. */
+ * catch a regression; RESULTS.md has the present figures. */
 #define YEARS_LEAST         500
 #define MEAN_BREAKS_PERCENT 170
 #define TIMELY_PERCENT      80
