@@ -91,6 +91,12 @@ is '.Scenarios[0].Changes | map([.Option, .NeedsReview])' '[["notify",true]]'
 expect_no_match out secret
 expect_json_wording .Text notify
 
+echo "switching off the checks fails, and overriding a guard needs a review"
+check 1 --on pair.json --recover-limit 0
+effect ChecksAfterReturn LessSafe
+check 0 --on five.json --force-pause-and-drain
+is '.Scenarios[0].Changes | map([.Option, .NeedsReview])' '[["force_pause_and_drain",true]]'
+
 echo "limits"
 cp old.json night.json
 printf '# Our window\r\n\r\n  P(longer:10m)<5%%  # of the runs\r\nP(longer:4h)<50%%\n' >night.limits
@@ -109,6 +115,7 @@ check 1 old.json --against before.json --on idle.json five.json --on pair.json
 is '.Scenarios | map([.Scenario, .Verdict])' '[["idle.json","INCONCLUSIVE"],["five.json","FAIL"],["pair.json","FAIL"]]'
 expect_json_wording .Text
 ends 1 policy check old.json --against before.json --on 'a<&">.json' idle.json --runs 200 --require 'P(failed)<90%' --format junit
+expect_match err '^FAIL: '
 want "the XML must count its cases" python3 -c '
 import sys, xml.etree.ElementTree as xml
 suites = xml.parse("out").getroot()

@@ -93,6 +93,7 @@ static void say_source(const struct answer *answer, bool rates)
     struct cau_text *text = answer->text;
     int kinds = (from->restarts > 0) + (from->installs > 0);
     if (!answer->scenario->captured) {
+        sim_append_given_durations(text, "the given durations, and otherwise ", answer->scenario);
         cau_text_say(text, rates ? "the durations and failure rates in the scenario\n"
                                  : "the durations in the scenario\n");
         return;

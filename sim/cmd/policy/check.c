@@ -141,6 +141,7 @@ static int execute(void *request)
     policy_check_output(out, check);
     if (streq(check->format, "junit")) {
         policy_check_print_junit(check);
+        fputs(output_text(out), stderr); /* for the job's log */
     } else if (streq(check->format, "json")) {
         policy_check_print_json(check, output_text(out));
     } else {
@@ -162,7 +163,8 @@ static const struct cau_command command = {
         "later harms over 10 % more nodes, or the last kind costs quorum more often.\n"
         "random runs\tThey have clearly more losses of quorum, services or nodes, more downtime, "
         "or more time without a spare vote or copy.\n"
-        "aborts\tA further quarter of the runs do not finish.\n\n"
+        "aborts\tA further quarter of the runs do not finish.\n"
+        "checks\tIt sets recover_limit to 0, so that nothing is checked after a node's return.\n\n"
         "A weakness that both policies have is no failure. If the scenario has no rates for "
         "crashes or bad updates, --assume typical applies.",
     CAU_FLAGS(flag_list),

@@ -169,7 +169,9 @@ static int read_scenario(const struct policy_check *check, struct checked_scenar
     CAU_OWNED char *why = NULL;
     struct scenario *after = read_side(question, sim_over_of(&question->over, NULL), named, &why);
     if (after == NULL) {
-        return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s: %s", question->subject, why);
+        const char *profile = question->over.profile;
+        return cau_fail(COMMAND, CAU_EXIT_INPUT, "%s with %s: %s", question->subject,
+                        profile != NULL ? profile : "the given options", why);
     }
     code = question_load(question); /* for its checks and notes, and for the seed */
     scenario_free(question->scenario);

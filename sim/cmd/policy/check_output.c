@@ -12,17 +12,14 @@
 #define SHOWN_LOSSES    5u
 #define SHOWN_OTHERS    3u
 
-/* The options that do nothing but steer the run, so the simulations show all that they do. */
+/* The options whose effects the simulations show in full. That is not so for those that override a
+ * guard, interrupt an installer or choose the time of day, whose harm a scenario may lack. */
 static const char *const simulated_options[] = {"begin_until",
                                                 "canary",
                                                 "canary_soak",
                                                 "drain_limit",
                                                 "drain_only_for_restart",
                                                 "failback_mode",
-                                                "force_pause_and_drain",
-                                                "force_pause_drain_and_reboot",
-                                                "force_pause_no_drain",
-                                                "install_limit",
                                                 "max_failed_nodes",
                                                 "max_lost_nodes",
                                                 "max_parallel_nodes",
@@ -32,7 +29,6 @@ static const char *const simulated_options[] = {"begin_until",
                                                 "node_order",
                                                 "quorum_wait_minutes",
                                                 "reboot_timeout_minutes",
-                                                "recover_limit",
                                                 "resume_limit",
                                                 "separate_reboots",
                                                 "site_aware_updating_order",
@@ -40,7 +36,6 @@ static const char *const simulated_options[] = {"begin_until",
                                                 "stop_after",
                                                 "turn_time",
                                                 "warn_after",
-                                                "window",
                                                 "window_probability"};
 
 bool policy_check_needs_review(const struct checked_scenario *checked, size_t option)

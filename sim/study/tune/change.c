@@ -139,6 +139,19 @@ static void add_finding(struct tune_change *change, struct tune_finding finding)
     change->findings[change->count++] = finding;
 }
 
+/* A run that checks nothing also ends sooner, so its figures can even look better [SPEC 9.4]. */
+static void compare_checks(const struct comparison *comparison)
+{
+    bool before = comparison->before->scenario->options.policy.recover_limit_ms > 0;
+    bool after = comparison->after->scenario->options.policy.recover_limit_ms > 0;
+    enum tune_effect effect =
+        effect_of(comparison, before && !after, after && !before, TUNE_LESS_SAFE);
+    char *text = xasprintf("services and replicas are %s checked after a node's return",
+                           after ? "now" : "no longer");
+    add_finding(comparison->change,
+                (struct tune_finding){"ChecksAfterReturn", effect, NAN, NAN, text});
+}
+
 static void compare_faults(const struct comparison *comparison)
 {
     static const struct {
@@ -250,8 +263,9 @@ int tune_change_compare(struct tune_change *ret, const struct sim_estimate_optio
         return rc;
     }
     double more_aborts = figure_of(MEASURE_ABORTED, &new) - figure_of(MEASURE_ABORTED, &old);
-    const struct comparison comparison = {
-        ret, &old, &new, more_aborts >= TUNE_MORE_ABORTS &&is_worse(MEASURE_ABORTED, &new, &old)};
+    bool gives_up = is_worse(MEASURE_ABORTED, &new, &old) && more_aborts >= TUNE_MORE_ABORTS;
+    const struct comparison comparison = {ret, &old, &new, gives_up};
+    compare_checks(&comparison);
     compare_faults(&comparison);
     compare_bad_updates(&comparison);
     compare_runs(&comparison);

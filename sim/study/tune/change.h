@@ -26,7 +26,7 @@ struct tune_finding {
 
 /* Starts as all zero. */
 struct tune_change {
-    struct tune_finding findings[TUNE_RISKS + BAD_KINDS + 1 + MEASURES]; /* the gravest first */
+    struct tune_finding findings[TUNE_RISKS + BAD_KINDS + 2 + MEASURES]; /* the gravest first */
     uint32_t count;
     uint64_t placements; /* single faults that were tried with the new policy */
     bool took_node_out;  /* in any run of the new policy */
