@@ -97,6 +97,11 @@ char *capture_cib_returned(const char *text, const struct services *services,
     CAU_OWNED char *standby =
         xasprintf(NODE_ATTRIBUTES "[@name='standby'][ancestor::*/@uname='%s']", node);
     xml_edit_matches(doc, standby, xml_drop);
+    CAU_OWNED char *failures = /* a restart clears them */
+        xasprintf("/cib/status/node_state[@uname='%s']//*[starts-with(@name,'fail-count-') or "
+                  "(self::lrm_rsc_op and contains(@id,'_last_failure_'))]",
+                  node);
+    xml_edit_matches(doc, failures, xml_drop);
     EACH(location, xml_child(xml_child(xml_root(doc), "configuration"), "constraints"),
          "rsc_location")
     {

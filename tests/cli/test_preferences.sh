@@ -65,6 +65,16 @@ pair Stateful "<rsc_location id='by-rule' rsc-pattern='^db'><rule id='r' score='
     <expression id='e' attribute='#uname' operation='ne' value='n2'/></rule></rsc_location>"
 names by-rule
 
+echo "a replica that has failed to start returns with the node's restart"
+pair Stateful "$(tie g INFINITY)"
+attribute n2 standby on
+fails_to_start db n2
+attribute n2 standby off
+cibadmin --create --scope constraints --xml-text "$(place cli-prefer-g g n2 INFINITY)"
+converge
+is_placed 'db*n1'
+names cli-prefer-g
+
 echo "DRBD's hold ends before its disk is in sync, so less is needed there"
 pair drbd "$(tie g INFINITY)$(place home g n1 20000)"
 names home

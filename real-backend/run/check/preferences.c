@@ -74,14 +74,12 @@ static void list_candidates(struct strv *ret, const struct cib *cib, const struc
     }
 }
 
-/* A replica that could be promoted now, and is not, is not preferred enough even without a hold. */
+/* A replica that could be promoted now, and is not, is not preferred enough even without a hold.
+ * One that does not run may start after the update. */
 static bool may_be_preferred(const struct service *service, const struct snapshot_node *node)
 {
     const struct service_instance *instance = service_instance_on(service, node->name);
-    if (instance == NULL) {
-        return node->facts.standby == CAU_STANDBY_OURS;
-    }
-    return instance->role != SERVICE_UNPROMOTED || instance->score < 0;
+    return instance == NULL || instance->role != SERVICE_UNPROMOTED || instance->score < 0;
 }
 
 /* ---- questions to the scheduler ---- */
