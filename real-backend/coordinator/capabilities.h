@@ -19,6 +19,7 @@ struct measurements {
     char *hosting_changes;   /* the hosting_changes() that those two are about, or NULL */
     char *failed_units;      /* by its latest report, separated by blanks; NULL before the first */
     char *old_failed_units;  /* the same by its first report */
+    char *failed_unchanged;  /* the same when `updated` was set, and so after its drain */
     char *named_units;       /* of which the run has warned */
     bool updated;            /* an installation or restart was ordered, so the baseline is final */
     bool attributes_overdue; /* its agents have had time to set their attributes */

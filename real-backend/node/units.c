@@ -7,9 +7,12 @@
 #include "real-backend/node/base/note.h"
 
 #include <fnmatch.h>
+#include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #define QUERY_MS   30000
+#define STABLE_MS  60000
 #define DEPENDENTS "RequiredBy,RequisiteOf,BoundBy,ConsistsOf"
 
 static const char *const stack_units[] = {"corosync", "corosync-qdevice", "corosync-notifyd", "dlm",
@@ -147,6 +150,40 @@ static bool list_timer_jobs(struct strv *ret)
     return !lacks_answer(&tool);
 }
 
+/* Lists the units that systemd has restarted after a failure, and that have not run for STABLE_MS
+ * since. With a long enough RestartSec, such a unit never fails, and is active much of the time.
+ * Returns false without an answer. */
+static bool list_restarted(struct strv *ret)
+{
+    const char *const argv[] = {"systemctl", "show",
+                                "--property=Id,NRestarts,ActiveEnterTimestampMonotonic",
+                                "*.service", NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
+    const char *unit = NULL, *value;
+    long long restarts = 0, since_ms = 0;
+    struct timespec now;
+    node_tool_run(&tool);
+    bool answered = !lacks_answer(&tool);
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    /* Each unit's properties come in any order, and end with an empty line or with the output. */
+    for (char *rest = tool.output, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if ((value = skip_prefix(line, "Id=")) != NULL) {
+            unit = value;
+        } else if ((value = skip_prefix(line, "NRestarts=")) != NULL) {
+            restarts = strtoll(value, NULL, 10);
+        } else if ((value = skip_prefix(line, "ActiveEnterTimestampMonotonic=")) != NULL) {
+            since_ms = strtoll(value, NULL, 10) / 1000;
+        } else if (*line == '\0') {
+            if (unit != NULL && restarts > 0 && now.tv_sec * 1000LL - since_ms < STABLE_MS) {
+                strv_add(ret, unit);
+            }
+            unit = NULL;
+            restarts = 0;
+        }
+    }
+    return answered;
+}
+
 /* Returns the list for a unit's state, or NULL. A daemon that is stopped in an orderly way is in
  * none: many run only on demand. */
 static struct strv *list_for_state(struct units_daemons *daemons, const char *state)
@@ -165,9 +202,10 @@ bool units_list_daemons(struct units_daemons *ret)
     const char *const argv[] = {
         "systemctl", "list-units", "--type=service", "--plain", "--no-legend", "--full", NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
-    STRV jobs = {0};
+    STRV jobs = {0}, restarted = {0};
     node_tool_run(&tool);
-    if (lacks_answer(&tool) || (*wire_text(tool.output) != '\0' && !list_timer_jobs(&jobs))) {
+    if (lacks_answer(&tool) || (*wire_text(tool.output) != '\0' &&
+                                (!list_timer_jobs(&jobs) || !list_restarted(&restarted)))) {
         return false;
     }
     for (char *rest = tool.output, *line; (line = strsep(&rest, "\n")) != NULL;) {
@@ -177,7 +215,8 @@ bool units_list_daemons(struct units_daemons *ret)
         const char *unit = list != NULL ? columns.list[0] : "";
         if (list != NULL && may_start(unit) && !units_is_stack(unit) && !is_incidental(unit) &&
             !strv_contains(&jobs, unit)) {
-            strv_add(list, unit);
+            bool is_unstable = list == &ret->active && strv_contains(&restarted, unit);
+            strv_add(is_unstable ? &ret->starting : list, unit);
         }
     }
     return true;

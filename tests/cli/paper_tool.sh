@@ -132,12 +132,14 @@ systemctl)
         exit 3
     fi
     # A test's PAPER/NODE/units has lines "UNIT STATE", and PAPER/NODE/timer-jobs the units that timers start.
+    # PAPER/NODE/restarts is the answer about restarts.
     units=${CAUCUS_NODE_ROOT:-}/units
     case $* in
     is-system-running*) if [ -e "$units" ] && grep -q ' failed$' "$units"; then echo degraded; else echo running; fi ;;
     'list-units --failed'*) [ ! -e "$units" ] || sed -n 's/ failed$/ loaded failed failed/p' "$units" ;;
     list-units*) [ ! -e "$units" ] || sed 's/ / loaded /' "$units" ;;
     *Triggers*) sed 's/^/Triggers=/' "${units%/*}/timer-jobs" ;;
+    *NRestarts*) [ ! -e "${units%/*}/restarts" ] || cat "${units%/*}/restarts" ;;
     is-enabled*) echo enabled ;;
     is-active*) echo active ;;
     esac

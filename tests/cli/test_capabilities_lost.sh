@@ -133,9 +133,27 @@ want "the node must still be broken: $(cat "$tmp/out")" grep -q StillBroken "$tm
 has_units n1 'mail.service active' | sh
 ends 0 run root@n1 --force "$@"
 
+echo "a daemon that the drain stops as failed is no fault of the update"
+before_update
+{
+    echo 'case $1 in *standby@n1*) ;; *) exit 0 ;; esac'
+    has_units n1 'mail.service failed'
+} >"$paper/agent"
+start --node-order n1,n2
+exits 0
+has_logged 'n1: .* mail.service'
+
 echo "it makes a daemon restart again and again"
 before_update
 has_units n1 'mail.service activating' >"$paper/installer"
+stops_with NodeUnverified
+has_logged 'n1 .* mail.service'
+
+echo "such a daemon is not taken for healthy while it is active between two failures"
+before_update
+printf '%s\n' NRestarts=0 Id=backup.service ActiveEnterTimestampMonotonic=9000000000000000 '' \
+    NRestarts=3 Id=mail.service ActiveEnterTimestampMonotonic=9000000000000000 >"$tmp/restarts"
+echo "cp $tmp/restarts $paper/n1/restarts" >"$paper/installer"
 stops_with NodeUnverified
 has_logged 'n1 .* mail.service'
 

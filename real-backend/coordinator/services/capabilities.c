@@ -16,6 +16,7 @@ void measurements_clear(struct measurements *measurements)
     cau_replace(&measurements->hosting_changes, NULL);
     cau_replace(&measurements->failed_units, NULL);
     cau_replace(&measurements->old_failed_units, NULL);
+    cau_replace(&measurements->failed_unchanged, NULL);
     cau_replace(&measurements->named_units, NULL);
 }
 

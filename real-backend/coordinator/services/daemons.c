@@ -1,5 +1,6 @@
 /* Compares a node's daemons with those that ran before its turn. See capabilities.h. */
 #include "real-backend/coordinator/capabilities.h"
+#include "real-backend/coordinator/snapshot_xml.h"
 
 void daemons_record(struct readings *baseline, const struct guard *guard, uint32_t node,
                     const struct readings *results)
@@ -28,11 +29,14 @@ const struct readings *daemons_baseline(const struct guard *guard, uint32_t node
 void daemons_compare(struct losses *ret, const struct guard *guard, uint32_t node)
 {
     const struct readings *baseline = daemons_baseline(guard, node);
-    const struct readings *now = &capabilities_measurements(guard, node)->now;
+    const struct measurements *measured = capabilities_measurements(guard, node);
+    const struct readings *now = &measured->now;
     bool answered = readings_find(now, MEASURE_DAEMON, "") != NULL;
     for (uint32_t i = 0; i < baseline->count; i++) {
         const struct reading *before = &baseline->list[i];
-        if (before->kind != MEASURE_DAEMON || !streq(before->state, MEASURE_OK)) {
+        /* A unit that an agent has started may end as failed when the drain stops it. */
+        if (before->kind != MEASURE_DAEMON || !streq(before->state, MEASURE_OK) ||
+            snapshot_has_word(wire_text(measured->failed_unchanged), before->name)) {
             continue;
         }
         if (!answered) {

@@ -244,7 +244,11 @@ void measure_on_operation(struct real_backend *backend, const struct op *op)
     uint8_t kind = op->action.kind;
     if (kind == CAU_ACT_SUSPEND || kind == CAU_ACT_INSTALL || kind == CAU_ACT_RESTART) {
         struct link *link = &backend->links[op->action.node];
-        measurements_of(link)->updated |= kind != CAU_ACT_SUSPEND;
+        struct measurements *measured = measurements_of(link);
+        if (kind != CAU_ACT_SUSPEND && !measured->updated) {
+            measured->updated = true;
+            measured->failed_unchanged = xstrdup(wire_text(measured->failed_units));
+        }
         measure_discard(link);
     }
 }
