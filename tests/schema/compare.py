@@ -54,6 +54,8 @@ def read_by_caucus(folder):
         for path in paths:
             said[os.path.basename(path)] = None
         for line in run.stderr.splitlines():
+            if line.startswith("caucus: note: "):  # about a platform's host speeds
+                continue
             sentence = line[len(f"caucus {KIND}: "):]
             path = next((path for path in paths if sentence.startswith(path + ": ")), None)
             # What is found behind the file itself, of a cell say, is said without its path.
