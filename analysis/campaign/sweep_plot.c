@@ -143,7 +143,10 @@ static void print_settings(FILE *to, const struct report *report)
     }
     widest = lines > 1 ? MIN(MAX(widest, plot_length(sweep->lines->name)), LABEL_MAX) : 0;
     int scale = sweep->is_share ? 100 : 1;
-    size_t columns = panels == 4 ? 2 : MIN(panels, 3u), rows = (panels + columns - 1) / columns;
+    size_t columns = panels == 4  ? 2
+                     : panels < 2 ? 1
+                                  : MIN(panels, 3u),
+           rows = (panels + columns - 1) / columns;
     fprintf(to, "y_scale = %d\ny_max = %.6g\nsampled = %d\n", scale, scale * find_top(report),
             report->cells->summary.runs > 1);
     size_t key_width = 28 + 17 * widest / 2, panel_width = (columns > 1 ? 780 : 480) / columns;

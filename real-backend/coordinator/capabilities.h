@@ -92,7 +92,7 @@ const struct readings *daemons_baseline(const struct guard *guard, uint32_t node
 void daemons_compare(struct losses *ret, const struct guard *guard, uint32_t node);
 
 /* Sets the fact `daemons` of a node without a note. guard_facts() sets that of the others. */
-void daemons_add_unnoted_facts(const struct guard *guard, uint32_t node,
+void daemons_add_unnoted_facts(const struct guard *guard, const struct snapshot_node *node,
                                struct cau_node_facts *facts);
 
 /* ---- hosting.c ---- */

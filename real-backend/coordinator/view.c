@@ -526,7 +526,7 @@ static void join_facts(struct real_view *view, struct cau_view *fresh)
         *facts = in == NULL ? (struct cau_node_facts){0} : in->facts;
         if (in != NULL) {
             guard_facts(&guard, in, &seen->in_service, facts);
-            daemons_add_unnoted_facts(&guard, (uint32_t)(in - guard.snapshot->nodes), facts);
+            daemons_add_unnoted_facts(&guard, in, facts);
             facts->hold_releasable = guard_hold_is_releasable(&guard, in);
             marks_fill_facts(&guard, in, seen->kernel_waits ? CAU_FACT_BAD : CAU_FACT_GOOD,
                              fresh->seen_at, facts);

@@ -55,12 +55,13 @@ void daemons_compare(struct losses *ret, const struct guard *guard, uint32_t nod
     }
 }
 
-void daemons_add_unnoted_facts(const struct guard *guard, uint32_t node,
+void daemons_add_unnoted_facts(const struct guard *guard, const struct snapshot_node *node,
                                struct cau_node_facts *facts)
 {
     CAU_AT_END(losses_clear) struct losses losses = {0};
-    if (guard->notes[node].services == NULL) {
-        daemons_compare(&losses, guard, node);
+    uint32_t index = (uint32_t)(node - guard->snapshot->nodes);
+    if (guard->notes[index].services == NULL) {
+        daemons_compare(&losses, guard, index);
     }
     for (uint32_t i = 0; i < losses.count; i++) {
         cau_facts_add_capability(facts, CAU_CAN_RUN_DAEMONS, 0, CAU_FACT_GOOD, losses.list[i].now);
