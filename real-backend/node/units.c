@@ -4,12 +4,12 @@
  * Whoever stops the stack must therefore record the dependents first. */
 #include "real-backend/node/units.h"
 
+#include "core/util/clock.h"
 #include "real-backend/node/base/note.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #define QUERY_MS   30000
 #define STABLE_MS  60000
@@ -161,10 +161,8 @@ static bool list_restarted(struct strv *ret)
     NODE_TOOL tool = {.argv = argv, .limit_ms = QUERY_MS, .steady = true};
     const char *unit = NULL, *value;
     long long restarts = 0, since_ms = 0;
-    struct timespec now;
     node_tool_run(&tool);
     bool answered = !lacks_answer(&tool);
-    clock_gettime(CLOCK_MONOTONIC, &now);
     /* Each unit's properties come in any order, and end with an empty line or with the output. */
     for (char *rest = tool.output, *line; (line = strsep(&rest, "\n")) != NULL;) {
         if ((value = skip_prefix(line, "Id=")) != NULL) {
@@ -174,7 +172,7 @@ static bool list_restarted(struct strv *ret)
         } else if ((value = skip_prefix(line, "ActiveEnterTimestampMonotonic=")) != NULL) {
             since_ms = strtoll(value, NULL, 10) / 1000;
         } else if (*line == '\0') {
-            if (unit != NULL && restarts > 0 && now.tv_sec * 1000LL - since_ms < STABLE_MS) {
+            if (unit != NULL && restarts > 0 && clock_monotonic_ms() - since_ms < STABLE_MS) {
                 strv_add(ret, unit);
             }
             unit = NULL;
