@@ -29,8 +29,8 @@ for name in cibadmin crm_attribute crm_mon crm_resource crm_simulate; do
     ln -s "$(command -v "$name")" "$paper/real/"
 done
 ln -s "$(dirname "$CAUCUS")/caucus-node" "$paper/real/"
-for name in ssh cibadmin crm_attribute crm_mon crm_resource converge update corosync-cmapctl corosync-quorumtool \
-    systemctl stonith_admin attrd_updater; do
+for name in ssh cibadmin crm_attribute crm_mon crm_resource converge update boot corosync-cmapctl \
+    corosync-quorumtool systemctl stonith_admin attrd_updater; do
     ln -s "$PWD/tests/cli/paper_tool.sh" "$paper/bin/$name"
 done
 export PATH="$paper/bin:$PATH" CAUCUS_RUNS="$tmp/runs"

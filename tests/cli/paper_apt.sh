@@ -13,6 +13,7 @@ cp "$CAUCUS" "$CAUCUS-run" "$CAUCUS-node" "$CAUCUS-sim" "$tmp/bin/" # without pi
 CAUCUS=$tmp/bin/caucus
 
 # release NAME VERSION [broken]: web cannot start on a node that has a broken version of app.
+# The package that $restarting names asks for a restart when it is updated.
 release() {
     rm -rf "$tmp/tree" "$paper/archive/$1"_*.deb
     mkdir -p "$tmp/tree/DEBIAN"
@@ -22,6 +23,8 @@ release() {
         echo '#!/bin/sh'
         echo "echo \"\$(uname -n):$1=$2\" >>$paper/updated"
         [ "$1" != app ] || echo "sed -i \"/@\$(uname -n)=/d\" $paper/broken"
+        # shellcheck disable=SC2016 # for dpkg's shell
+        [ "$1" != "${restarting:-}" ] || echo '[ -z "$2" ] || touch /run/reboot-required'
         [ $# = 2 ] || echo "echo \"--op-fail=web_start_0@\$(uname -n)=1\" >>$paper/broken"
     } >"$tmp/tree/DEBIAN/postinst"
     chmod 755 "$tmp/tree/DEBIAN" "$tmp/tree/DEBIAN/postinst"
@@ -41,13 +44,18 @@ cluster_with_apt() {
         root=$paper/$node/apt
         mkdir -p "$root/dpkg/info" "$root/dpkg/updates" "$root/lib/lists/partial" "$root/cache/archives/partial" \
             "$root/etc/apt.conf.d" "$root/etc/preferences.d" "$root/etc/sources.list.d"
+        mkdir -p "$paper/$node/run" "$paper/$node/var/lib/dpkg"
+        ln -s "$root/dpkg/info" "$paper/$node/var/lib/dpkg/" # Caucus reads there which packages need a restart
+        cat /proc/sys/kernel/random/uuid >"$paper/$node/boot_id"
         : >"$root/dpkg/status"
         echo "deb [trusted=yes] copy:$paper/archive ./" >"$root/etc/sources.list"
         echo 'APT::Sandbox::User "root";' >"$root/etc/apt.conf.d/paper"
         cat >"$paper/$node/enter" <<END
 #!/bin/sh
 exec unshare --mount sh -c 'mount --bind $root/dpkg /var/lib/dpkg && mount --bind $root/lib /var/lib/apt &&
-    mount --bind $root/cache /var/cache/apt && mount --bind $root/etc /etc/apt && exec "\$@"' - "\$@"
+    mount --bind $root/cache /var/cache/apt && mount --bind $root/etc /etc/apt &&
+    mount --bind $paper/$node/run /run && mount --bind $paper/$node/boot_id /proc/sys/kernel/random/boot_id &&
+    exec "\$@"' - "\$@"
 END
         chmod 755 "$paper/$node/enter"
         "$paper/$node/enter" sh -c 'apt-get -qq update && apt-get -qq -y install app tls' </dev/null >"$tmp/apt" 2>&1 ||

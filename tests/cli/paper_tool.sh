@@ -100,6 +100,17 @@ update) # the one update; a test's PAPER/installer runs meanwhile
     uname -n >>"$paper/updated"
     [ ! -e "$paper/installer" ] || sh "$paper/installer" "$(uname -n)"
     ;;
+boot) # NODE JOB: the node goes down with its processes, and joins again; needs the boot_id of paper_apt.sh
+    sleep 0.5
+    sed -i "/^$1\$/d" "$paper/members"
+    xargs kill -KILL "$2" <"$paper/$1/sessions" 2>/dev/null || :
+    : >"$paper/$1/sessions"
+    "$paper/bin/converge" --node-down "$1"
+    find "$paper/$1/run" -mindepth 1 -delete
+    cat /proc/sys/kernel/random/uuid >"$paper/$1/boot_id"
+    "$paper/bin/converge" --node-up "$1"
+    echo "$1" >>"$paper/members"
+    ;;
 corosync-cmapctl)
     identify
     case $1 in
@@ -140,6 +151,7 @@ systemctl)
     list-units*) [ ! -e "$units" ] || sed 's/ / loaded /' "$units" ;;
     *Triggers*) sed 's/^/Triggers=/' "${units%/*}/timer-jobs" ;;
     *NRestarts*) [ ! -e "${units%/*}/restarts" ] || cat "${units%/*}/restarts" ;;
+    reboot) [ ! -e "$paper/$host/boot_id" ] || setsid -f "$paper/bin/boot" "$host" $PPID >/dev/null 2>&1 ;;
     is-enabled*) echo enabled ;;
     is-active*) echo active ;;
     esac

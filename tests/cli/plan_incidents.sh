@@ -1,6 +1,6 @@
 #!/bin/sh
-# plan_incidents.sh FIRST..LAST - after an incident, a plan names the updates and the outcome of the run that follows.
-# Each seed is a history on paper nodes with real apt, in which version 2 of app breaks web. Paper nodes cannot restart.
+# plan_incidents.sh FIRST..LAST - after an incident, a plan names the updates, restarts and outcome of the run that follows.
+# Each seed is a history on paper nodes with real apt, in which version 2 of app breaks web. One of the packages may need a restart.
 #
 # A plan assumes that a fix or a try works. Where the run finds that it does not, the plan must only name all that the run
 # has installed. Those histories are counted separately.
@@ -50,10 +50,12 @@ compare_plan_with_run() {
     # shellcheck disable=SC2016 # for jq
     installs "$tmp/plan/plan.json" '.Updates[] | .UpdateId as $id | .Nodes[] + ":" + $id' >"$tmp/named"
     installs "$tmp/run/report.json" '.ClusterResult.NodeResults[] | .Node + ":" + .InstallResults[].UpdateId' >"$tmp/installed"
+    planned_restarts=$(sed -n 's/^Changes .*; \([0-9]*\) restart.*/\1/p' "$tmp/planned")
+    restarts=$(jq '[.ClusterResult.NodeResults[].Restarts] | add // 0' "$tmp/run/report.json")
     predicted=$(jq -r .Forecast.Error "$tmp/plan/plan.json")
     outcome=$(jq -r .ClusterResult.ErrorRecordData.FullyQualifiedErrorId "$tmp/run/report.json")
-    summary="plan: $predicted, $(xargs <"$tmp/named"); run: $outcome, $(xargs <"$tmp/installed")"
-    echo "    $summary"
+    echo "    plan: $predicted, ${planned_restarts:=0} restarts, $(xargs <"$tmp/named")"
+    echo "    run: $outcome, $restarts restarts, $(xargs <"$tmp/installed")"
     expect_json "$tmp/plan/plan.json" '.WorstCases // [] | all(test("^invariant") | not)'
     want "seed $seed: an advised command needs the standard input" [ "$(grep -c -e '--profile -' "$tmp/planned")" = 0 ]
     if [ -s "$tmp/installed" ] && { grep -q app=2 "$tmp/installed" || [ "$state $vendor" = 'broken innocent' ]; }; then
@@ -63,6 +65,7 @@ compare_plan_with_run() {
         return
     fi
     want "seed $seed: the updates must agree: $(cat "$tmp/planned" "$tmp/ran")" cmp -s "$tmp/named" "$tmp/installed"
+    want "seed $seed: the restarts must agree: $(cat "$tmp/planned" "$tmp/ran")" [ "$planned_restarts" = "$restarts" ]
     want "seed $seed: the outcomes must agree: $(cat "$tmp/planned" "$tmp/ran")" [ "$predicted" = "$outcome" ]
 }
 
@@ -70,7 +73,8 @@ histories=0 failed_tries=0
 for seed in $(seq "${CAUCUS_SEEDS%..*}" "${CAUCUS_SEEDS#*..}"); do
     service=$(draw service clone single group) count=$(draw count 2 3) state=$(draw state broken undone)
     vendor=$(draw vendor fix innocent both withdrawal nothing) automatic=$(draw automatic true false)
-    echo "seed $seed: $service on $count nodes, $state, vendor: $vendor, auto-rollback: $automatic"
+    restarting=$(draw restarting none app tls)
+    echo "seed $seed: $service on $count nodes, $state, vendor: $vendor, auto-rollback: $automatic, restart for: $restarting"
     make_history
     compare_plan_with_run
     histories=$((histories + 1))
