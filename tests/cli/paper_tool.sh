@@ -89,6 +89,7 @@ crm_mon | crm_resource | crm_attribute)
         converge
         exit
     fi
+    [ "$*" != --wait ] || converge
     real "$tool" "$@"
     ;;
 converge) # for tests: the cluster reacts to what they changed

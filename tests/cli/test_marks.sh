@@ -105,15 +105,17 @@ caucus() {
     "$CAUCUS" "$@" --force --no-forecast --nodes n2
 }
 
-# prove_repair ARGUMENTS: n2 is repaired, but the service stays away. The advised commands clear the mark.
-prove_repair() {
+# repair ARGUMENTS: n2 is repaired, but the service stays away. The run and the status advise a move with these arguments.
+repair() {
     : >"$paper/broken"
     crm_resource --cleanup --node n2
     night 1
     has_logged RepairUnproven
-    has_logged "crm_resource --move $1.*caucus run root@n2.*crm_resource --clear $1"
+    has_logged "crm_resource --move $1.*crm_resource --clear $1"
     ends 0 status root@n2
-    want "the advice must work" follow PROVE_REPAIR "$tmp/out" 0 0 0
+}
+
+is_proven() {
     cib_lacks cli-prefer
     marks_are '. == []'
 }
@@ -139,7 +141,9 @@ night 1 --nodes n2 --what-if
 has_logged StillBroken
 expect_match "$tmp/log" '^Marked .*; left out: app=4'
 echo app=4 >"$paper/n2/installed"
-prove_repair '--resource web --node n2; .* --resource worker --node n2'
+repair '--resource web --node n2; .* --resource worker --node n2'
+want "the advice must work" follow PROVE_REPAIR "$tmp/out" 0 0 0
+is_proven
 
 echo "after a failed promotion, a running replica is no evidence"
 cluster_with_repo 2
@@ -150,7 +154,21 @@ echo --op-fail=db_promote_0@n2=1 >"$paper/broken"
 night 1 --node-order n2,n1
 marks_are 'map([.Node, .Reason, .Service]) == [["n2", "ServiceFailed", "db"]]'
 score db n2 5
-prove_repair '--resource db-clone --node n2 --\(master\|promoted\)'
+repair '--resource db-clone --node n2 --\(master\|promoted\)'
+cp "$tmp/out" "$tmp/advice"
+
+echo "the move's constraint would promote the replica after a drain, so no run starts with it"
+crm_resource --move --resource db-clone --node n2 --master
+converge
+night 4
+has_logged 'refused: n2: .*cli-prefer-db-clone'
+crm_resource --clear --resource db-clone
+converge
+is_placed 'db*n1'
+# Like real agents, this one gives the primary the highest score.
+echo 'case $1 in *"db*n2"*) crm_attribute --node n2 --lifetime reboot --name master-db --update 1000 ;; esac' >"$paper/agent"
+want "the advice must work" follow PROVE_PROMOTION "$tmp/advice" 0 0 0 0
+is_proven
 
 echo "coordinator and node die in an installation: the suspects are known without them"
 cluster_with_repo 3

@@ -88,10 +88,12 @@ void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
     }
     strv_add_all(&names, &mark->also_failed);
     strv_clear(&mark->moves);
+    mark->moves_primary = false;
     for (uint32_t i = 0; i < names.count; i++) {
         CAU_OWNED char *move = find_move(mark, snapshot, names.list[i]);
         if (move != NULL) {
             strv_add_once(&mark->moves, move);
+            mark->moves_primary |= needs_promotion(mark, names.list[i]);
         }
     }
 }

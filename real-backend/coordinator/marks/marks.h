@@ -42,6 +42,7 @@ struct mark {
     /* For advice; not stored. */
     struct strv
         moves; /* for each untried service, the arguments of crm_resource that bring it here */
+    bool moves_primary; /* one of them promotes a replica */
     bool rollback_failed;
     bool has_left; /* the node is no longer in the cluster */
 };
@@ -168,7 +169,7 @@ char *marks_check_restore(const struct marks *marks, const struct wire_update *u
 void marks_fill_facts(const struct guard *guard, const struct snapshot_node *node,
                       enum cau_fact runs_newest, cau_msec now, struct cau_node_facts *facts);
 
-/* Sets mark->moves. */
+/* Sets mark->moves and mark->moves_primary. */
 void mark_find_moves(struct mark *mark, const struct snapshot *snapshot);
 
 /* Sets mark->unscored from the node's note. Only for a new mark. */

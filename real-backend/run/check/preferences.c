@@ -5,7 +5,6 @@
  * moves there, the question is repeated with fewer constraints, to find those that cause it. */
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/returned.h"
-#include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/downtime/failback.h"
 
@@ -174,30 +173,11 @@ static void find_causes(struct node_return *back, const struct service *service)
 
 /* ---- the rule ---- */
 
-/* Was the primary moved to a node that is marked for this service? Caucus advises that, followed by
- * a run, to prove a repair. The rule `bans` still names the constraint. */
-static bool proves_repair(const struct check *check, const struct service *service,
-                          const char *node)
-{
-    CIB_EACH(at, check->cib->constraints)
-    {
-        if (streq(skip_prefix(at->id, CHECK_PREFERENCE_PREFIX), service->parent) &&
-            streq(at->node, node)) {
-            MARKS marks = {0};
-            marks_adopt(&marks, check->snapshot);
-            return !check->request->options.policy.rollback &&
-                   mark_has_service(marks_find(&marks, node), service->name);
-        }
-    }
-    return false;
-}
-
 static bool is_at_stake(const struct check *check, const struct service *service, uint32_t node)
 {
     STRV candidates = {0};
     const struct snapshot_node *at = &check->snapshot->nodes[node];
-    if (has_data_and_primary(service) && may_be_preferred(service, at) &&
-        !proves_repair(check, service, at->name)) {
+    if (has_data_and_primary(service) && may_be_preferred(service, at)) {
         list_candidates(&candidates, check->cib, service);
     }
     return candidates.count > 0;

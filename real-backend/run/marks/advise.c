@@ -134,7 +134,9 @@ static enum cau_item_id choose_update(const struct adviser *adviser, const struc
         return CAU_ADVICE_CHECK_AGAIN;
     }
     if (!is_rolled_back || failed_since) {
-        return mark->moves.count > 0 ? CAU_ADVICE_PROVE_REPAIR : CAU_ADVICE_AFTER_REPAIR;
+        return mark->moves_primary     ? CAU_ADVICE_PROVE_PROMOTION
+               : mark->moves.count > 0 ? CAU_ADVICE_PROVE_REPAIR
+                                       : CAU_ADVICE_AFTER_REPAIR;
     }
     STRV tried = {0};
     list_next_try(adviser->marks, mark, &tried);
@@ -152,7 +154,7 @@ static void advise_update(const struct adviser *adviser, const struct mark *mark
     enum cau_item_id step = choose_update(adviser, mark);
     bool has_failed_since = step == CAU_ADVICE_AFTER_REPAIR && is_undone(mark);
     CAU_OWNED char *detail = NULL, *extra = NULL;
-    if (step == CAU_ADVICE_PROVE_REPAIR) {
+    if (step == CAU_ADVICE_PROVE_PROMOTION || step == CAU_ADVICE_PROVE_REPAIR) {
         detail = strv_join(&mark->moves, "; crm_resource --move ");
         extra = strv_join(&mark->moves, "; crm_resource --clear ");
     } else if (step == CAU_ADVICE_TRY_AGAIN) {
