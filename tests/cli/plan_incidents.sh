@@ -46,12 +46,13 @@ compare_plan_with_run() {
         --cau-plugin-arguments NeedRestart=false
     "$CAUCUS" plan root@n1 "$@" --out "$tmp/plan" --jobs 1 --runs 10 \
         --skip packages,sources,proxy,room,restart,versions >"$tmp/planned" 2>&1 || :
+    : >"$paper/systemctl"
     "$CAUCUS" run root@n1 "$@" --out "$tmp/run" --force --no-forecast >"$tmp/ran" 2>&1 || :
     # shellcheck disable=SC2016 # for jq
     installs "$tmp/plan/plan.json" '.Updates[] | .UpdateId as $id | .Nodes[] + ":" + $id' >"$tmp/named"
     installs "$tmp/run/report.json" '.ClusterResult.NodeResults[] | .Node + ":" + .InstallResults[].UpdateId' >"$tmp/installed"
     planned_restarts=$(sed -n 's/^Changes .*; \([0-9]*\) restart.*/\1/p' "$tmp/planned")
-    restarts=$(jq '[.ClusterResult.NodeResults[].Restarts] | add // 0' "$tmp/run/report.json")
+    restarts=$(grep -c ' reboot$' "$paper/systemctl" || :) # with those of an automatic rollback, as in the plan
     predicted=$(jq -r .Forecast.Error "$tmp/plan/plan.json")
     outcome=$(jq -r .ClusterResult.ErrorRecordData.FullyQualifiedErrorId "$tmp/run/report.json")
     echo "    plan: $predicted, ${planned_restarts:=0} restarts, $(xargs <"$tmp/named")"
