@@ -159,7 +159,7 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
     }
     struct snapshot folded;
     capture_fold_bundles(&folded, &answer->snapshot, &answer->snapshot.services);
-    CAU_OWNED char *cleared = capture_clear_marked_failures(subject->cib, &answer->snapshot);
+    CAU_OWNED char *cleared = capture_clear_marked_failures(subject->cib, &folded);
     const char *cib = cleared != NULL ? cleared : subject->cib;
     scheduler.may_leave_home = cleared != NULL;
     if (cib != NULL && !capture_placement(&placement, &folded, cib, &scheduler, notes, &why)) {

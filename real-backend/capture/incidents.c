@@ -60,18 +60,36 @@ void capture_put_suspect(struct json_writer *json, const struct marks *marks, ui
     put_nodes(json, marks, update, false);
 }
 
-char *capture_clear_marked_failures(const char *cib, const struct snapshot *snapshot)
+/* ---- failures that keep a service off its marked node ---- */
+
+/* A scenario has no role for a clone that runs nowhere, and none for a bundle's stopped replica. */
+static bool is_kept_off(const struct service *service, const struct mark *mark)
+{
+    bool has_roles = service->kind == SERVICE_PLAIN ||
+                     (service->kind == SERVICE_CLONE && service->instance_count > 0);
+    return has_roles && mark_has_service(mark, service->name) &&
+           guard_failure(service, mark->node) != CAU_FAILURE_NONE &&
+           service_instance_on(service, mark->node) == NULL;
+}
+
+static void add_instance(struct snapshot *folded, const struct service *service, char *node)
+{
+    static char no_home[] = "";
+    *ARRAY_APPEND(folded->roles, folded->role_count) =
+        (struct snapshot_role){.id = service->name, .node = node, .home = no_home};
+}
+
+char *capture_clear_marked_failures(const char *cib, struct snapshot *folded)
 {
     MARKS marks = {0};
-    marks_parse(&marks, snapshot->marks);
+    marks_parse(&marks, folded->marks);
     XML_OWNED *doc = marks.count > 0 && cib != NULL ? xml_parse(cib) : NULL;
     bool cleared = false;
-    for (uint32_t i = 0; doc != NULL && i < snapshot->services.count; i++) {
-        const struct service *service = &snapshot->services.list[i];
-        for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
-            if (service->kind != SERVICE_PLAIN || !mark_has_service(mark, service->name) ||
-                guard_failure(service, mark->node) == CAU_FAILURE_NONE ||
-                service_instance_on(service, mark->node) != NULL) {
+    for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
+        const struct snapshot_node *node = snapshot_find_node(folded, mark->node);
+        for (uint32_t i = 0; doc != NULL && node != NULL && i < folded->services.count; i++) {
+            const struct service *service = &folded->services.list[i];
+            if (!is_kept_off(service, mark)) {
                 continue;
             }
             CAU_OWNED char *xpath =
@@ -79,7 +97,38 @@ char *capture_clear_marked_failures(const char *cib, const struct snapshot *snap
                           "self::nvpair[starts-with(@name,'fail-count-%s#')]]",
                           mark->node, service->name, service->name);
             cleared |= xml_edit_matches(doc, xpath, xml_drop);
+            if (service->kind == SERVICE_CLONE) {
+                add_instance(folded, service, node->name);
+            }
         }
     }
     return cleared ? xml_print(doc) : NULL;
+}
+
+void capture_put_marked_failures(struct cau_text *text, const struct snapshot *snapshot)
+{
+    MARKS marks = {0};
+    marks_parse(&marks, snapshot->marks);
+    uint32_t count = 0;
+    for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
+        for (uint32_t i = 0; i < snapshot->services.count; i++) {
+            const struct service *service = &snapshot->services.list[i];
+            if (service->instance_count == 0 || !is_kept_off(service, mark)) {
+                continue;
+            }
+            bool in_group = service->kind == SERVICE_PLAIN && *service->group != '\0';
+            cau_text_say(text, count++ == 0 ? ",\n\"fail_counts\": [" : "");
+            struct json_writer json = capture_begin_row(text);
+            json_begin_array(&json, "services");
+            json_put_string(&json, NULL, in_group ? service->group : service->name);
+            json_end(&json);
+            json_begin_array(&json, "nodes");
+            json_put_string(&json, NULL, mark->node);
+            json_end(&json);
+            json_put_uint(&json, "count", SCENARIO_INFINITY);
+            json_put_string(&json, "age", "0s");
+            json_end(&json);
+        }
+    }
+    cau_text_say(text, count > 0 ? "]" : "");
 }

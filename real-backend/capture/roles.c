@@ -325,21 +325,22 @@ static bool rejoins(const struct writer *writer, const struct service *service)
     return true;
 }
 
-/* A primary's score says that it is the primary. Once it is a replica it scores like the best. */
+/* A primary's score says that it is the primary. Once it is a replica it scores like the best. So
+ * does an instance that has yet to start, for which `own` is NULL. */
 static int32_t score_as_replica(const struct service *service, const struct service_instance *own)
 {
     int32_t best = SERVICE_NO_SCORE;
     if (service->elects_late) {
         return USUAL_SCORE;
     }
-    if (own->role != SERVICE_PROMOTED) {
+    if (own != NULL && own->role != SERVICE_PROMOTED) {
         return own->score;
     }
     for (uint32_t i = 0; i < service->instance_count; i++) {
         const struct service_instance *other = &service->instances[i];
         best = other->role != SERVICE_PROMOTED && other->score > best ? other->score : best;
     }
-    return best >= 0 ? best : own->score >= 0 ? own->score : USUAL_SCORE;
+    return best >= 0 ? best : own != NULL && own->score >= 0 ? own->score : USUAL_SCORE;
 }
 
 /* Without nodes to ask, a measurement is assumed to work wherever it could. */
@@ -375,7 +376,7 @@ static void append_replica(struct writer *writer, const struct role *role)
 {
     const struct service *service = role->parts[0];
     const struct service_instance *instance = instance_on(service, role->role->node);
-    int32_t score = instance == NULL ? SERVICE_NO_SCORE : score_as_replica(service, instance);
+    int32_t score = score_as_replica(service, instance);
     if (score >= 0 && !role->role->promoted && !service->elects_late &&
         !writer->placement->is_promoted_somewhere[role->index] &&
         capture_is_barred_from_promotion(writer->placement->scores, service->name,

@@ -535,6 +535,7 @@ char *capture_text(const struct real_answer *answer, char *const *plugins, uint3
     say_plugins(&text, plugins, plugin_count);
     if (more != NULL) {
         capture_put_incidents(&text, &answer->snapshot);
+        capture_put_marked_failures(&text, &answer->snapshot);
         cau_text_printf(&text, ",\n\"updates\": %s", more->updates);
         say_excluded(&text, &answer->snapshot);
     }

@@ -425,7 +425,7 @@ static const struct scn_row fail_count_rows[] = {
     {"services", "[]", .type = SCN_SERVICES, .required = ALWAYS,
      ARRAY(scenario_fail_count, services, service_count)},
     SEVERAL(scenario_fail_count, nodes, node_count, NODES),
-    KEY(scenario_fail_count, count, INT, "1", .min = 1, .max = SCENARIO_INFINITY - 1),
+    KEY(scenario_fail_count, count, INT, "1", .min = 1, .max = SCENARIO_INFINITY),
     SPAN(scenario_fail_count, age, "\"1d\""),
 };
 static const struct scn_table fail_counts = {

@@ -178,7 +178,9 @@ void sim_roles_init(struct sim_world *w)
         if (!sim_service_exists(w, service)) {
             w->roles_nowhere++;
             sim_service_update_availability(w, service);
-        } else if (!sim_manages(w, node)) {
+        } else if (!sim_manages(w, node) ||
+                   (w->scenario->roles[i].clone &&
+                    sim_fail_count(w, service, node) == SCENARIO_INFINITY)) {
             w->roles_nowhere++;
         } else {
             put_on(w, i, node);

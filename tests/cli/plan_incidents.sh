@@ -14,7 +14,7 @@ draw() {
     echo "$1"
 }
 
-make_history() {
+make_incident() {
     case $service in
     clone) resources=$(clone web) preference= ;;
     single) resources=$(primitive web) preference=$(location web n1 1000) ;;
@@ -27,6 +27,20 @@ make_history() {
     broken) night 1 ;;
     undone) night 1 --auto-rollback ;;
     esac
+}
+
+# Many histories begin with the same incident, so its files are kept.
+make_history() {
+    saved=$tmp/incidents/$service-$count-$state-$restarting
+    if [ -e "$saved" ]; then
+        mv "$paper" "$tmp/runs" "$(mktemp -d)" # a helper may still be ending
+        cp -a "$saved/paper" "$saved/runs" "$tmp/"
+    else
+        make_incident
+        truncate -s 0 "$paper"/n?/sessions
+        mkdir -p "$saved"
+        cp -a "$paper" "$tmp/runs" "$saved/"
+    fi
     case $vendor in
     fix) release app 3 ;;
     innocent) release tls 3 ;;
@@ -52,7 +66,8 @@ compare_plan_with_run() {
     installs "$tmp/plan/plan.json" '.Updates[] | .UpdateId as $id | .Nodes[] + ":" + $id' >"$tmp/named"
     installs "$tmp/run/report.json" '.ClusterResult.NodeResults[] | .Node + ":" + .InstallResults[].UpdateId' >"$tmp/installed"
     planned_restarts=$(sed -n 's/^Changes .*; \([0-9]*\) restart.*/\1/p' "$tmp/planned")
-    restarts=$(grep -c ' reboot$' "$paper/systemctl" || :) # with those of an automatic rollback, as in the plan
+    restarts=$(jq '[.ClusterResult.NodeResults[].Restarts] | add // 0' "$tmp/run/report.json")
+    with_rollback=$(grep -c ' reboot$' "$paper/systemctl" || :)
     predicted=$(jq -r .Forecast.Error "$tmp/plan/plan.json")
     outcome=$(jq -r .ClusterResult.ErrorRecordData.FullyQualifiedErrorId "$tmp/run/report.json")
     echo "    plan: $predicted, ${planned_restarts:=0} restarts, $(xargs <"$tmp/named")"
@@ -62,11 +77,15 @@ compare_plan_with_run() {
     if [ -s "$tmp/installed" ] && { grep -q app=2 "$tmp/installed" || [ "$state $vendor" = 'broken innocent' ]; }; then
         failed_tries=$((failed_tries + 1))
         want "seed $seed: the plan must assume success: $(cat "$tmp/planned")" [ "$predicted" = null ]
+        want "seed $seed: the plan must be ready: $(cat "$tmp/planned")" grep -q ^Ready "$tmp/planned"
         want "seed $seed: the plan must name the try" [ -z "$(comm -13 "$tmp/named" "$tmp/installed")" ]
         return
     fi
     want "seed $seed: the updates must agree: $(cat "$tmp/planned" "$tmp/ran")" cmp -s "$tmp/named" "$tmp/installed"
-    want "seed $seed: the restarts must agree: $(cat "$tmp/planned" "$tmp/ran")" [ "$planned_restarts" = "$restarts" ]
+    # A plan also counts the restart of an automatic rollback, if a scan still offers the package that needs it.
+    [ "$planned_restarts" = "$with_rollback" ] ||
+        want "seed $seed: the restarts must agree: $(cat "$tmp/planned" "$tmp/ran")" [ "$planned_restarts" = "$restarts" ]
+    [ "$outcome" != null ] || want "seed $seed: the plan must be ready: $(cat "$tmp/planned")" grep -q ^Ready "$tmp/planned"
     want "seed $seed: the outcomes must agree: $(cat "$tmp/planned" "$tmp/ran")" [ "$predicted" = "$outcome" ]
 }
 

@@ -41,6 +41,17 @@ ends 1 run --plan "$tmp/plan" --force --format json
 is 'select(.Type == "ClusterResult").ErrorRecordData.FullyQualifiedErrorId' '"SuspectUpdate"'
 versions_are tls '3 2 2'
 
+echo "a pair whose other node cannot be drained until the fix is installed gets a plan that is ready"
+for resource in "$(primitive web)" "$(clone web)"; do
+    cluster_with_apt 2 "$resource" "$(location "$(echo "$resource" | cut -d'"' -f2)" n1 1000)"
+    release app 2 broken
+    night 1
+    release app 3
+    ends 0 plan root@n1 --runs 10 --skip "$skipped" --cau-plugin-name apt --cau-plugin-arguments NeedRestart=false
+    expect_match "$tmp/out" '^Order  *n1, n2'
+    expect_match "$tmp/out" 'web is still down at the end if n2 loses power'
+done
+
 echo "after a coordinator has died in the trial of a fix, the next step is a run, and no rollback"
 cluster_with_apt 2 "$(primitive web)" "$(location web n1 1000)"
 release app 2 broken

@@ -4,6 +4,7 @@
 #include "core/driver/words.h"
 #include "core/quorum/quorum.h"
 #include "core/reason.h"
+#include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/run/check/check.h"
 
 /* ---- quorum ---- */
@@ -111,6 +112,28 @@ static bool is_settled(const struct run_guard *guard)
     return guard->snapshot->idle;
 }
 
+/* A marked node goes first, and its update clears the failures of its services [SPEC 10.3]. */
+static bool awaits_repair_of_other(const struct run_guard *guard, const struct snapshot_node *node)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    MARKS marks = {0};
+    marks_adopt(&marks, snapshot);
+    for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
+        const struct snapshot_node *other = snapshot_find_node(snapshot, mark->node);
+        if (other == NULL || other == node || !run_takes_part(other, guard->rules.options)) {
+            continue;
+        }
+        for (uint32_t i = 0; i < snapshot->services.count; i++) {
+            const struct service *service = &snapshot->services.list[i];
+            if (mark_has_service(mark, service->name) &&
+                guard_failure(service, mark->node) != CAU_FAILURE_NONE) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 struct drain_outlooks drains_judge(const struct run_guard *guard)
 {
     const struct snapshot *snapshot = guard->snapshot;
@@ -125,8 +148,8 @@ struct drain_outlooks drains_judge(const struct run_guard *guard)
             continue;
         }
         struct guard_verdict verdict = judge(guard, i);
-        bool may_change =
-            cau_reason_has(verdict.why, CAU_REASON_DRAIN_REFUSED) && !is_settled(guard);
+        bool may_change = cau_reason_has(verdict.why, CAU_REASON_DRAIN_REFUSED) &&
+                          (!is_settled(guard) || awaits_repair_of_other(guard, node));
         if (verdict.why != CAU_WHY_NONE) {
             *ARRAY_APPEND(outlooks.list, outlooks.count) = (struct drain_outlook){
                 xstrdup(node->name), verdict, cau_refusal_is_final(verdict.why) && !may_change};

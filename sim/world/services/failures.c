@@ -118,8 +118,13 @@ static void add_initial_count(struct sim_world *w, const struct scenario_fail_co
     for (uint32_t i = 0; i < count && (timeout == 0 || given->age < timeout); i++) {
         uint32_t node = given->node_count > 0 ? given->nodes[i] : i;
 
-        if (nodes(w)[node].running) {
-            set_count(w, service, node, given->count, given->age);
+        if (!nodes(w)[node].running) {
+            continue;
+        }
+        set_count(w, service, node, given->count, given->age);
+        if (given->count == SCENARIO_INFINITY) {
+            sim_failures_of(w, node)[service] |= START_FAILED;
+            nodes(w)[node].has_failures = true;
         }
     }
 }

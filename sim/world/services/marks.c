@@ -369,7 +369,7 @@ void sim_marks_flag(const struct sim_world *w, const struct op *o, uint32_t upda
 
 /* ---- facts ---- */
 
-/* A capture omits the clone instance that has failed on a marked node, and its placements know no
+/* A capture may lack the instance that has failed on a marked node, and its placements know no
  * directed drain [SPEC 10.8]. So the service is assumed to work once the node has a fix, unless the
  * scenario says that it does not. */
 static bool is_assumed_cured(const struct sim_world *w, uint32_t service, uint32_t node)
