@@ -61,6 +61,8 @@ static void print_text(FILE *file, const char *text)
 /* The whole help keeps the description together, as a manual page needs it. */
 static void print_help(FILE *file, const struct cau_command *command, bool whole)
 {
+    struct cau_command listed = *command;
+    listed.common = whole ? NULL : command->common;
     CAU_OWNED char *summary =
         xstrndup(command->about, whole ? strlen(command->about) : summary_size(command->about));
     const char *details = command->about + strlen(summary);
@@ -71,11 +73,14 @@ static void print_help(FILE *file, const struct cau_command *command, bool whole
                 *line != ' ' ? "caucus" : "", (int)size, line);
     }
     print_text(file, summary);
+    if (whole && command->background != NULL) {
+        print_text(file, command->background);
+    }
     cau_print_examples(file, command->name);
     if (command->print_flags != NULL) {
-        command->print_flags(command);
+        command->print_flags(&listed, whole);
     } else {
-        cau_flags_help(file, command);
+        cau_flags_help(file, &listed);
     }
     if (whole && command->print_more != NULL) {
         command->print_more();
@@ -89,9 +94,11 @@ static void print_help(FILE *file, const struct cau_command *command, bool whole
     if (command->exit_codes != NULL) {
         CAU_OWNED char *text = xasprintf("Exit code: %s", command->exit_codes);
         print_text(file, text);
-    } else if (command->has_run_exit_codes) {
+    } else if (command->has_run_exit_codes && whole) {
         fputc('\n', file);
         cau_help_exit_codes(file);
+    } else if (command->has_run_exit_codes) {
+        print_text(file, "Exit code: 0 success; `caucus help exit-codes` lists the others.");
     }
 }
 

@@ -19,7 +19,10 @@
  *
  * Help texts are wrapped when they are printed, so a newline is only needed to end a paragraph or
  * a list item. A line of the form "TERM\tTEXT" is printed as an item of a list, such as that of
- * the subcommands. A command's examples are in examples.def. */
+ * the subcommands. A command's examples are in examples.def.
+ *
+ * --help has at most 60 lines. What exceeds them is left to --help-all, by means of `common`,
+ * `background` and `print_more`. */
 #ifndef CAU_COMMAND_H
 #define CAU_COMMAND_H
 
@@ -32,11 +35,14 @@ struct cau_command {
     const char *name;  /* "policy validate"; messages start with its first word */
     const char *usage; /* what follows "caucus ", one form per line; a blank continues a form */
     const char *about; /* its first paragraph is printed before the flags, the rest after them */
-    const char *notes; /* printed after the flags; may be NULL */
+    const char *background;  /* paragraphs that --help-all adds to `about`; may be NULL */
+    const char *common;      /* the flags that --help describes, separated by blanks; NULL: all */
+    const char *notes;       /* printed after the flags; may be NULL */
     const char *exit_codes;  /* what follows "Exit code: "; may be NULL */
     bool has_run_exit_codes; /* without `exit_codes`: those of a run are listed */
-    /* Prints more than the list of flags, for which it calls cau_flags_help; may be NULL. */
-    void (*print_flags)(const struct cau_command *command);
+    /* Prints more than the list of flags, for which it calls cau_flags_help; may be NULL. `whole`
+     * is true for --help-all. */
+    void (*print_flags)(const struct cau_command *command, bool whole);
     void (*print_more)(void); /* what only --help-all prints after the flags; may be NULL */
 
     const struct cau_flag *list;

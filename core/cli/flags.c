@@ -385,16 +385,29 @@ void cau_flags_row(FILE *file, const char *name, const char *value, const char *
 void cau_flags_help(FILE *file, const struct cau_command *command)
 {
     const char *title = "Options";
+    STRV common = {0};
+    CAU_TEXT(rare);
+    strv_split(&common, command->common != NULL ? command->common : "", " ");
     for (size_t i = 0; i < command->count; i++) {
         const struct cau_flag *flag = &command->list[i];
         if (flag->name == NULL) {
-            title = flag->what;
-        } else if (is_ours(command, flag) && flag->what != NULL) {
+            title = command->common == NULL ? flag->what : title;
+        } else if (!is_ours(command, flag) || flag->what == NULL) {
+            continue;
+        } else if (command->common != NULL && !strv_contains(&common, flag->name)) {
+            cau_text_item(&rare, ", ", "%s", flag->name);
+        } else {
             if (title != NULL) {
                 fprintf(file, "\n%s:\n", title);
             }
             title = NULL;
             cau_flags_row(file, flag->name, flag->value, flag->what);
         }
+    }
+    if (rare.size > 0) {
+        CAU_OWNED char *text =
+            xasprintf("`caucus %s --help-all` also describes %s.", command->name, rare.data);
+        fputc('\n', file);
+        cau_wrap(file, text, 0, 0);
     }
 }

@@ -70,7 +70,7 @@ int cau_flags_read(const struct cau_command *command, void *into, char **argv);
 int cau_flags_option(const struct cau_command *command, void *into, const struct cau_option *option,
                      const char *text);
 
-/* The flags, each with what it does. */
+/* The flags, each with what it does. Those that are not in `command->common` are only named. */
 void cau_flags_help(FILE *file, const struct cau_command *command);
 void cau_flags_row(FILE *file, const char *name, const char *value, const char *what);
 

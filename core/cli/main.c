@@ -76,6 +76,8 @@ static const struct {
     {"What is the worst that a fault can do?", "verify", "SCENARIO"},
     {"Which value of one option is best?", "forecast", "SCENARIO --vary ..."},
     {"Which options are faster, yet as safe?", "tune", "SCENARIO"},
+    {"Are my new options less safe?", "policy", "check FILE --on SCENARIO"},
+    {"How do I study many variants at once?", "campaign", "FILE --out DIR"},
     {.text = "Update a real cluster"},
     {"Is the cluster ready?", "check", "CLUSTER"},
     {"What would a run change and risk?", "plan", "CLUSTER --out DIR"},
@@ -97,7 +99,7 @@ static bool answers_question(const char *command)
 static void help(FILE *file)
 {
     CAU_TEXT(others);
-    fputs("usage: caucus COMMAND [ARGUMENT]...\n\n"
+    fputs("usage: caucus COMMAND [ARGUMENT]... | --version\n\n"
           "Cluster-Aware Updating for Linux failover clusters. A run updates all nodes.\n"
           "Try `caucus plan shop --out demo`, and open demo/index.html.\n",
           file);
@@ -115,11 +117,11 @@ static void help(FILE *file)
         }
     }
     fputs("\nSCENARIO is a file that describes a cluster, or an example such as shop.\n"
-          "CLUSTER is any of its nodes, such as root@node1, or `testbed`.\n\nOther commands: ",
+          "CLUSTER is any of its nodes, such as root@node1, or `testbed`.\nOther commands: ",
           file);
     cau_wrap(file, others.data, 2, strlen("Other commands: "));
     fputs("More help: `caucus help COMMAND`, `caucus help commands`, `caucus help options`,\n"
-          "  `caucus help exit-codes`, `caucus --version`\n",
+          "  `caucus help faults`, `caucus help requirements`, `caucus help exit-codes`\n",
           file);
 }
 
@@ -430,6 +432,9 @@ static int help_on(char **words)
     if (streq(words[0], "exit-codes")) {
         cau_help_exit_codes(stdout);
         return 0;
+    }
+    if (streq(words[0], "faults") || streq(words[0], "requirements")) {
+        return become("caucus-sim", (char *[]){"help", words[0], NULL});
     }
     return dispatch(words[1] != NULL ? (char *[]){words[0], words[1], "--help", NULL}
                                      : (char *[]){words[0], "--help", NULL});

@@ -1,8 +1,31 @@
 /* caucus-sim: what the front runs for the commands that read scenarios and profiles. */
 #include "core/cli/talk.h"
+#include "core/cli/wrap.h"
 #include "core/util/strv.h"
 #include "sim/cmd/commands.h"
+#include "sim/cmd/required.h"
 #include "sim/run/stage.h"
+
+static int print_topic(char **argv)
+{
+    cau_wrap_stream(&stdout);
+    if (streq(argv[1], "faults")) {
+        cau_wrap(stdout,
+                 "`caucus simulate` and `caucus forecast` add a fault to the scenario with --fault "
+                 "KIND[:KEY=VALUE,...], such as --fault site_power:site=east,at=40m.",
+                 0, 0);
+        print_fault_help();
+        verify_print_kinds();
+    } else {
+        cau_wrap(stdout,
+                 "`caucus plan`, `forecast`, `verify`, `tune` and `policy check` test each "
+                 "--require TEXT, and answer PASS, FAIL or INCONCLUSIVE. Put TEXT in quotes if it "
+                 "has a <, a > or a parenthesis.",
+                 0, 0);
+        required_print_forms();
+    }
+    return 0;
+}
 
 static const struct {
     const char *name, *sub; /* sub NULL: any */
@@ -10,6 +33,8 @@ static const struct {
 } commands[] = {
 #define SIM(name, usage, what) {#name, NULL, sim_cmd_##name},
 #include "core/cli/commands.def"
+    {"help", "faults", print_topic},
+    {"help", "requirements", print_topic},
     {"policy", "check", sim_cmd_policy_check},
     {"policy", "set", sim_cmd_policy_set},
     {"policy", "validate", sim_cmd_policy_risk},

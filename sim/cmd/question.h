@@ -53,18 +53,21 @@ struct question {
 /* clang-format on */
 
 #define QUESTION_CLUSTER_HELP                                                                      \
-    "SCENARIO is a file that describes a cluster, or an installed example such as shop. Any "      \
-    "other name without a slash or the ending .json is a CLUSTER, as in `caucus run`, and so is "  \
-    "an example's name if a host has it. Caucus then logs in and reads the cluster's "             \
+    "A name without a slash or the ending .json is a CLUSTER, unless an example has it and no "    \
+    "host does. Caucus then logs in and reads the cluster's "                                      \
     "configuration first (see `caucus capture`), without changing anything."
+#define QUESTION_SUBJECT_HELP                                                                      \
+    "SCENARIO is a file that describes a cluster, or an installed example such as shop. CLUSTER "  \
+    "is as in `caucus run`, and is only read."
 #define QUESTION_OPTIONS_HELP                                                                      \
     "Options of a run, such as --max-failed-nodes 1, are accepted too; `caucus help options` "     \
     "lists them."
 
-#define QUESTION_FAULT_FLAG(where)                                                                 \
+#define QUESTION_FAULT_FLAG                                                                        \
     {                                                                                              \
         "--fault", "KIND[:KEY=VALUE,...]...",                                                      \
-            "add a fault to the scenario, such as site_power:site=east,at=40m; " where,            \
+            "add a fault to the scenario, such as site_power:site=east,at=40m; `caucus help "      \
+            "faults` lists the kinds and keys",                                                    \
             CAU_FLAG_CALL, .take = question_add_fault                                              \
     }
 int question_add_fault(void *into, const struct cau_flag *flag, const char *text);

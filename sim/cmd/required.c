@@ -18,7 +18,29 @@ int required_add(void *into, const struct cau_flag *flag, const char *text)
     return 0;
 }
 
-void required_help(const struct cau_command *command)
+void required_print_forms(void)
+{
+    static const char *const worst_cases[][2] = {
+        {"quorum", "quorum is never lost"},
+        {"in_sync", "no replica is promoted while it is behind"},
+        {"down:SERVICE<=TIME", "the service is down for at most TIME, as in down:db<=2m"},
+        {"down<=TIME", "the same for each service"},
+        {"out<=N", "at most N nodes are left out of service"},
+        {"duration<=TIME", "the run takes at most TIME, as in duration<=4h"},
+    };
+    fputs("\nRequirements:\n", stdout);
+    for (size_t i = 0; i < ARRAY_SIZE(worst_cases); i++) {
+        cau_flags_row(stdout, worst_cases[i][0], NULL, worst_cases[i][1]);
+    }
+    putchar('\n');
+    cau_wrap(stdout,
+             "These must hold after each single fault that the search tries, and a PASS names the "
+             "kinds that it does not cover. " REQUIRED_PROBABILITY_HELP ".",
+             0, 0);
+    required_print_events();
+}
+
+void required_print_events(void)
 {
     static const char *const events[][2] = {
         {"failed", "the run ends as Failed"},
@@ -37,7 +59,6 @@ void required_help(const struct cau_command *command)
         {"down:SERVICE>TIME", "the service is down for longer than TIME in total, or is still down "
                               "an hour after the run, as in down:db>5m; down>5m means any service"},
     };
-    cau_flags_help(stdout, command);
     fputs("\nValues of EVENT:\n", stdout);
     for (size_t i = 0; i < ARRAY_SIZE(events); i++) {
         cau_flags_row(stdout, events[i][0], NULL, events[i][1]);

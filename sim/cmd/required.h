@@ -10,22 +10,21 @@
     "'P(EVENT)<X' requires, with 95 % confidence, that the probability of EVENT is less than X, "  \
     "such as 1e-4 or 0.1%; X must be at least 1e-6"
 
+#define REQUIRED_TOPIC "`caucus help requirements` lists them"
+
 /* `at` is the offset of the struct sim_requirements behind the struct question. */
 #define REQUIRED_FLAG(at)                                                                          \
     {                                                                                              \
         "--require", "TEXT...",                                                                    \
-            REQUIRED_PROBABILITY_HELP                                                              \
-            ". These must hold after each single fault that the search "                           \
-            "tries, and a PASS names the kinds that it does not cover: quorum (it is "             \
-            "never lost), in_sync (no replica is promoted while it is behind), "                   \
-            "down:SERVICE<=2m, down<=2m (each service), "                                          \
-            "out<=1 (nodes left out of service), duration<=4h",                                    \
+            "a requirement to test, such as quorum, 'down<=2m' or "                                \
+            "'P(failed)<1%'; " REQUIRED_TOPIC,                                                     \
             CAU_FLAG_CALL, .take = required_add, .offset = (at)                                    \
     }
 int required_add(void *into, const struct cau_flag *flag, const char *text);
 
-/* For cau_command.print_flags: the flags, and the list of events. */
-void required_help(const struct cau_command *command);
+/* Print paragraphs of help: all forms of a requirement with the events, or only the events. */
+void required_print_forms(void);
+void required_print_events(void);
 
 /* What a command accepts; each includes those before it. */
 enum required_forms { REQUIRED_PROBABILITIES, REQUIRED_WORST_CASES, REQUIRED_OWN };

@@ -20,6 +20,19 @@ ask() {
     want "caucus $*: $ask_flaws" [ -z "$ask_flaws" ]
 }
 
+# is_short COMMAND...: --help has at most 60 lines, and --help-all describes every flag that it describes or leaves out.
+is_short() {
+    ask 80 "$@" --help
+    want "$* --help: has $(wc -l <"$tmp/out") lines" [ "$(wc -l <"$tmp/out")" -le 60 ]
+    {
+        grep -oE '^  --[a-z-]+' "$tmp/out" || true
+        tr '\n' ' ' <"$tmp/out" | sed -n 's/.*--help-all. also describes \([^.]*\).*/\1/p'
+    } | tr -s ', ' '\n' | sort -u | sed '/^$/d' >"$tmp/named"
+    ask 80 "$@" --help-all
+    grep -oE '^  --[a-z-]+' "$tmp/out" | tr -d ' ' | sort -u | comm -23 "$tmp/named" - >"$tmp/lost"
+    want "$* --help-all: lacks $(cat "$tmp/lost")" [ ! -s "$tmp/lost" ]
+}
+
 ask 80 --help
 cp "$tmp/out" "$tmp/help"
 expect_match "$tmp/out" '^usage: caucus COMMAND'
@@ -28,6 +41,17 @@ want "help: must be --help" cmp "$tmp/help" "$tmp/out"
 ask 80 -h
 want "-h: must be --help" cmp "$tmp/help" "$tmp/out"
 want "--help: must fit on about one screen" [ "$(wc -l <"$tmp/help")" -le 28 ]
+for command in policy campaign; do
+    expect_match "$tmp/help" "?  *caucus $command "
+done
+for topic in faults:simulate requirements:forecast requirements:verify requirements:plan requirements:tune; do
+    expect_match "$tmp/help" "caucus help ${topic%:*}"
+    ask 80 help "${topic%:*}"
+    grep '^  ' "$tmp/out" >"$tmp/items"
+    need 16 "lines in the lists of help ${topic%:*}" "$(wc -l <"$tmp/items")"
+    ask 80 "${topic#*:}" --help-all
+    want "${topic#*:} --help-all: must have the lists of help ${topic%:*}" [ "$(grep -cvxFf "$tmp/out" "$tmp/items")" = 0 ]
+done
 ask 80 help commands
 sed -n 's/^  caucus \([a-z]*\).*/\1/p' "$tmp/out" >"$tmp/commands"
 need 6 commands "$(wc -l <"$tmp/commands")"
@@ -42,7 +66,13 @@ while read -r command; do
         [ "$(grep -m 1 -e '^Examples:' -e '^  --' "$tmp/out")" = Examples: ]
     want "$command --help: must leave most options of a run to help options" [ "$(grep -c '^  --' "$tmp/out")" -le 30 ]
     want "$command --help: must not offer the older commands" [ "$(grep -cE 'policy (validate|rare)' "$tmp/out")" = 0 ]
-    ask 80 "$command" --help-all
+    is_short "$command"
+    { sed -n "s/^\(usage:\)\? *caucus $command \([a-z][a-z|-]*\).*/\2/p" "$tmp/out" | tr '|' '\n' | sort -u; } >"$tmp/subcommands"
+    while read -r subcommand; do
+        if "$CAUCUS" "$command" "$subcommand" --help >/dev/null 2>&1 </dev/null; then # some have no help of their own
+            is_short "$command" "$subcommand"
+        fi
+    done <"$tmp/subcommands"
 done <"$tmp/commands"
 
 # A command reads its arguments from left to right, so an unknown flag at the end shows that it has
@@ -61,7 +91,7 @@ ask 80 policy explain --help
 ask 80 policy set --help
 ask 80 policy check --help
 ask 80 policy validate --help
-ask 100 policy rare --help
+ask 80 policy rare --help
 ask 80 campaign report --help
 ask 80 tune report --help
 for command in recover "report list" "report show" "report export" "report keep"; do

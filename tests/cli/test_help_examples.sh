@@ -68,9 +68,9 @@ done
 
 # precedes COMMAND FIRST SECOND
 precedes() {
-    caucus "$1" --help >out
-    want "$1 --help: $2 must precede $3" [ "$(grep -o -m 1 -e "^  $2" -e "^  $3" out)" = "  $2" ]
+    caucus "$1" --help-all >out
+    want "$1 --help-all: $2 must precede $3" [ "$(grep -o -m 1 -e "^  $2" -e "^  $3" out)" = "  $2" ]
 }
 for command in plan forecast verify tune simulate; do precedes $command --out --seed; done
-precedes simulate site_power --engine
+precedes simulate --fault --engine
 finish "$count examples"

@@ -118,7 +118,7 @@ jq '.cluster.quorum.witness.site = "west"' out >witness.json
 simulate 1 witness.json --fault site_power:site=west,at=1m
 want "a witness fails with its site" [ "$(events witness_lost)" = '[null]' ]
 
-ends 0 simulate --help
+ends 0 help faults
 sed -n '/^Kinds of --fault/,/^$/s/^  \([a-z_]\+[^ ]*\).*/\1/p' out >kinds
 for kind in $("$CAUCUS" scenario schema | jq -r '.. | .kind?.enum? // empty | select(index("crash")) | .[]'); do
     expect_match kinds "^$kind\(:\|$\)"

@@ -59,18 +59,24 @@ def help_texts(program: Program) -> Iterator[tuple[str, str]]:
 def commands_page(program: Program) -> str:
     headings = {part.splitlines()[0] for part in paragraphs(program.run_options()) if listed_flags(part)}
     options = set(listed_flags(program.run_options()))
+    topics = {topic: program.output("help", topic) for topic in ("faults", "requirements")}
+    topic_of = {part: topic for topic, text in topics.items() for part in paragraphs(text)}
     parts = ["This page shows what `caucus COMMAND --help-all` prints. The [options of a run](OPTIONS.md), which several "
              "commands accept, and the [exit codes](EXIT-CODES.md) have their own pages.", verbatim(program.help()),
              verbatim(program.output("help", "commands"))]
+    for topic, text in topics.items():
+        parts += [f"## caucus help {topic}", verbatim(text)]
     for name, text in help_texts(program):
         own: list[str] = []
         shared: list[str] = []
         for part in paragraphs(text):
             if part.splitlines()[0] in headings and set(listed_flags(part)) <= options:
                 shared += listed_flags(part)
-            elif not part.startswith("Exit code"):
+            elif not part.startswith("Exit code") and part not in topic_of:
                 own.append(part)
         parts += [f"## caucus {name}", verbatim("\n\n".join(own))]
+        parts += [f"See also the list of [{topic}](#caucus-help-{topic})."
+                  for topic in dict.fromkeys(topic_of[part] for part in paragraphs(text) if part in topic_of)]
         if len(shared) > len(options) / 2:
             parts.append("It also accepts the [options of a run](OPTIONS.md).")
         elif shared:

@@ -52,7 +52,7 @@ done
 # In a cluster in which everything can fail, each kind of `simulate --fault` is tried or named.
 jq '.sites = [{name: "a"}, {name: "b"}] | .nodes = [{name: "node1", site: "a"}, {name: "node2", site: "b"}] |
     .roles[0].promotable = true | .cluster.quorum.witness = {algorithm: "ffsplit"}' plain.json >sites.json
-ends 0 simulate --help
+ends 0 help faults
 sed -n '/^Kinds of --fault:/,/^$/s/^  \([a-z_]\+\).*/\1/p' out | grep -vx partition | sort >all # the same as site_link
 ends 0 verify ./sites.json --faults 1 --require 'out<=2' --format json
 jq -r '.Covered.Kinds[], .Requirements[0].NotCovered[]' out | grep -vx stop | sort >named # a request, not a fault

@@ -256,18 +256,19 @@ static void print_run_options(void)
 }
 
 static int start(void *into);
-static void print_flags(const struct cau_command *command);
+static void print_flags(const struct cau_command *command, bool whole);
 
 static struct cau_command flags_of(const struct run_command *command)
 {
+    bool is_run = streq(command->name, "run");
     return (struct cau_command){.name = command->name,
                                 .usage = command->usage,
                                 .about = command->what,
                                 .exit_codes = command->exit_codes,
                                 .has_run_exit_codes = true,
                                 .print_flags = print_flags,
-                                .print_more =
-                                    streq(command->name, "run") ? print_run_options : NULL,
+                                .common = is_run ? "--plan --profile --resume" : NULL,
+                                .print_more = is_run ? print_run_options : NULL,
                                 CAU_FLAGS(flags),
                                 .which = command->which,
                                 .word = take_word,
@@ -589,7 +590,7 @@ static void help_on_others(const struct cau_command *command, bool every)
     }
 }
 
-static void print_flags(const struct cau_command *command)
+static void print_flags(const struct cau_command *command, bool whole)
 {
     if (streq(command->name, "rollback")) {
         puts("\nOptions:");
@@ -621,9 +622,12 @@ static void print_flags(const struct cau_command *command)
                  "There are more options of a run, for maintenance windows, health checks, "
                  "plug-ins, timeouts and access; `caucus help options` describes all of them.",
                  0, 0);
-    } else if (sets != 0) {
+    } else if (sets != 0 && whole) {
         cau_options_help_more(stdout, sets);
     } else {
         help_on_others(command, true); /* for the others they are in the option table */
+        if (sets != 0) {
+            puts("\n`caucus recover --help-all` describes further options.");
+        }
     }
 }

@@ -615,13 +615,15 @@ static const struct cau_command command = {
         "Runs a large study: one scenario, several policies, and factors that vary. Each "
         "combination of a policy and factor values is called a cell, and is simulated many times. "
         "To compare a few values of one option, `caucus forecast --vary` is simpler.\n\nPLAN is a "
-        "JSON file, or - for standard input; its format is described in scenarios/KEYS.md. Results "
-        "are collected in DIR/results.db. When all runs are done, they are also written to "
+        "JSON file, or - for standard input; its format is described in scenarios/KEYS.md.",
+    .background =
+        "Results are collected in DIR/results.db. When all runs are done, they are also written to "
         "DIR/results.csv, and `report` follows unless --shard is given. Runs are added for rare "
         "bad updates; DIR/weighted.csv has all runs with their weights. To resume after an "
         "interruption, repeat the command. The results do not "
         "depend on interruptions or on how the work is divided.",
     CAU_FLAGS(flag_list),
+    .common = "--out",
     .notes =
         "check\tValidates the plan, counts its cells, and points out impossible cells, which are "
         "left out, and options that have less or more effect than you may expect.\n"
@@ -638,8 +640,8 @@ static const struct cau_command command = {
         "an earlier version, it names the columns that it cannot compare.\n"
         "columns\tDescribes the columns of results.csv.\n"
         "deciders\tLists the other tools that Caucus can be compared with, and their settings.\n"
-        "report\tCompares the policies, and plots a measure against a factor.\n"
-        "--help\tAfter `report`, prints the options of that command.",
+        "report\tCompares the policies, and plots a measure against a factor. `caucus campaign "
+        "report --help` describes its options.",
     .exit_codes =
         "0 success; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 invalid "
         "plan, scenario, profile or directory; 70 Caucus violated an invariant or crashed, which "

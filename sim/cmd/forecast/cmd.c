@@ -24,7 +24,7 @@ static const struct cau_flag flag_list[] = {
     QUESTION_SUBJECT,
     VARY_FLAG(offsetof(struct request, vary)),
     REQUIRED_FLAG(offsetof(struct request, required)),
-    QUESTION_FAULT_FLAG("`caucus simulate --help` lists the kinds"),
+    QUESTION_FAULT_FLAG,
     {"--runs", "N",
      "number of runs to simulate [200; with --vary or P(...) 2000 (200 with SimGrid), or as many "
      "as the "
@@ -171,9 +171,11 @@ static const struct cau_command command = {
              "nodes, the duration, which services are interrupted, what the run waits for, when "
              "the fewest votes are left, and the worst effect of a single fault of a node, a site "
              "or the witness. With --vary, it compares values of an option instead, and recommends "
-             "one.\n\n" QUESTION_CLUSTER_HELP,
+             "one.\n\n" QUESTION_SUBJECT_HELP,
+    .background = QUESTION_CLUSTER_HELP,
     CAU_FLAGS(flag_list),
-    .print_flags = required_help,
+    .common = "--vary --require --runs --out --details --profile --assume",
+    .print_more = required_print_forms,
     .notes = QUESTION_OPTIONS_HELP,
     .exit_codes = "0 all requirements pass (with --vary: in the recommended row); 1 a requirement "
                   "fails or is inconclusive; 64 usage error; 65 invalid scenario, profile or "

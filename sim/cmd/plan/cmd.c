@@ -426,7 +426,7 @@ static const struct cau_flag flag_list[] = {
      "try every single fault, however long it takes [a fixed number, which depends on the size of "
      "the cluster]",
      CAU_FLAG_TRUTH, CAU_FLAG_AT(plan, full_search)},
-    {"--runs", "N", "number of runs to simulate [as in `caucus forecast`, which lists the events]",
+    {"--runs", "N", "number of runs to simulate [as in `caucus forecast`]",
      CAU_FLAG_NUMBER(plan, runs, 10, SIM_RUNS_MAX)},
     QUESTION_FLAGS,
     QUESTION_FORMAT_FLAG,
@@ -444,6 +444,9 @@ static const struct cau_command command = {
         ". SCENARIO is a file that describes a cluster, or an installed example "
         "such as shop; for a host of that name, write USER@shop.",
     CAU_FLAGS(flag_list),
+    .common =
+        "--out --require --approved --corosync-conf --skip --profile --assume --durations --format",
+    .print_more = required_print_forms,
     .notes = QUESTION_OPTIONS_HELP,
     .exit_codes = "0 the run can go ahead, and all requirements pass; 1 otherwise; 64 usage error; "
                   "65 invalid file or directory; 69 cluster unreachable; 70 internal error.",

@@ -44,9 +44,8 @@ static const struct cau_flag flag_list[] = {
      "NAME.json, NAME.limits if that exists]",
      CAU_FLAG_TEXT, CAU_FLAG_AT(policy_check, limits_flag)},
     {"--require", "TEXT...",
-     "a further requirement, such as quorum or 'P(longer:4h)<5%'; `caucus forecast --help` lists "
-     "them",
-     CAU_FLAG_CALL, .take = required_add, .offset = offsetof(struct policy_check, required)},
+     "a further requirement, such as quorum or 'P(longer:4h)<5%'; " REQUIRED_TOPIC, CAU_FLAG_CALL,
+     .take = required_add, .offset = offsetof(struct policy_check, required)},
     {"--format", "text|json|junit", "output format [text]", CAU_FLAG_WORD,
      CAU_FLAG_AT(policy_check, format)},
     {.what = "Further options"},
@@ -168,6 +167,7 @@ static const struct cau_command command = {
         "A weakness that both policies have is no failure. If the scenario has no rates for "
         "crashes or bad updates, --assume typical applies.",
     CAU_FLAGS(flag_list),
+    .common = "--on --against --limits --require --format",
     .notes =
         QUESTION_OPTIONS_HELP " So are the parameters of Invoke-CauRun. They belong to the new "
                               "policy, and override PROFILE.",

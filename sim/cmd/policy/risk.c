@@ -56,8 +56,9 @@ static int parse_half_width(void *into, const struct cau_flag *flag, const char 
 static const struct cau_flag flag_list[] = {
     {"--on", "SCENARIO", "the scenario to simulate: a file, or the name of an installed example",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, subject)},
-    {"--require", "'P(EVENT)<X'...", REQUIRED_PROBABILITY_HELP, CAU_FLAG_CALL, .take = required_add,
-     .offset = offsetof(struct request, required)},
+    {"--require", "'P(EVENT)<X'...",
+     REQUIRED_PROBABILITY_HELP "; `caucus help requirements` lists the events", CAU_FLAG_CALL,
+     .take = required_add, .offset = offsetof(struct request, required)},
     {"--runs", "N",
      "number of runs to simulate [as many as the strictest requirement needs if its event never "
      "happens, and at least 1000]",
@@ -375,7 +376,8 @@ int sim_cmd_policy_risk(char **argv)
     bool rare = streq(argv[1], "rare");
     const struct cau_command command = {
         .name = rare ? "policy rare" : "policy validate",
-        .usage = rare ? "policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X' [OPTION]..."
+        .usage = rare ? "policy rare [PROFILE] --on SCENARIO --require 'P(EVENT)<X'\n"
+                        " [OPTION]..."
                       : "policy validate [PROFILE] --on SCENARIO [OPTION]...",
         .about = rare
                      ? "Estimates the probability of a rare event by importance splitting: "
@@ -385,7 +387,8 @@ int sim_cmd_policy_risk(char **argv)
                        "With --require, it also reports whether each requirement is met." BOTH_HELP,
         CAU_FLAGS(flag_list),
         .which = rare ? RARE : VALIDATE,
-        .print_flags = required_help,
+        .common = "--on --require --runs --half-width --levels --roots --assume --seed --format",
+        .print_more = required_print_events,
         .notes = QUESTION_OPTIONS_HELP
         " They override those in PROFILE, which override those in the scenario.",
         .exit_codes = "0 all requirements pass; 1 a requirement fails or is inconclusive; 64 usage "

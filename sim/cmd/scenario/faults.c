@@ -110,7 +110,7 @@ static char *fit_case(char *name, const char *list, const struct scenario *scena
 
 static int refuse_kind(const char *text, const char *name)
 {
-    CAU_OWNED char *hint = xstrdup("see `caucus simulate --help`");
+    CAU_OWNED char *hint = xstrdup("see `caucus help faults`");
     for (size_t i = 0, best = 0; i < ARRAY_SIZE(kinds); i++) {
         size_t likeness = helps[i] != NULL ? cau_likeness(name, kinds[i].name) : 0;
         if (likeness > best) {

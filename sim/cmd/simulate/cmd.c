@@ -51,7 +51,7 @@ static int take_speed(void *into, const struct cau_flag *flag, const char *text)
 
 static const struct cau_flag flag_list[] = {
     CAU_OPERAND("SCENARIO", "scenario", question, subject),
-    QUESTION_FAULT_FLAG("the kinds are listed below"),
+    QUESTION_FAULT_FLAG,
     {"--out", "DIR",
      "save the report, charts and journal in DIR; with --speed, `caucus serve DIR` can follow the "
      "run",
@@ -91,22 +91,9 @@ static const struct cau_flag flag_list[] = {
      AT(factory)},
 };
 
-/* The kinds of fault come before the further options. */
-static void print_flags(const struct cau_command *command)
+static void print_more(void)
 {
-    size_t usual = 0;
-    while (command->list[usual].name != NULL) {
-        usual++;
-    }
-    const struct cau_command first = {.list = command->list, .count = usual},
-                             rest = {.list = first.list + usual, .count = command->count - usual};
-    cau_flags_help(stdout, &first);
     print_fault_help();
-    cau_flags_help(stdout, &rest);
-}
-
-static void print_run_options(void)
-{
     puts("\nThe options below change the policy of the scenario.");
     cau_options_help(stdout, CAU_SET_RUN, cau_option_find("force"));
     cau_options_help_more(stdout, CAU_SET_RUN);
@@ -603,10 +590,10 @@ static const struct cau_command command = {
              "real cluster is contacted. If the last coordinator dies, the run is not over, and "
              "the exit code is 5.",
     CAU_FLAGS(flag_list),
+    .common = "--fault --out --force --format --details --speed --seed --run --profile --assume",
     .notes = QUESTION_OPTIONS_HELP,
     .has_run_exit_codes = true,
-    .print_flags = print_flags,
-    .print_more = print_run_options,
+    .print_more = print_more,
     .option = sim_over_option,
     .run = execute,
 };

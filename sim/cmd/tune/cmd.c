@@ -295,7 +295,9 @@ static const struct cau_command command = {
         "Searches for the options that make runs fastest, without making them riskier. The result "
         "is tested against the current policy in simulated runs that the search has not used. "
         "It also offers a policy under which a bad update harms fewer nodes at the same speed, if "
-        "there is one, and states its price.\n\n"
+        "there is one, and states its price. --help-all lists the limits that a policy must "
+        "meet.\n\n" QUESTION_SUBJECT_HELP,
+    .background =
         "A policy is recommended only if all of the following are true:\n\n"
         "quorum\tQuorum is lost no more often. The time without a spare vote does not grow by "
         "significantly more than 20 %.\n"
@@ -318,7 +320,8 @@ static const struct cau_command command = {
         "recommended.\n\n" QUESTION_CLUSTER_HELP
         "\n\n`caucus tune report` draws the chart again from the files in DIR.",
     CAU_FLAGS(flag_list),
-    .print_flags = required_help,
+    .common = "--require --out --details --objective --vary --hold --profile --assume",
+    .print_more = required_print_forms,
     .notes = QUESTION_OPTIONS_HELP " They override the profile and are not varied.",
     .exit_codes = "0 a faster policy is recommended; 1 none was found, although a safer one may be "
                   "offered, and profile.json contains "

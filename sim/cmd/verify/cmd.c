@@ -95,8 +95,7 @@ static const struct cau_flag flag_list[] = {
     VARY_FLAG(offsetof(struct request, vary)),
     {"--budget", "N", "number of pairs of faults to try, and also the number of triples [20000]",
      CAU_FLAG_NUMBER(request, budget, 1, BUDGET_MAX)},
-    {"--runs", "N",
-     "number of random runs for P(...) [as in `caucus forecast`, which lists the events]",
+    {"--runs", "N", "number of random runs for P(...) [as in `caucus forecast`]",
      CAU_FLAG_NUMBER(request, runs, 10, SIM_RUNS_MAX)},
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
@@ -114,14 +113,20 @@ static const struct cau_flag flag_list[] = {
      CAU_FLAG_CALL, .take = add_merged},
 };
 
-static void print_flags(const struct cau_command *command)
+void verify_print_kinds(void)
 {
     CAU_TEXT(kinds);
     append_kind_words(&kinds, VERIFY_ALL_KINDS);
-    CAU_OWNED char *text = xasprintf("Kinds of fault: %s.", kinds.data);
-    cau_flags_help(stdout, command);
+    CAU_OWNED char *text = xasprintf(
+        "`caucus verify` tries these kinds, and --fault-kinds selects among them: %s.", kinds.data);
     putchar('\n');
     cau_wrap(stdout, text, 0, 0);
+}
+
+static void print_more(void)
+{
+    verify_print_kinds();
+    required_print_forms();
 }
 
 struct progress {
@@ -437,16 +442,19 @@ static const struct cau_command command = {
              "verify SCENARIO [OPTION]... --merge DIR...\n"
              "verify report DIR",
     .about =
-        "Simulates the next run with each fault of the kinds below at every moment, in several "
+        "Simulates the next run with each fault at every moment, in several "
         "timings, and then with a sample of pairs of faults. It prints the worst cases, what the "
         "same faults would do without a run, "
         "and what was covered. Failure rates, and so --assume, count only for P(...). With --vary, "
         "it compares values of an "
-        "option by their worst cases instead, and recommends one.\n\n" QUESTION_CLUSTER_HELP
-        " With --out, the captured scenario is saved as " VERIFY_CAPTURED_FILE
-        ".\n\n`caucus verify report` writes index.html again from the files in DIR.",
+        "option by their worst cases instead, and recommends one.\n\n" QUESTION_SUBJECT_HELP
+        " `caucus help faults` lists the faults.",
+    .background = QUESTION_CLUSTER_HELP
+    " With --out, the captured scenario is saved as " VERIFY_CAPTURED_FILE
+    ".\n\n`caucus verify report` writes index.html again from the files in DIR.",
     CAU_FLAGS(flag_list),
-    .print_flags = print_flags,
+    .common = "--require --out --details --faults --vary --profile",
+    .print_more = print_more,
     .notes = QUESTION_OPTIONS_HELP,
     .exit_codes =
         "0 all requirements are met; 1 a requirement fails or is inconclusive; 64 usage error; 65 "
