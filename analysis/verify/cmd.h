@@ -12,6 +12,14 @@ struct output *verify_report_output(const cJSON *root, const char *dir, const ch
 /* Only its defects and its table of cases. */
 void verify_report_cases(struct output *out, const cJSON *root);
 
+/* The parts of a short answer: the defects; the first cases as sentences, with their remedies; and
+ * how many faults were tried (malloc'd). */
+void verify_report_defects(struct output *out, const cJSON *root);
+void verify_report_first_cases(struct output *out, const cJSON *root, size_t count);
+char *verify_report_tried(const cJSON *root);
+
+#define VERIFY_GUESSED " (resource placement guessed)"
+
 /* Writes the page and the chart from DIR/verify.json. Returns 0, or an exit code after a message.
  */
 int verify_report_write(const char *dir, bool quiet);

@@ -38,7 +38,7 @@ static const char *grouped(double count, char buf[COUNT_MAX])
 static void append_case(struct cau_text *text, const cJSON *one)
 {
     cau_text_printf(text, "%s%s", text_of(one, "Text"),
-                    json_get_bool(one, "Guessed") ? " (resource placement guessed)" : "");
+                    json_get_bool(one, "Guessed") ? VERIFY_GUESSED : "");
     append_member(text, " [", one, "File", "]");
 }
 
@@ -128,10 +128,8 @@ static void add_cells(struct output *out, const cJSON *cases, const cJSON *one)
     }
 }
 
-void verify_report_cases(struct output *out, const cJSON *root)
+void verify_report_defects(struct output *out, const cJSON *root)
 {
-    const cJSON *cases = json_get(root, "Cases");
-    size_t number = json_count(json_get(root, "Defects"));
     char count[COUNT_MAX];
     JSON_FOR_EACH (one, json_get(root, "Defects")) {
         double runs = answer_number(one, "Placements");
@@ -141,6 +139,26 @@ void verify_report_cases(struct output *out, const cJSON *root)
         output_lead(out, OUTPUT_BAD, "DEFECT in Caucus itself: %s; in %s run%s.", text.data,
                     grouped(runs, count), runs > 1 ? "s" : "");
     }
+}
+
+void verify_report_first_cases(struct output *out, const cJSON *root, size_t count)
+{
+    const cJSON *cases = json_get(root, "Cases"), *one = cJSON_GetArrayItem(cases, 0);
+    size_t number = json_count(json_get(root, "Defects"));
+    output_heading(out, "Cases");
+    for (; one != NULL && count > 0; one = one->next, count--) {
+        CAU_OWNED char *label = xasprintf("Case %zu", ++number), *remedy = remedy_of(cases, one);
+        output_field(out, label, "%s%s\n%s", text_of(one, "Text"),
+                     json_get_bool(one, "Guessed") ? VERIFY_GUESSED : "",
+                     remedy != NULL ? remedy : "");
+    }
+}
+
+void verify_report_cases(struct output *out, const cJSON *root)
+{
+    const cJSON *cases = json_get(root, "Cases");
+    size_t number = json_count(json_get(root, "Defects"));
+    verify_report_defects(out, root);
     output_table(out, "Cases", "Case|Fault|Effect|Without a run|Possible");
     JSON_FOR_EACH (one, cases) {
         output_cell(out, "%zu", ++number);
@@ -221,6 +239,22 @@ static void add_covered(struct output *out, const cJSON *covered)
                  "Other faults and combinations may do worse.",
                  grouped(answer_number(singles, "Tried"), a), kinds, kinds == 1 ? "" : "s",
                  grouped(answer_number(covered, "Moments"), b), text.data);
+}
+
+char *verify_report_tried(const cJSON *root)
+{
+    static const char *const nouns[] = {"single faults", "pairs", "triples"};
+    char count[COUNT_MAX];
+    CAU_TEXT(text);
+    for (size_t i = 0; i < ARRAY_SIZE(levels); i++) {
+        const cJSON *level = json_get(json_get(root, "Covered"), levels[i]);
+        if (level != NULL) {
+            cau_text_item(&text, ", and ", "%s %s %s",
+                          json_get_bool(level, "All") ? "all" : "a sample of",
+                          grouped(answer_number(level, "Tried"), count), nouns[i]);
+        }
+    }
+    return xstrdup(text.data);
 }
 
 static void add_basis(struct output *out, const cJSON *root)

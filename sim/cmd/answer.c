@@ -1,6 +1,8 @@
 /* See answer.h. */
 #include "sim/cmd/answer.h"
 
+#include "sim/cmd/screen.h"
+
 #include <inttypes.h>
 
 struct output *answer_begin(const struct question *question)
@@ -23,7 +25,7 @@ void answer_begin_json(struct json_writer *json, const struct question *question
 }
 
 int answer_print(const struct question *question, struct output *out, struct json_writer *json,
-                 const char *json_file)
+                 const char *json_file, const char *screen)
 {
     CAU_OWNED char *options = question_options(question);
     json_put_string(json, "Options", options);
@@ -31,7 +33,7 @@ int answer_print(const struct question *question, struct output *out, struct jso
     json_put_string(json, "Text", output_text(out));
     json_end(json);
     cau_text_say(json->out, "\n");
-    fputs(question->json ? json->out->data : output_text(out), stdout);
+    screen_print(screen, question->json ? json->out->data : output_text(out));
     if (question->out == NULL) {
         return 0;
     }

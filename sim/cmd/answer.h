@@ -15,9 +15,10 @@ void answer_begin_json(struct json_writer *json, const struct question *question
 struct output *answer_begin(const struct question *question);
 
 /* Adds the options and the version to the page and the JSON, and closes the latter, which is stored
- * as `json_file`. Returns 0, or an exit code after a message. */
+ * as `json_file`. `screen` is printed in place of the text, unless it is NULL. Returns 0, or an
+ * exit code after a message. */
 int answer_print(const struct question *question, struct output *out, struct json_writer *json,
-                 const char *json_file);
+                 const char *json_file, const char *screen);
 
 /* Opens the object that a `check` command prints for a file. `error` is NULL if it is valid. */
 void answer_begin_check(struct json_writer *json, const char *path, const char *error);

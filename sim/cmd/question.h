@@ -28,7 +28,7 @@ struct question {
     struct scenario *scenario; /* set by question_load */
     uint64_t seed;
     uint32_t jobs;
-    bool seed_given, json;
+    bool seed_given, json, details;
     bool file_only; /* the subject is never taken for a cluster */
 };
 
@@ -50,6 +50,9 @@ struct question {
 #define QUESTION_FORMAT_FLAG                                                                       \
     {"--format", "text|json", "output format [text]", CAU_FLAG_SECOND,                             \
      CAU_FLAG_AT(question, json)}
+#define QUESTION_DETAILS_FLAG(what)                                                                \
+    {"--details", NULL, "on a terminal, print the whole " what ", as in a pipe", CAU_FLAG_TRUTH,   \
+     CAU_FLAG_AT(question, details)}
 /* clang-format on */
 
 #define QUESTION_CLUSTER_HELP                                                                      \

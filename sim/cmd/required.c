@@ -139,13 +139,23 @@ uint32_t required_failing_run(const struct sim_requirements *required,
     return UINT32_MAX;
 }
 
+const struct strv *required_not_covered(const struct sim_requirements *required,
+                                        const struct sim_assessment *assessment)
+{
+    for (uint32_t i = 0; i < required->count;
+         i++) { /* it is the same for every PASS of one search */
+        if (assessment->judgements[i].not_covered.count > 0) {
+            return &assessment->judgements[i].not_covered;
+        }
+    }
+    return NULL;
+}
+
 void required_output(struct output *out, const struct sim_requirements *required,
                      const struct sim_assessment *assessment)
 {
-    const struct strv *not_covered = NULL; /* the same for every PASS of one search */
     for (uint32_t i = 0; i < required->count; i++) {
         const struct sim_judgement *judgement = &assessment->judgements[i];
-        not_covered = judgement->not_covered.count > 0 ? &judgement->not_covered : not_covered;
         if (judgement->detail != NULL) {
             CAU_TEXT(reason);
             sim_judgement_append_reason(&reason, judgement);
@@ -153,7 +163,7 @@ void required_output(struct output *out, const struct sim_requirements *required
                            reason.data);
         }
     }
-    output_not_covered(out, not_covered);
+    output_not_covered(out, required_not_covered(required, assessment));
 }
 
 void required_put_count(struct json_writer *json, const struct sim_count *count)

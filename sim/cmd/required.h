@@ -46,6 +46,10 @@ uint32_t required_least_runs(const struct sim_estimate_options *options);
 int required_sample(struct sim_assessment *assessment, struct sim_estimate *estimate,
                     struct sim_estimate_options options, const char *command);
 
+/* The kinds of fault that a PASS does not cover, or NULL. */
+const struct strv *required_not_covered(const struct sim_requirements *required,
+                                        const struct sim_assessment *assessment);
+
 /* A verdict for each requirement that was judged. */
 void required_output(struct output *out, const struct sim_requirements *required,
                      const struct sim_assessment *assessment);

@@ -17,6 +17,8 @@ struct sim_judgement {
     char *detail;  /* what the simulations found: "0 of 6000 runs, so less than 0.05 %" */
     char *missing; /* only if INCONCLUSIVE: "the failure rates of this cluster" */
     char *command; /* the shell command that supplies it, or NULL */
+    size_t
+        conditions_at; /* for a PASS: where the figures in `detail` end and its conditions begin */
 
     struct strv not_covered; /* only for a PASS of the fault search: the kinds it has not tried */
 };

@@ -33,6 +33,7 @@ static const struct cau_flag flag_list[] = {
     {"--out", "DIR",
      "also write the results to DIR, as index.html and as JSON; with --vary, also a chart",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
+    QUESTION_DETAILS_FLAG("comparison"),
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
     QUESTION_FORMAT_FLAG,
@@ -71,7 +72,7 @@ static int forecast(const struct request *request)
     struct json_writer json = {.out = &text};
     answer_begin_json(&json, question, &answer.options);
     forecast_json(&json, &answer);
-    code = answer_print(question, out, &json, "forecast.json");
+    code = answer_print(question, out, &json, "forecast.json", NULL);
     return code != 0 ? code : sim_verdict_exit_code(answer.assessment.verdict);
 }
 

@@ -80,6 +80,7 @@ static const struct cau_flag flag_list[] = {
      "the charts tradeoff.png and front.png, and "
      "candidates.csv, which lists every policy that was tried",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
+    QUESTION_DETAILS_FLAG("answer"),
     {"--objective", "p90|p50|p99|mean",
      "what to minimize: a percentile of the duration, or its mean [p90]", CAU_FLAG_CALL,
      .take = set_objective},
@@ -155,13 +156,32 @@ static void append_flags(struct cau_text *text, const struct tune *tune, uint32_
     sim_over_done(over);
 }
 
+struct screen_parts {
+    const struct tune *tune;
+    const char *flags, *safer_flags;
+    const struct strv *fields;
+};
+
+static void render_screen(struct output *out, const void *data, struct screen_limits limits,
+                          struct strv *omitted)
+{
+    const struct screen_parts *parts = data;
+    tune_output_lead(out, parts->tune, parts->flags, parts->safer_flags, &limits);
+    screen_add_fields(out, parts->fields, limits);
+    if (limits.items == 0) {
+        strv_add(omitted, "the figures");
+    }
+}
+
 static int answer(const struct tune *tune, struct question *question, const char *notes)
 {
     CAU_TEXT(policy);
     CAU_TEXT(safer);
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
+    STRV fields = {0};
     OUTPUT *out = answer_begin(question);
+    output_record(out, &fields);
     append_flags(&policy, tune, tune->best, question);
     append_flags(&safer, tune, tune->safer, question);
     tune_output(out, tune, policy.data, safer.data);
@@ -174,13 +194,21 @@ static int answer(const struct tune *tune, struct question *question, const char
         output_field(out, "Profile", "%s/profile.json", question->out);
         if (write_files(tune, question, output_text(out)) != 0) {
             question->out = NULL; /* the answer is still printed */
-            answer_print(question, out, &json, NULL);
+            answer_print(question, out, &json, NULL, NULL);
             return CAU_EXIT_INPUT;
         }
+        output_record(out, NULL);
         tune_output_tradeoff(out, tune, question->out);
         tune_output_chart(out, question->out);
     }
-    int code = answer_print(question, out, &json, "tune.json");
+    const struct screen screen = {
+        .question = question,
+        .answer = &(struct screen_parts){tune, policy.data, safer.data, &fields},
+        .render = render_screen,
+        .items = 1,
+        .wanted_items = 1};
+    CAU_OWNED char *shorter = screen_shorten(&screen, output_text(out));
+    int code = answer_print(question, out, &json, "tune.json", shorter);
     return code != 0 ? code : tune->best == 0;
 }
 

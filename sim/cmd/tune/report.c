@@ -214,16 +214,16 @@ static void add_strength(struct output *out, const struct tune *tune)
     }
 }
 
-static void add_recommendation(struct output *out, const struct tune *tune, const char *flags)
+static bool has_current_duration(const struct tune *tune)
 {
-    const struct tune_trial *best = &tune->trials[tune->best];
-    struct stats_interval ratio = tune_ratio_interval(
-        best->samples[TUNE_TEST], tune->trials[0].samples[TUNE_TEST], tune->quantile);
+    return isfinite(tune_duration(tune->trials[0].samples[TUNE_TEST], tune->quantile).value);
+}
+
+static void add_banner_of_change(struct output *out, const struct tune *tune, const char *flags)
+{
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
-    bool has_duration =
-        isfinite(tune_duration(tune->trials[0].samples[TUNE_TEST], tune->quantile).value);
     const char *duration = tune_format_figure(tune, MEASURE_DURATION, tune->best, a);
-    if (has_duration) {
+    if (has_current_duration(tune)) {
         output_banner(out, OUTPUT_NEUTRAL,
                       "Use %s: runs take %s instead of %s (%s), within all limits.", flags,
                       duration, tune_format_figure(tune, MEASURE_DURATION, 0, b),
@@ -234,14 +234,66 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
                       "many runs to have such a figure.",
                       flags, duration, tune_objective_name(tune));
     }
-    required_output(out, tune->required, &best->assessment);
-    if (tune->trials[0].assessment.verdict != SIM_PASS) {
-        output_paragraph(out, "With the current policy:");
-        required_output(out, tune->required, &tune->trials[0].assessment);
+}
+
+static void add_banner_of_no_change(struct output *out, const struct tune *tune,
+                                    const char *safer_flags)
+{
+    static const char *const answers[] = {
+        [SIM_PASS] = "Keep the current policy: no other was shown to be faster within the limits.",
+        [SIM_INCONCLUSIVE] = "No recommendation: it is not known whether the current policy "
+                             "meets the requirements, and no faster one was shown to.",
+        [SIM_FAIL] = "No recommendation: the current policy fails a requirement, and no other "
+                     "was shown to meet all requirements and limits."};
+    if (tune->safer != 0) {
+        output_banner(out, OUTPUT_NEUTRAL,
+                      "No policy was shown to be faster within the limits, but `%s` is safer "
+                      "at the same speed.",
+                      safer_flags);
+    } else {
+        output_banner(out, OUTPUT_NEUTRAL, "%s", answers[tune->trials[0].assessment.verdict]);
     }
-    tune_output_differences(out, tune);
+}
+
+static void add_verdicts(struct output *out, const struct tune *tune, uint32_t index,
+                         const struct screen_limits *limits)
+{
+    if (limits != NULL) {
+        screen_add_verdicts(out, tune->required, &tune->trials[index].assessment, *limits);
+    } else {
+        required_output(out, tune->required, &tune->trials[index].assessment);
+    }
+}
+
+void tune_output_lead(struct output *out, const struct tune *tune, const char *flags,
+                      const char *safer_flags, const struct screen_limits *limits)
+{
+    if (tune->best != 0) {
+        add_banner_of_change(out, tune, flags);
+    } else {
+        add_banner_of_no_change(out, tune, safer_flags);
+    }
+    add_verdicts(out, tune, tune->best, limits);
+    if (tune->best != 0 && tune->trials[0].assessment.verdict != SIM_PASS) {
+        output_paragraph(out, "With the current policy:");
+        add_verdicts(out, tune, 0, limits);
+    }
+    if (limits == NULL || limits->items > 0) {
+        tune_output_differences(out, tune, limits == NULL || limits->minor);
+    }
+    if (tune->best != 0 && sim_lacks_rates(tune->space->base)) {
+        output_paragraph(
+            out, "The limits on failures are INCONCLUSIVE: no failure rates; see --assume.");
+    }
+}
+
+static void add_recommendation(struct output *out, const struct tune *tune, const char *flags)
+{
+    const struct tune_trial *best = &tune->trials[tune->best];
+    struct stats_interval ratio = tune_ratio_interval(
+        best->samples[TUNE_TEST], tune->trials[0].samples[TUNE_TEST], tune->quantile);
     output_command(out, "Flags", flags);
-    if (has_duration && ratio.high < 1) {
+    if (has_current_duration(tune) && ratio.high < 1) {
         output_field(out, "Gain",
                      "%.1f %% of the duration (95 %% confidence interval: %.1f to %.1f)",
                      100 * (1 - ratio.value), 100 * (1 - ratio.high), 100 * (1 - ratio.low));
@@ -320,27 +372,9 @@ void tune_output(struct output *out, const struct tune *tune, const char *flags,
     for (uint32_t i = 0; i < tune->count; i++) {
         runs += tune->trials[i].samples[TUNE_SEARCH].runs + tune->trials[i].samples[TUNE_TEST].runs;
     }
+    tune_output_lead(out, tune, flags, safer_flags, NULL);
     if (tune->best != 0) {
         add_recommendation(out, tune, flags);
-    } else {
-        static const char *const answers[] = {
-            [SIM_PASS] =
-                "Keep the current policy: no other was shown to be faster within the limits.",
-            [SIM_INCONCLUSIVE] = "No recommendation: it is not known whether the current policy "
-                                 "meets the requirements, and no faster one was shown to.",
-            [SIM_FAIL] = "No recommendation: the current policy fails a requirement, and no other "
-                         "was shown to meet all requirements and limits."};
-        const struct sim_assessment *present = &tune->trials[0].assessment;
-        if (tune->safer != 0) {
-            output_banner(out, OUTPUT_NEUTRAL,
-                          "No policy was shown to be faster within the limits, but `%s` is safer "
-                          "at the same speed.",
-                          safer_flags);
-        } else {
-            output_banner(out, OUTPUT_NEUTRAL, "%s", answers[present->verdict]);
-        }
-        required_output(out, tune->required, present);
-        tune_output_differences(out, tune);
     }
     add_safer(out, tune, safer_flags);
     add_rejected(out, tune);

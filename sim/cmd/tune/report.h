@@ -3,11 +3,15 @@
 #define TUNE_REPORT_H
 
 #include "analysis/output/output.h"
+#include "sim/cmd/screen.h"
 #include "sim/study/tune/search.h"
 
 /* `flags` are those of the recommended policy, and `safer_flags` those of the safer one. */
 void tune_output(struct output *out, const struct tune *tune, const char *flags,
                  const char *safer_flags);
+/* Only the part before the fields. `limits` is NULL for all of it; its one item is the table. */
+void tune_output_lead(struct output *out, const struct tune *tune, const char *flags,
+                      const char *safer_flags, const struct screen_limits *limits);
 void tune_json(struct json_writer *json, const struct tune *tune, const char *flags,
                const char *safer_flags);
 

@@ -143,18 +143,14 @@ static void add_rows(struct table *table, const char *name)
     }
 }
 
-void tune_output_differences(struct output *out, const struct tune *tune)
+void tune_output_differences(struct output *out, const struct tune *tune, bool with_equal)
 {
     CAU_TEXT(equal);
     struct table table = {.out = out, .tune = tune, .equal = &equal};
     add_rows(&table, "Differences");
-    if (equal.size > 0) {
+    if (with_equal && equal.size > 0) {
         output_paragraph(out, "%s: %s.",
                          table.count > 1 ? "About equal" : "With the current policy", equal.data);
-    }
-    if (tune->best != 0 && sim_lacks_rates(tune->space->base)) {
-        output_paragraph(
-            out, "The limits on failures are INCONCLUSIVE: no failure rates; see --assume.");
     }
 }
 

@@ -5,8 +5,8 @@
 #include "analysis/output/output.h"
 #include "sim/study/tune/search.h"
 
-/* Adds a table of the measures that differ, and a sentence with the others. */
-void tune_output_differences(struct output *out, const struct tune *tune);
+/* Adds a table of the measures that differ, and optionally a sentence with the others. */
+void tune_output_differences(struct output *out, const struct tune *tune, bool with_equal);
 
 /* Adds all measures with their limits, and the harm of each kind of bad update. */
 void tune_output_measures(struct output *out, const struct tune *tune);

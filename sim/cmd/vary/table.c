@@ -5,6 +5,7 @@
 #include "core/cli/options_notes.h"
 #include "core/util/owned.h"
 #include "sim/cmd/answer.h"
+#include "sim/cmd/vary/screen.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -142,10 +143,11 @@ void vary_table_clear(struct vary_table *table)
         sim_variant_done(&table->rows[i]);
     }
     strv_clear(&table->names);
+    strv_clear(&table->fields);
+    free(table->lead);
 }
 
-/* Are the rows samples of runs? Otherwise they are the worst cases of `verify`. */
-static bool is_sampled(const struct vary_table *table)
+bool vary_table_is_sampled(const struct vary_table *table)
 {
     return table->rows[0].row.runs > 0;
 }
@@ -193,7 +195,7 @@ static void choose(struct vary_table *table, uint32_t count)
 static void append_indifference(struct cau_text *text, const struct vary_table *table)
 {
     const struct vary *vary = table->vary;
-    bool any_failure = false, sampled = is_sampled(table);
+    bool any_failure = false, sampled = vary_table_is_sampled(table);
     for (uint32_t i = 0; i < vary->row_count; i++) {
         any_failure |= table->rows[i].estimate.events[CAMPAIGN_NODE_FAILED].probability > 0;
     }
@@ -233,7 +235,7 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
         cau_text_printf(text, "No row meets the requirements%s. ",
                         verdict == SIM_FAIL ? "" : " for certain");
     }
-    if (choice_all_abort(&table->rule) && is_sampled(table)) {
+    if (choice_all_abort(&table->rule) && vary_table_is_sampled(table)) {
         cau_text_say(text, "Most runs are aborted in every row; `caucus simulate` shows why. ");
     }
     if (choice_remaining(&table->rule) == vary->row_count) {
@@ -248,7 +250,7 @@ static void append_answer(struct cau_text *text, const struct vary_table *table)
                                              : "it meets the requirements";
     choice_append_explanation(text, &table->rule, eligible < vary->row_count ? reason : NULL);
     choice_append_worst_case(text, &table->rule);
-    if (is_sampled(table) && table->rows[0].estimate.runs < FEW_RUNS) {
+    if (vary_table_is_sampled(table) && table->rows[0].estimate.runs < FEW_RUNS) {
         cau_text_say(text, " More --runs may change the choice.");
     }
 }
@@ -281,7 +283,7 @@ static bool rows_differ(const struct choice *rule, size_t measure)
 /* malloc'd */
 static char *format_title(const struct vary_table *table, size_t measure)
 {
-    bool plain = measure == MEASURE_DURATION && !is_sampled(table);
+    bool plain = measure == MEASURE_DURATION && !vary_table_is_sampled(table);
     return xasprintf("%s %s", measures[measure].title[0],
                      plain ? "no fault" : measures[measure].title[1]);
 }
@@ -320,8 +322,8 @@ static void add_figure(struct output *out, const struct vary_table *table, uint3
     }
 }
 
-static void add_table(struct output *out, const struct vary_table *table, const size_t *shown,
-                      size_t count)
+void vary_table_add(struct output *out, const struct vary_table *table, const size_t *shown,
+                    size_t count, const bool *rows)
 {
     const struct vary *vary = table->vary;
     CAU_TEXT(titles);
@@ -335,6 +337,9 @@ static void add_table(struct output *out, const struct vary_table *table, const 
     cau_text_say(&titles, table->required->count > 0 ? "Required" : "");
     output_table(out, "Comparison", titles.data);
     for (uint32_t row = 0; row < vary->row_count; row++) {
+        if (rows != NULL && !rows[row]) {
+            continue;
+        }
         for (uint32_t i = 0; i < vary->axis_count; i++) {
             output_cell(out, "%s%s", vary_value(vary, row, i),
                         table->rows[row].row.preferred && i == 0 ? " (current)" : "")
@@ -349,11 +354,10 @@ static void add_table(struct output *out, const struct vary_table *table, const 
     }
 }
 
-/* Adds a table of the measures that differ, and a sentence with the others. */
-static void add_measures(struct output *out, const struct vary_table *table)
+size_t vary_table_columns(const struct vary_table *table, size_t columns[CHOICE_CRITERIA],
+                          struct cau_text *equal)
 {
-    size_t columns[CHOICE_CRITERIA], count = choice_columns(&table->rule, columns), different = 0;
-    CAU_TEXT(equal);
+    size_t count = choice_columns(&table->rule, columns), different = 0;
     bool any_differs = false;
     for (size_t i = 0; i < count; i++) {
         any_differs |= rows_differ(&table->rule, columns[i]);
@@ -362,19 +366,27 @@ static void add_measures(struct output *out, const struct vary_table *table)
         if (any_differs ? rows_differ(&table->rule, columns[i]) : i < TIE_COLUMNS) {
             columns[different++] = columns[i];
         } else {
-            append_range(&equal, table, columns[i]);
+            append_range(equal, table, columns[i]);
         }
     }
-    add_table(out, table, columns, different);
+    return different;
+}
+
+/* Adds a table of the measures that differ, and a sentence with the others. */
+static void add_measures(struct output *out, const struct vary_table *table)
+{
+    size_t columns[CHOICE_CRITERIA];
+    CAU_TEXT(equal);
+    vary_table_add(out, table, columns, vary_table_columns(table, columns, &equal), NULL);
     if (equal.size > 0) {
-        output_paragraph(out, "About equal in all rows: %s.", equal.data);
+        output_paragraph(out, VARY_ABOUT_EQUAL, equal.data);
     }
 }
 
 /* For max_failed_nodes: explains a side of the trade on which the rows do not differ. */
 static void add_free_sides(struct output *out, const struct vary_table *table)
 {
-    if (!vary_pins_max_lost(table->vary) || !is_sampled(table)) {
+    if (!vary_pins_max_lost(table->vary) || !vary_table_is_sampled(table)) {
         return;
     }
     const struct choice *rule = &table->rule;
@@ -447,6 +459,7 @@ struct output *vary_table_output(struct vary_table *table)
     CAU_TEXT(lead);
     CAU_TEXT(flags);
     decide(&lead, table);
+    table->lead = xstrdup(lead.data);
     const struct sim_variant *chosen = &table->rows[table->choice];
     output_banner(out, OUTPUT_NEUTRAL, "%s", lead.data);
     required_output(out, table->required, &chosen->assessment);
@@ -468,13 +481,15 @@ struct output *vary_table_output(struct vary_table *table)
     if (chosen->worst != CAU_NO_NODE) {
         bool matters = base->captured || rows_differ(&table->rule, MEASURE_DOWNTIME);
         output_select(out, matters ? OUTPUT_BOTH : OUTPUT_PAGE);
-        output_field(
-            out, "Downtime", "In row *, the service that is down longest is %s%s.%s",
-            is_sampled(table) ? "usually " : "", chosen->scenario->services[chosen->worst].name,
-            base->captured ? " The durations of operations that were never measured are estimates."
-                           : "");
+        output_field(out, "Downtime", "In row *, the service that is down longest is %s%s.%s",
+                     vary_table_is_sampled(table) ? "usually " : "",
+                     chosen->scenario->services[chosen->worst].name,
+                     base->captured
+                         ? " The durations of operations that were never measured are estimates."
+                         : "");
         output_select(out, OUTPUT_BOTH);
     }
+    output_record(out, &table->fields);
     return out;
 }
 
@@ -552,15 +567,17 @@ static void put_row(struct json_writer *json, const char *key, const struct vary
 int vary_table_answer(const struct vary_table *table, struct output *out, struct json_writer *json)
 {
     size_t shown[CHOICE_CRITERIA];
+    output_record(out, NULL);
     if (table->question->out != NULL) {
         add_chart(out, table);
     }
     output_select(out, OUTPUT_PAGE);
-    for (uint32_t i = 0; is_sampled(table) && i < choice_columns(&table->rule, shown); i++) {
+    for (uint32_t i = 0; vary_table_is_sampled(table) && i < choice_columns(&table->rule, shown);
+         i++) {
         const struct measure_info *info = &measures[shown[i]];
         output_field(out, "Columns", "%s %s: %s", info->title[0], info->title[1], info->meaning);
     }
-    if (is_sampled(table)) {
+    if (vary_table_is_sampled(table)) {
         output_field(out, "Note",
                      "Harm counts until an hour after the run, or after the last crash that its "
                      "update causes.");
@@ -584,7 +601,8 @@ int vary_table_answer(const struct vary_table *table, struct output *out, struct
             break;
         }
     }
-    int code = answer_print(table->question, out, json, "comparison.json");
+    CAU_OWNED char *screen = vary_shorten(table, output_text(out));
+    int code = answer_print(table->question, out, json, "comparison.json", screen);
     return code != 0 ? code
                      : sim_verdict_exit_code(table->rows[table->given_choice].assessment.verdict);
 }

@@ -19,6 +19,8 @@ struct vary_table {
     struct strv names; /* of the rows */
     uint32_t choice;
     uint32_t given_choice; /* the same, or the best other row if that is an added one */
+    char *lead;            /* the answer in words */
+    struct strv fields;    /* those that the command has added, as output_record stores them */
     bool has_strength;
     struct choice_strength strengths[SIM_RATE_SCALES];
 };
@@ -31,7 +33,21 @@ void vary_table_clear(struct vary_table *table);
 /* Chooses one of the rows, which have their figures, and starts an output with the answer. */
 struct output *vary_table_output(struct vary_table *table);
 
-/* Prints it, after the command has added its fields and begun the JSON. Returns the exit code. */
+/* Are the rows samples of runs? Otherwise they are the worst cases of `verify`. */
+bool vary_table_is_sampled(const struct vary_table *table);
+
+/* Lists the measures in which the rows differ, and returns their number. Appends the others, with
+ * their ranges, to `equal`. */
+size_t vary_table_columns(const struct vary_table *table, size_t columns[CHOICE_CRITERIA],
+                          struct cau_text *equal);
+#define VARY_ABOUT_EQUAL "About equal in all rows: %s."
+
+/* Adds the table with these measures. `rows` selects the rows, or is NULL for all. */
+void vary_table_add(struct output *out, const struct vary_table *table, const size_t *shown,
+                    size_t count, const bool *rows);
+
+/* Prints the output, after the command has added its fields and begun the JSON. Returns the exit
+ * code. */
 int vary_table_answer(const struct vary_table *table, struct output *out, struct json_writer *json);
 
 #endif

@@ -33,6 +33,12 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
 char *verify_headline(const struct verify_answer *answer);
 char *verify_no_fault_text(const struct verify_answer *answer);
 char *verify_basis_text(const struct verify_answer *answer);
+/* Only the guesses and omissions among that. */
+char *verify_short_basis_text(const struct verify_answer *answer);
+
+/* screen.c: prints `whole`, or on a terminal one screen. `root` is from verify_json. */
+void verify_print(const struct question *question, const struct verify_answer *answer,
+                  const cJSON *root, const char *whole);
 
 /* json.c */
 cJSON *verify_json(const struct verify_answer *answer);

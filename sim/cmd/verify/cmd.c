@@ -83,6 +83,7 @@ static const struct cau_flag flag_list[] = {
      "write the results to DIR: index.html with a chart, verify.json, and each worst case as a "
      "scenario for `caucus simulate`. With --vary: index.html and comparison.json",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
+    QUESTION_DETAILS_FLAG("answer"),
     {"--faults", "K",
      "at most K faults in one run, 1 to 3 [2; with --vary 1]. With this flag, requirements apply "
      "to runs with up to K faults; without it, only to runs with a single fault",
@@ -207,7 +208,7 @@ static int give_answer(const struct request *request, struct verify_worst *worst
         output_field(out, "Note",
                      "--out DIR writes a page with a chart, and each case as a scenario");
     }
-    fputs(question->json ? json : output_text(out), stdout);
+    verify_print(question, &answer, root, question->json ? json : output_text(out));
     code = question->out != NULL ? verify_out_write(question, &answer, json) : 0;
     code = code == 0 ? keep_captured(question) : code;
     if (code != 0) {

@@ -160,6 +160,42 @@ static void append_assumptions(struct cau_text *text, const struct scenario *sce
     }
 }
 
+static void append_omissions(struct cau_text *text, const struct scenario *scenario)
+{
+    append_assumptions(text, scenario);
+    sim_append_ignored_options(text, ". The model ignores the cluster's ", scenario);
+    if (scenario->platform.loaded != NULL) {
+        cau_text_say(text, ". The fault search " SIM_WITHOUT_PLATFORM);
+    }
+}
+
+static bool omits_later_crashes(const struct verify_timings *timings)
+{
+    return timings->options.kinds == VERIFY_ALL_KINDS && !timings->scenario->bad_updates.given;
+}
+
+char *verify_short_basis_text(const struct verify_answer *answer)
+{
+    const struct verify_base *base = &answer->search->space->base;
+    struct cau_text text;
+    cau_text_init(&text);
+    cau_text_printf(&text, "Other faults may do worse%s. Lost writes are not counted",
+                    omits_later_crashes(&answer->worst->timings)
+                        ? ", such as an update that crashes its node later"
+                        : "");
+    cau_text_say(&text, base->removed_faults ? ", nor are the scenario's own faults" : "");
+    for (uint32_t i = 0; i < answer->worst->timings.count; i++) {
+        if (answer->worst->timings.passes[i].space.base.timing.kind == SIM_TIMING_UNMEASURED) {
+            cau_text_say(&text,
+                         ". Some durations are unknown, and were also tried at their timeouts");
+            break;
+        }
+    }
+    append_omissions(&text, &base->scenario);
+    cau_text_say(&text, ".");
+    return cau_text_take(&text);
+}
+
 char *verify_basis_text(const struct verify_answer *answer)
 {
     const struct verify_base *base = &answer->search->space->base;
@@ -169,11 +205,7 @@ char *verify_basis_text(const struct verify_answer *answer)
                     base->removed_faults ? ", without the scenario's own faults and failure rates"
                                          : "");
     append_timings(&text, &answer->worst->timings);
-    append_assumptions(&text, &base->scenario);
-    sim_append_ignored_options(&text, ". The model ignores the cluster's ", &base->scenario);
-    if (base->scenario.platform.loaded != NULL) {
-        cau_text_say(&text, ". The fault search " SIM_WITHOUT_PLATFORM);
-    }
+    append_omissions(&text, &base->scenario);
     for (uint32_t i = 0; i < base->scenario.service_count; i++) {
         if (base->scenario.services[i].client_recovery > 0) {
             cau_text_say(&text, ". Downtime includes the time in which clients recover");
@@ -182,7 +214,7 @@ char *verify_basis_text(const struct verify_answer *answer)
     }
     cau_text_say(&text, ". A running replica never lags, and lost writes are not counted.");
     const struct verify_timings *timings = &answer->worst->timings;
-    if (timings->options.kinds == VERIFY_ALL_KINDS && !timings->scenario->bad_updates.given) {
+    if (omits_later_crashes(timings)) {
         CAU_OWNED char *delayed =
             sim_harm_describe_delayed(timings->scenario, timings->options.seed);
         cau_text_printf(&text, delayed != NULL ? " %s" : "", delayed);

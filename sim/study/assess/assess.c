@@ -122,9 +122,10 @@ static double known_probability(const struct sim_count *count)
                                                      : known;
 }
 
-static void describe_count(struct cau_text *text, const struct sim_requirement *requirement,
-                           const struct sim_count *count, const struct sim_estimate *estimate,
-                           bool with_bounds)
+/* Returns where the figures end and the conditions begin. */
+static size_t describe_count(struct cau_text *text, const struct sim_requirement *requirement,
+                             const struct sim_count *count, const struct sim_estimate *estimate,
+                             bool with_bounds)
 {
     enum sim_verdict verdict = sim_verdict_of(count, requirement->below);
     const char *unit = strchr(requirement->text, '%') != NULL ? " %" : ""; /* as it was asked */
@@ -158,12 +159,14 @@ static void describe_count(struct cau_text *text, const struct sim_requirement *
     } else if (with_bounds) {
         cau_text_printf(text, ", so between %g%s and %g%s", low, unit, high, unit);
     }
+    size_t conditions_at = text->size;
     bool is_harm =
         requirement->event == CAMPAIGN_QUORUM_LOST || requirement->event == SIM_EVENT_DOWN;
     if (is_harm && estimate->no_quorum_before.probability > 0) {
         cau_text_printf(text, "; apart from that, %g%s of the runs begin without quorum",
                         scale * known_probability(&estimate->no_quorum_before), unit);
     }
+    return conditions_at;
 }
 
 /* What the sample shows without further runs. */
@@ -252,7 +255,8 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
     enum sim_verdict verdict = sim_verdict_of(count, options->requirements[index].below);
     bool complete = gap.missing == SIM_MISSING_NOTHING;
     CAU_TEXT(detail);
-    describe_count(&detail, &options->requirements[index], count, estimate, complete);
+    size_t conditions_at =
+        describe_count(&detail, &options->requirements[index], count, estimate, complete);
     if (complete && verdict == SIM_INCONCLUSIVE) {
         const char *runs =
             count->roots > 0 ? "a larger sample; more --roots of `caucus policy rare` may decide it"
@@ -273,8 +277,11 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
     }
     sim_append_given_durations(&detail, complete ? "; with the given durations" : "",
                                options->scenario);
-    return sim_judge_evidence(verdict == SIM_FAIL, verdict == SIM_PASS, detail.data, gap,
-                              options->scenario, options->subject);
+    struct sim_judgement judgement =
+        sim_judge_evidence(verdict == SIM_FAIL, verdict == SIM_PASS, detail.data, gap,
+                           options->scenario, options->subject);
+    judgement.conditions_at = conditions_at;
+    return judgement;
 }
 
 int sim_assess_sample(struct sim_assessment *assessment, const struct sim_estimate_options *options,
@@ -361,6 +368,7 @@ void sim_assess_findings(struct sim_assessment *assessment,
                           sim_judge(found->verdict == SIM_FAIL, passed, found->detail,
                                     found->missing, found->command));
             strv_add_all(&assessment->judgements[one->index].not_covered, &found->not_covered);
+            assessment->judgements[one->index].conditions_at = found->conditions_at;
         }
     }
 }

@@ -112,8 +112,9 @@ static bool needs_successor(const struct verify_timings *timings,
            has_successor(timings->scenario);
 }
 
-static void describe_no_violation(struct cau_text *text, const struct verify_worst *worst,
-                                  uint32_t index)
+/* Returns where the figures end and the conditions begin. */
+static size_t describe_no_violation(struct cau_text *text, const struct verify_worst *worst,
+                                    uint32_t index)
 {
     const struct verify_search *search = &worst->timings.search;
     enum sim_quantity quantity = search->requirements[index].quantity;
@@ -128,6 +129,7 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
     if ((quantity == SIM_DOWNTIME || quantity == SIM_DURATION) && value > 0) {
         cau_text_printf(text, " (at most %s)", forecast_span(value, span));
     }
+    size_t conditions_at = text->size;
     const struct scenario *scenario = &search->space->base.scenario;
     if (scenario_has_fence_needs(scenario, FENCE_NEEDS_UNSTATED)) {
         cau_text_say(text, ", if fencing works");
@@ -149,6 +151,7 @@ static void describe_no_violation(struct cau_text *text, const struct verify_wor
     if (scenario->captured && scenario->note != NULL && *scenario->note != '\0') {
         cau_text_say(text, "; under the capture's assumptions");
     }
+    return conditions_at;
 }
 
 static struct sim_judgement judge(const struct verify_worst *worst, uint32_t index,
@@ -173,6 +176,7 @@ static struct sim_judgement judge(const struct verify_worst *worst, uint32_t ind
         violated = violation != NULL && !gap.tolerance.holds; /* however short they are */
     }
     CAU_TEXT(detail);
+    size_t conditions_at = 0;
     if (violation != NULL) {
         verify_describe_case(&detail, scenario, violation);
     } else if (worst->defect) {
@@ -180,9 +184,12 @@ static struct sim_judgement judge(const struct verify_worst *worst, uint32_t ind
     } else if (gap.missing != SIM_MISSING_NOTHING) {
         cau_text_say(&detail, "no violation was found");
     } else {
-        describe_no_violation(&detail, worst, index);
+        conditions_at = describe_no_violation(&detail, worst, index);
     }
-    return sim_judge_evidence(violated, !worst->defect, detail.data, gap, scenario, subject);
+    struct sim_judgement judgement =
+        sim_judge_evidence(violated, !worst->defect, detail.data, gap, scenario, subject);
+    judgement.conditions_at = conditions_at;
+    return judgement;
 }
 
 int verify_worst_conclude(struct verify_worst *worst, struct sim_subject subject, char **reterr_why)
