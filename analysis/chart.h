@@ -9,6 +9,10 @@
 
 #define CHART_MARGIN 14 /* pixels around the picture */
 
+/* The colours of a service's downtime, in every chart. */
+#define CHART_PLANNED_DOWNTIME    0x6d28d9
+#define CHART_UNEXPECTED_DOWNTIME 0xdc2626
+
 /* In the order of drawing. Plain boxes cover each other in the order in which they were added. */
 enum chart_style { CHART_PLAIN, CHART_SOLID, CHART_HATCH, CHART_MARK };
 

@@ -159,7 +159,7 @@ void verify_report_cases(struct output *out, const cJSON *root)
     const cJSON *cases = json_get(root, "Cases");
     size_t number = json_count(json_get(root, "Defects"));
     verify_report_defects(out, root);
-    output_table(out, "Cases", "Case|Fault|Effect|Without a run|Possible");
+    output_table(out, "Cases", "Case|Fault|Effect|Without a run|Vulnerable for");
     JSON_FOR_EACH (one, cases) {
         output_cell(out, "%zu", ++number);
         add_cells(out, cases, one);

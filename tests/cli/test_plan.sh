@@ -44,7 +44,7 @@ expect_wording decision '^Ready: .*web.*1m'
 want "it must fit a screen: $(cat out)" awk 'length > 80 || NR > 24 { exit 1 }' out
 screen_wording 'out<=2: PASS' 'kernel, tool' 'Sat 2027-01-09 22:00' '^Searched'
 contains_all p/index.html '&lt;b&gt;x' "$(jq -r .Digest p/plan.json)" 'caucus rollback' 'needs a restart'
-! command -v gnuplot >/dev/null || contains_all p/index.html '<svg' 'to Sat 2027-01-09 23:00'
+! command -v gnuplot >/dev/null || contains_all p/index.html '<svg' 'to Sat 2027-01-09 23:00' 'rgb(109, 40, 217)' # planned downtime
 first_sheet p
 contains_all sheet 'Approved by Date Signature'
 want "no secret may be saved" [ -z "$(grep -rl hunter2 p)" ]
@@ -67,7 +67,7 @@ old=$(jq -r '.Digest[:16]' p/plan.json)
 ends 0 plan pair.json "$@" $(seq -f '--require=out<=%g' 2 9) --out p
 want "it must fit a screen: $(cat out)" awk 'length > 80 || NR > 24 { exit 1 }' out
 contains_all out 'out<=9: PASS' Downtime 'Worst case'
-screen_wording 'index.html.*Order'
+screen_wording 'index.html.*order'
 contains_all p/index.html '<dt>Order'
 expect_wording err "$old.*$(jq -r '.Digest[:16]' p/plan.json)"
 

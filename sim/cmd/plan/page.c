@@ -404,10 +404,11 @@ static void output_details(struct output *out, const struct plan *plan, const st
     output_findings(out, plan);
     if (plan->worst.cases.count > 0) {
         output_heading(out, "What can go wrong");
-        output_paragraph(out, "These are the worst effects of one fault during the run, however "
-                              "unlikely it is. \"Without a run\" is what the same fault would do "
-                              "on any other day, and \"Possible\" is roughly for how much of the "
-                              "run it has this effect. `caucus verify` suggests remedies.");
+        output_paragraph(out,
+                         "These are the worst effects of one fault during the run, however "
+                         "unlikely it is. \"Without a run\" is what the same fault would do "
+                         "on any other day, and \"Vulnerable for\" is roughly the part of the "
+                         "run in which it has this effect. `caucus verify` suggests remedies.");
         verify_output_cases(out, &plan->worst.cases);
     }
     output_failure_handling(out, plan);
@@ -478,21 +479,24 @@ static uint32_t count_lines(const char *text)
     return count;
 }
 
-/* Leaves out the fields in `omitted`, and names those in `named`. */
+/* Leaves out the fields in `omitted`, and names the subjects in `named`. */
 static char *render_summary(const struct plan *plan, const struct strv *omitted,
                             const struct strv *named)
 {
     OUTPUT *out = output_new(PLAN_COMMAND);
-    CAU_OWNED char *names = strv_join(named, ", ");
+    CAU_TEXT(names);
+    for (uint32_t i = 0; i < named->count; i++) {
+        cau_text_item(&names, i + 1 < named->count ? ", " : " and ", "%s", named->list[i]);
+    }
     output_omit(out, omitted);
     output_decision(out, plan);
     output_summary(out, plan);
     output_execution(out, plan);
     if (plan->question.out != NULL) {
         output_field(out, "Page", "%s/index.html%s%s", plan->question.out,
-                     named->count > 0 ? " also has " : "", names);
+                     named->count > 0 ? " also shows the " : "", names.data);
     } else if (named->count > 0) {
-        output_field(out, "Page", "--out DIR saves a page that also has %s", names);
+        output_field(out, "Page", "--out DIR saves a page that also shows the %s", names.data);
     } else {
         output_field(out, "Page", "--out DIR saves the plan, with a page that has all details");
     }
@@ -501,22 +505,26 @@ static char *render_summary(const struct plan *plan, const struct strv *omitted,
 
 char *plan_render_screen(const struct plan *plan)
 {
-    static const char *const minor[] = {"Waits",      "Order",      "Duration", "Starts",
-                                        "Windows",    "Bad update", "Advice",   "Risk",
-                                        "Redundancy", "Failback"};
+    static const struct {
+        const char *label, *subject;
+    } minor[] = {{"Waits", "waiting times"},   {"Order", "node order"},
+                 {"Duration", "duration"},     {"Starts", "start time"},
+                 {"Windows", "windows"},       {"Bad update", "harm of a bad update"},
+                 {"Advice", "advice"},         {"Risk", "risk"},
+                 {"Redundancy", "redundancy"}, {"Failback", "failback"}};
     STRV omitted = {0}, named = {0};
     char *screen = render_summary(plan, &omitted, &named);
     for (size_t i = 0; i < ARRAY_SIZE(minor) && count_lines(screen) > SCREEN_LINES; i++) {
-        if (streq(minor[i], "Order") && plan->captured == NULL && plan->check != NULL) {
+        if (streq(minor[i].label, "Order") && plan->captured == NULL && plan->check != NULL) {
             continue; /* it is the main thing that a saved configuration can tell */
         }
-        if (streq(minor[i], "Advice") && plan->captured != NULL) {
+        if (streq(minor[i].label, "Advice") && plan->captured != NULL) {
             continue; /* this plan can be run, without protection from late failures */
         }
-        strv_add(&omitted, minor[i]);
+        strv_add(&omitted, minor[i].label);
         CAU_OWNED char *shorter = render_summary(plan, &omitted, &named);
         if (!streq(shorter, screen)) { /* the plan has such a field */
-            strv_add(&named, minor[i]);
+            strv_add(&named, minor[i].subject);
             cau_replace(&screen, render_summary(plan, &omitted, &named));
         }
     }

@@ -16,7 +16,11 @@ enum { WIDTH = 900, LEFT = 130, RIGHT = 24, TOP = 6, LANE = 17 }; /* pixels */
 
 static const struct chart_look window_look = {.colour = 0xb7dfc0};
 static const struct chart_look outage_look = {
-    .legend = "service down", .colour = 0xb91c1c, .height = 0.75, .rank = RUN_PHASES};
+    .legend = "service down", .colour = CHART_PLANNED_DOWNTIME, .height = 0.75, .rank = RUN_PHASES};
+static const struct chart_look lasting_outage_look = {.legend = "service stays down",
+                                                      .colour = CHART_UNEXPECTED_DOWNTIME,
+                                                      .height = 0.75,
+                                                      .rank = RUN_PHASES + 1};
 
 /* The part of the run that one chart shows. */
 struct part {
@@ -140,7 +144,7 @@ static void draw_services(struct part *part)
         }
         double from = x_of(part, outage->from);
         chart_box(
-            &part->chart, &outage_look, from,
+            &part->chart, outage->to != CAU_NEVER ? &outage_look : &lasting_outage_look, from,
             MAX(x_of(part, visible_end(timeline, outage)), from + 2 * chart_pixel(&part->chart)),
             y[outage->index], 0.7 * LANE);
     }
