@@ -60,6 +60,10 @@ goes '' 'Succeeded 1T01:0 2T01:0 2T01:1 3T01:0' --window "$night" --canary 1 --c
 ends 0 forecast scenarios/canary.json --canary 2 --canary-soak 1h
 expect_wording "$tmp/out" '^Order .* 2 .* 1h\b'
 
+ends 0 forecast scenarios/windows.json --runs 10 --window 'Sat 22:00-23:30 UTC'
+expect_match "$tmp/out" '^Windows .* 0 % '
+expect_wording "$tmp/out" '^Duration .*[0-9]d.* windows'
+
 # overruns PROBABILITY CONDITION
 overruns() {
     ends 0 forecast scenarios/windows.json --runs 1000 --window-probability "$1" --format json

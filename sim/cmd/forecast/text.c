@@ -220,15 +220,15 @@ static void say_length(const struct answer *answer)
     if (forecast->begun > 0) {
         say_windows(answer, most);
     }
-    if (forecast->begun > 0 && forecast->overruns >= estimate->runs / 2) {
-        return; /* most of the duration is waiting */
-    }
     cau_text_printf(text, "about %s", forecast_span(median, one));
     if (most == SIM_NEVER) {
         cau_text_printf(text, ", but %s of the runs are aborted",
                         format_count(&estimate->aborted, other));
     } else if (strcmp(one, forecast_span(most, other)) != 0) {
         cau_text_printf(text, ", 90th percentile %s", other);
+    }
+    if (forecast->begun > 0 && forecast->overruns >= estimate->runs / 2) {
+        cau_text_say(text, ", including the time between windows");
     }
     if (answer->scenario->start_ms != SCENARIO_DEFAULT_START_MS && forecast->begun == 0) {
         cau_text_printf(text, "; started at %s, it ends at %s",
