@@ -156,6 +156,20 @@ static void append_flags(struct cau_text *text, const struct tune *tune, uint32_
     sim_over_done(over);
 }
 
+/* The file is written in any case, because scripts pass it on to `caucus run --profile`. */
+static const char *describe_profile(const struct tune *tune)
+{
+    if (tune->best != 0) {
+        return "";
+    }
+    if (tune->safer != 0) {
+        return " has the current policy, not the safer one";
+    }
+    return tune->trials[0].assessment.verdict == SIM_PASS
+               ? " has the current policy, unchanged"
+               : " has the current policy, unchanged; it is not a recommendation";
+}
+
 struct screen_parts {
     const struct tune *tune;
     const char *flags, *safer_flags;
@@ -191,7 +205,7 @@ static int answer(const struct tune *tune, struct question *question, const char
         &(struct sim_estimate_options){.runs = tune->test_runs, .engine = tune->again.engine});
     tune_json(&json, tune, policy.data, safer.data);
     if (question->out != NULL) {
-        output_field(out, "Profile", "%s/profile.json", question->out);
+        output_field(out, "Profile", "%s/profile.json%s", question->out, describe_profile(tune));
         if (write_files(tune, question, output_text(out)) != 0) {
             question->out = NULL; /* the answer is still printed */
             answer_print(question, out, &json, NULL, NULL);
