@@ -203,6 +203,10 @@ int scenario_profile_parse(const char *text, size_t size, struct cau_options *op
     struct scn_reader reader = {0};
     JSON_OWNED *json = json_parse(text, size, &reader.why);
 
+    if (json_get(json, "caucus") && json_get(json, "nodes")) {
+        *reterr_why = xstrdup(SCENARIO_NOT_A_PROFILE);
+        return -EINVAL;
+    }
     if (json) {
         cau_options_begin_layer(options);
         scn_read_options(&reader, &(struct scn_at){.json = json}, options);

@@ -5,6 +5,8 @@
 
 #include "core/cli/options.h"
 
+#define SCENARIO_NOT_A_PROFILE "is a scenario, but a profile (a file of options) is expected here"
+
 /* Sets in `options` what the file says and leaves the rest; options->given then tells what it said.
  * Returns 0, or -EINVAL with one sentence (malloc'd) that begins with the path. */
 int scenario_profile_read(const char *path, struct cau_options *options, char **reterr_why);

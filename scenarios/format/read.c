@@ -118,6 +118,16 @@ static void read_object(struct scn_reader *reader, const struct scn_row *row,
 
 /* ---- the whole --------------------------------------------------------------------------- */
 
+static bool has_only_options(const cJSON *object)
+{
+    JSON_FOR_EACH (member, object) {
+        if (!member->string || !cau_option_find(member->string)) {
+            return false;
+        }
+    }
+    return json_count(object) > 0;
+}
+
 /* Is the document of this kind, and of the one version there is? */
 static void check_version(struct scn_reader *reader, const struct scn_at *at, const char *key)
 {
@@ -131,7 +141,10 @@ static void check_version(struct scn_reader *reader, const struct scn_at *at, co
                      kinds[i][1], key, FORMAT_VERSION);
         }
     }
-    if (!version.json) {
+    if (!version.json && has_only_options(at->json) && !json_get(at->json, "nodes")) {
+        scn_fail(reader, at, "is a profile (a file of options), but %s is expected here",
+                 kinds[strcmp(key, kinds[0][0]) != 0][1]);
+    } else if (!version.json) {
         scn_fail_key(reader, at, key, "must be given; it is the version of the format, %d",
                      FORMAT_VERSION);
     } else if (scn_number(&version) != FORMAT_VERSION) {

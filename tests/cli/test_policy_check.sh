@@ -132,6 +132,10 @@ expect_refusal 64 'standard input' policy check - --on five.json --against - </d
 expect_refusal 64 own policy check old.json --on five.json --require 'P(failed)<=own'
 expect_refusal 65 absent.json policy check old.json --on five.json --against absent.json
 expect_refusal 65 absent.json policy check old.json --on five.json absent.json
+expect_refusal 65 'five.json: .*scenario.*profile.* --on' policy check five.json --on old.json
+expect_refusal 65 'shop: .*scenario.*profile.* --on' policy check shop --on old.json
+expect_refusal 65 'old.json: .*profile.*scenario' policy check old.json --on five.json old.json
+expect_refusal 65 'five.json: .*scenario.*profile' simulate five.json --profile five.json
 expect_refusal 65 absent.limits policy check old.json --on five.json --limits absent.limits
 expect_refusal 65 'pair.json.*max_failed_nodes' policy check loose.json --on five.json pair.json
 expect_refusal 65 'loose.json.*max_failed_nodes' policy check old.json --on pair.json --against loose.json

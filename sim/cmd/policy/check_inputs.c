@@ -82,6 +82,16 @@ static int parse_limits(const struct policy_check *check, struct checked_scenari
 
 /* ---- policies ---- */
 
+/* The name of an installed example counts too. */
+static bool is_scenario(const char *path)
+{
+    CAU_OWNED char *why = NULL;
+    struct scenario *scenario = scenario_read_file(path, NULL, &why);
+    bool found = scenario != NULL;
+    scenario_free(scenario);
+    return found;
+}
+
 /* Adds the options that the profile sets to `named`. `path` may be NULL. */
 static int add_profile_options(struct cau_option_rows *named, const char *path)
 {
@@ -98,6 +108,11 @@ static int add_profile_options(struct cau_option_rows *named, const char *path)
     CAU_AT_END(cau_options_done) struct cau_options options;
     cau_options_init(&options);
     if (scenario_profile_read(path, &options, &why) != 0) {
+        if (is_scenario(path)) {
+            cau_replace(&why, xasprintf("%s: " SCENARIO_NOT_A_PROFILE
+                                        "; write `caucus policy check PROFILE --on SCENARIO`",
+                                        scn_file_name(path)));
+        }
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
     cau_option_rows_add(named, &options.given);
