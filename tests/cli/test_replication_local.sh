@@ -1,6 +1,6 @@
 #!/bin/bash
 # test_replication_local.sh - what the helper reports of real Redis and MariaDB replicas, by itself and by the probe
-# in STORAGE.md. The primaries listen on a loopback address of their own.
+# in SERVICES.md. The primaries listen on a loopback address of their own.
 set -euo pipefail
 helper=$CAUCUS_BUILD/bin/caucus-node
 for tool in "$helper" crm_resource redis-cli mariadbd mariadb /usr/lib/ocf/resource.d/heartbeat/redis; do
@@ -92,7 +92,7 @@ reports "MariaDB: no link" db . 'is not connected to the primary'
 
 mkdir -p "$work/etc/caucus/replica-probes"
 printf '%s\n' '[client]' user=repl "password=$password" "socket=$work/replica.sock" port=13306 >"$work/etc/caucus/login.cnf"
-sed -n '/^## A probe for a database/,/^## M/s/^    //p' "$(dirname "$0")/../../real-backend/manual/STORAGE.md" |
+sed -n '/^### A probe for a database/,/^#/s/^    //p' "$(dirname "$0")/../../real-backend/manual/SERVICES.md" |
     sed "s|/etc/|$work&|; s|primary.example.com|$host|" | install /dev/stdin "$work/etc/caucus/replica-probes/db"
 reports "the probe: no link" db ! 'is not in sync: disconnected'
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env -S python3 -B
 """Builds the manual as a site that can be browsed and searched without a network.
 
-The site has README.md and every page that its links lead to. The tables under the README's heading "Manual" become the
-navigation, and the search prefers the guides in the first of them.
+The site has README.md and every page that its links lead to. The README's table of guides and the tables of the index
+become the navigation, and the search prefers the guides.
 The commands of the gallery are executed, and each one's timeline is inserted below it.
 """
 import argparse
@@ -19,6 +19,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 TOP = HERE.parents[2]
 README = Path("README.md")
+INDEX = Path("core/REFERENCE.md")
 GALLERY = Path("scenarios/GALLERY.md")
 LINK = re.compile(r"(?<=\]\()[\w./-]+(?=[#)])")
 
@@ -45,11 +46,23 @@ def copy_pages(source: Path) -> set[Path]:
     return {file for file in seen if file.suffix == ".md"} - {README}
 
 
+def read_guides() -> list[Path]:
+    """Returns the pages in the README's table of guides."""
+    section = (TOP / README).read_text("utf-8").partition("\n## Manual\n")[2]
+    return [Path(link) for row in section.splitlines() if row.startswith("|") for link in LINK.findall(row)]
+
+
+def read_index() -> list[tuple[str, list[Path]]]:
+    """Returns each heading of the index with its pages."""
+    sections = [part.partition("\n") for part in (TOP / INDEX).read_text("utf-8").split("\n## ")[1:]]
+    return [(heading, [Path(os.path.normpath(INDEX.parent / link)) for link in LINK.findall(table)])
+            for heading, _, table in sections]
+
+
 def add_navigation(index: Path, pages: set[Path]) -> None:
-    """Appends a section of the navigation for each row of the README's tables, and one for the remaining pages."""
+    """Appends the navigation: the guides, the sections of the index, and the remaining pages."""
     text = index.read_text("utf-8")
-    rows = re.findall(r"^\| ([^|]+) \|(.*\]\(.*)\|$", text.partition("\n## Manual\n")[2], re.M)
-    sections = [(caption, [Path(link) for link in LINK.findall(cell)]) for caption, cell in rows]
+    sections = [("Guides", [*read_guides(), INDEX]), *read_index()]
     remaining = set(pages)
     for caption, links in [*sections, ("Further pages", sorted(pages))]:
         entries = [link for link in dict.fromkeys(links) if link in remaining]
@@ -61,8 +74,7 @@ def add_navigation(index: Path, pages: set[Path]) -> None:
 
 def write_scorer(scorer: Path) -> None:
     """A guide with the search term in a heading ranks above all reference pages; one that only mentions it does not."""
-    table = (TOP / README).read_text("utf-8").partition("\n## Manual\n")[2].partition("\n| Reference ")[0]
-    guides = json.dumps([link.removesuffix(".md") for link in LINK.findall(table)])
+    guides = json.dumps([str(page.with_suffix("")) for page in read_guides()])
     scorer.write_text(f"Scorer.score = ([page, , , , score]) => {guides}.includes(page) ? 10 * score : score;\n", "utf-8")
 
 

@@ -1,5 +1,5 @@
 /* SCAN, STAGE and INSTALL: the job that asks a plug-in. And `caucus-node plugin`, which is the
- * built-in plug-ins themselves, and a way for people to try theirs. See plugin.h, PROTOCOL.md. */
+ * built-in plug-ins themselves, and a way for people to try theirs. See plugin.h, PLUGINS.md. */
 #include "real-backend/node/plugin/plugin.h"
 
 #include "real-backend/node/base/job.h"

@@ -1,4 +1,4 @@
-/* The plug-in protocol: how the helper talks with a program that knows updates. PROTOCOL.md is the
+/* The plug-in protocol: how the helper talks with a program that knows updates. PLUGINS.md is the
  * text for those who write one.
  *
  *     node_plugin ── one JSON line ──► the plug-in, a process group of its own
