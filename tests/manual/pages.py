@@ -1,5 +1,5 @@
 #!/usr/bin/env -S python3 -B
-"""Checks the links in all Markdown pages, or in the site that is built from them."""
+"""Checks the links in all Markdown pages or in the site that is built from them, or that the index is complete."""
 import argparse
 import re
 import sys
@@ -83,6 +83,23 @@ def broken_links(top: Path) -> Iterator[str]:
                 yield f"{page.relative_to(top)}:{line}: {link}: no such heading"
 
 
+def linked_pages(page: Path) -> set[Path]:
+    return {(page.parent / link).resolve() for link in re.findall(r"\]\(([^)#]+\.md)", text_of(page))}
+
+
+def index_problems(top: Path) -> Iterator[str]:
+    """Finds user pages that are more than two clicks from the README, and equal file names among its links."""
+    top = top.resolve()
+    guides = linked_pages(top / "README.md")
+    listed = guides | linked_pages(top / "core/REFERENCE.md")
+    for page in all_pages(top):
+        name = page.relative_to(top)
+        if page not in listed and str(name).startswith(("real-backend/manual/", "scenarios/", "sim/")):
+            yield f"{name}: is listed neither in README.md nor in core/REFERENCE.md"
+        if page in guides and any(other.name == page.name for other in guides - {page}):
+            yield f"{name}: README.md links another page of that name"
+
+
 class HtmlPage(HTMLParser):
     """The anchors of a page, and the addresses that it links to or loads."""
 
@@ -119,7 +136,7 @@ def broken_site_links(top: Path) -> Iterator[str]:
 
 
 def main() -> int:
-    checks = {"links": broken_links, "site": broken_site_links}
+    checks = {"links": broken_links, "index": index_problems, "site": broken_site_links}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("check", choices=checks)
     parser.add_argument("--top", type=Path, default=TOP, help="the top directory of the sources or the site")

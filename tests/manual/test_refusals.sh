@@ -61,6 +61,13 @@ refuses pages.py links --top "$tmp"
 reports "missing.md: no such file"
 reports "#missing: no such heading"
 
+mkdir "$tmp/core" "$tmp/sim"
+echo '[one](core/A.md) [two](sim/A.md)' >"$tmp/README.md"
+touch "$tmp/core/REFERENCE.md" "$tmp/core/A.md" "$tmp/sim/A.md" "$tmp/sim/B.md"
+refuses pages.py index --top "$tmp"
+reports "sim/B.md: is listed neither"
+reports "sim/A.md: README.md links another page"
+
 echo '<a href="gone.html"></a><a href="#gone"></a><script src="https://example.org/x.js"></script>' >"$tmp/index.html"
 refuses pages.py site --top "$tmp"
 reports "gone.html: no such file"
