@@ -235,7 +235,7 @@ def keys_page(program: Program) -> str:
                 "`nodes[].votes` means the key `votes` in each object of the list `nodes`.",
                 "## Scenario", *scenario.sections(), "## Campaign plan", *campaign.sections(),
                 "## Settings of other tools", "`caucus campaign deciders` lists the tools that a "
-                "[campaign](campaigns/README.md) can compare, with their settings and defaults:",
+                "[campaign](campaigns/CAMPAIGNS.md) can compare, with their settings and defaults:",
                 verbatim(program.output("campaign", "deciders")))
     unused = re.findall(r"^([^#\s]\S*): ", (TOP / DESCRIPTIONS).read_text("utf-8"), re.M)
     for path in scenario.described | campaign.described:
