@@ -88,6 +88,10 @@ approves 65 'edited: ' 'select(.Type != "ClusterResult")'
 approves 65 'edited: ' empty
 approves 65 'edited: ' '.Notes = [{Id: "WhatIf"}]'
 approves 65 'edited: ' '.Notes = [{Id: "Rollback"}]'
+approves 0 '^  .*  app=2$' '{caucus_approved: 1, updates: [{Plugin: ("dnf", "repo"), UpdateId: "app=2"}]}'
+approves 0 'not approved: .*app=2' '{caucus_approved: 1, updates: [{Plugin: "dnf", UpdateId: "app=2"}]}'
+approves 65 'edited: ' '{caucus_approved: 2, updates: []}'
+approves 65 'edited: ' '{caucus_approved: 1, updates: [{UpdateId: "app=2"}]}'
 
 echo "a successor that cannot get the approved versions installs nothing"
 cluster_with_repo 2

@@ -39,6 +39,34 @@ static char *approve_update(struct run *run, const cJSON *update)
         id, plugin);
 }
 
+static bool uses_plugin(const struct run *run, const char *plugin)
+{
+    for (uint32_t i = 0; i < run->names.plugin_count; i++) {
+        if (streq(run->names.plugins[i], plugin)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A list gathers many runs of many clusters, so it may be empty, or name other plug-ins. */
+static char *approve_list(struct run *run, const cJSON *list)
+{
+    if (json_get_number(list, "caucus_approved", 0) != 1 ||
+        !cJSON_IsArray(json_get(list, "updates"))) {
+        return xstrdup("expected {\"caucus_approved\": 1, \"updates\": [...]}");
+    }
+    JSON_FOR_EACH (update, json_get(list, "updates")) {
+        const char *plugin = json_get_string(update, "Plugin", "");
+        char *why =
+            *plugin == '\0' || uses_plugin(run, plugin) ? approve_update(run, update) : NULL;
+        if (why != NULL) {
+            return why;
+        }
+    }
+    return NULL;
+}
+
 static char *approve_install(struct run *run, const cJSON *result)
 {
     return streq(json_get_string(result, "UpdateResultCode", ""), "Succeeded")
@@ -92,7 +120,7 @@ static char *begin_run(struct reader *reader, const cJSON *record)
     return NULL;
 }
 
-/* `value` is a report, a record, or a list of those. */
+/* `value` is a report, a record, a list of approved updates, or an array of those. */
 static char *approve_value(struct run *run, struct reader *reader, const cJSON *value)
 {
     const char *type = json_get_string(value, "Type", "");
@@ -106,6 +134,9 @@ static char *approve_value(struct run *run, struct reader *reader, const cJSON *
         return NULL;
     }
     reader->has_records = true;
+    if (json_get(value, "caucus_approved") != NULL) {
+        return approve_list(run, value);
+    }
     if (json_get_object(value, "ClusterResult") != NULL) {
         return approve_report(run, json_get(value, "ClusterResult"));
     }
