@@ -1,7 +1,8 @@
 #!/bin/sh
 # lint.sh [--since COMMIT] [BUILD] - clang-tidy (.clang-tidy) on all C that BUILD or the newest build compiles,
 # ShellCheck (.shellcheckrc) on shell scripts, pyflakes on Python, mypy on typed Python, perl -c on Perl, eslint on
-# JavaScript. With --since, the first two check only the files that changed.sh prints.
+# JavaScript, ansible-lint on the collection.
+# With --since, the first two check only the files that changed.sh prints.
 # Ends with 1 when one of them finds something.
 #
 # .ci/run calls it, tests/run.sh does not: clang-tidy takes minutes. For one file: clang-tidy -p build-ci FILE
@@ -34,6 +35,16 @@ perl_scripts() {
 javascript() {
     NODE_PATH=/usr/share/nodejs eslint --no-eslintrc --config tests/eslint.json --format unix analysis tests
 }
+# Ansible finds the module only in an installed collection, and ansible-lint writes a cache into the home directory.
+ansible_collection() (
+    export HOME LC_ALL=C.UTF-8
+    HOME=$(mktemp -d)
+    trap 'rm -rf "$HOME"' EXIT
+    mkdir -p "$HOME/.ansible/collections/ansible_collections/caucus"
+    cp -r real-backend/dist/ansible "$HOME/.ansible/collections/ansible_collections/caucus/fleet"
+    cd "$HOME/.ansible/collections/ansible_collections/caucus/fleet"
+    ansible-lint --offline --strict --profile production </dev/null && ansible-doc caucus.fleet.update </dev/null
+)
 # What is made while building is not ours, and the samples of tests/tidy are meant to be bad. Any word is a finding,
 # but for the count of those that .clang-tidy leaves out. clang does not know some flags of gcc.
 c_files() {
@@ -60,5 +71,8 @@ phase lint-shell shell
 phase lint-perl perl_scripts
 phase lint-python find real-backend tests -name '*.py' -exec pyflakes3 '{}' +
 phase lint-types mypy --strict --cache-dir "$logs/lint/mypy" tests/runner
+phase lint-ansible-types env MYPYPATH=real-backend/dist/ansible mypy --strict --ignore-missing-imports \
+    --explicit-package-bases --cache-dir "$logs/lint/mypy" real-backend/dist/ansible/plugins
+phase lint-ansible ansible_collection
 phase lint-js javascript
 phase lint-c c_files

@@ -17,6 +17,7 @@ file(GLOB manual RELATIVE "${CMAKE_SOURCE_DIR}" README.md "${dist}/sudoers*" "${
 install(CODE "set(top [[${CMAKE_SOURCE_DIR}]])\nset(destination [[${CMAKE_INSTALL_DOCDIR}]])\nset(pending [[${manual}]])")
 install(SCRIPT "${dist}/install_manual.cmake")
 install(PROGRAMS "${dist}/alertmanager.sh" DESTINATION ${CMAKE_INSTALL_DATADIR}/caucus)
+install(DIRECTORY "${dist}/ansible" DESTINATION ${CMAKE_INSTALL_DATADIR}/caucus PATTERN __pycache__ EXCLUDE)
 install(FILES "${dist}/completion.bash" DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME caucus)
 install(FILES "${dist}/caucus-resume.service" DESTINATION lib/systemd/system)
 

@@ -39,6 +39,9 @@ run n1 --out :
 nonsense --:
 END
 
+DESTDIR=$tmp/root cmake --install "$CAUCUS_BUILD" --prefix /usr >/dev/null
+want "the Ansible collection must be installed" diff -r -x __pycache__ real-backend/dist/ansible "$tmp/root/usr/share/caucus/ansible"
+
 version=$("$CAUCUS" --version)
 want "caucus.spec must have the program's version" grep -qx "Version: *${version#* }" real-backend/dist/caucus.spec
 finish "$checks checks"
