@@ -5,8 +5,8 @@
 #                        scripts: built as $CAUCUS_BUILD/tests/NAME, not run
 #   test_*.sh            is a test script
 #
-# Unit tests lie in subfolders that mirror the sources. The subfolder is no part of a test's name:
-# `unit/core/quorum/test_quorum.c` is called unit.quorum. Tests run in the top folder of the sources, with
+# Unit tests lie in subfolders that mirror the sources, and tests on paper clusters in cli/paper. The subfolder is no
+# part of a test's name: `unit/core/quorum/test_quorum.c` is called unit.quorum. Tests run in the top folder of the sources, with
 #
 #   CAUCUS               the program, absolute
 #   CAUCUS_BUILD         the build directory
@@ -154,7 +154,7 @@ foreach(label IN ITEMS unit model conformance golden schema swarm year quorum en
             target_link_options(${name} PRIVATE ${whole_program}) # as caucus-sim is
         endif()
     endforeach()
-    file(GLOB scripts CONFIGURE_DEPENDS ${label}/test_*.sh)
+    file(GLOB scripts CONFIGURE_DEPENDS ${label}/test_*.sh ${label}/paper/test_*.sh)
     foreach(script IN LISTS scripts)
         caucus_test_script(${label} "${script}")
     endforeach()

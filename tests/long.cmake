@@ -43,7 +43,7 @@ caucus_test_long(checks.packaged 300 RUN run.sh --packaged)
 # These need no real cluster.
 set(part long)
 caucus_test_long(cli.alertmanager 330 NEEDS alertmanager RUN cli/alertmanager.sh)
-caucus_test_long(cli.ansible_long 150 RUN cli/test_ansible.sh)
+caucus_test_long(cli.ansible_long 150 RUN cli/paper/test_ansible.sh)
 caucus_test_long(cli.archetypes 90 RUN cli/archetypes.sh)
 caucus_test_long(cli.campaign_long 200 RUN cli/test_campaign.sh)
 caucus_test_long(cli.crash_placement 600 RUN cli/crash_placement.py 2001..2200)

@@ -3,7 +3,7 @@
 # a number, an option or the label of a line. The whole message is recorded, and `finish` compares the record with
 # tests/wording/LABEL.NAME.txt. tests/update_wording.sh rewrites those files.
 wording_top=$PWD
-wording_test=$(basename "$(dirname "$0")").$(basename "$0" .sh | sed 's/^test_//')
+wording_test=$(basename "$(dirname "$0" | sed 's|/paper$||')").$(basename "$0" .sh | sed 's/^test_//')
 wording_record=$tmp/.wording/$wording_test.txt
 wording_masks=
 
