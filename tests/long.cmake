@@ -160,7 +160,7 @@ caucus_test_long(fuzz.search 1000 NEEDS fuzz RUN fuzz/run.sh 60)
 
 # Benchmarks measure the build `bench`, some beside the last release. The first one also makes these builds.
 set(part bench)
-set(last_release a5afe180) # 0.4.0
+set(last_release 938685b8) # 0.5.0
 set(new "${CMAKE_SOURCE_DIR}/build-bench")
 set(old "${CMAKE_SOURCE_DIR}/build-old/${last_release}/build-bench")
 set(measure ALONE NEEDS bench RUN bench/with_builds.sh)
