@@ -16,9 +16,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CONFIG  "/cib/configuration"
-#define OPTIONS CONFIG "/crm_config/*/nvpair"
-#define OUT     OURS "-out-" /* begins the ids of what takes a node out, or draws resources to it */
+#define CONFIG    "/cib/configuration"
+#define OPTIONS   CONFIG "/crm_config/*/nvpair"
+#define HISTORIES "/cib/status/node_state/lrm/lrm_resources/lrm_resource"
+#define OUT       OURS "-out-" /* begins the ids of what takes a node out, or draws resources */
 
 /* ---- versions ---- */
 
@@ -196,22 +197,69 @@ static bool is_single(const xmlNode *parent, const char *id)
     return false;
 }
 
+const xmlNode *capture_find_history(const xmlNode *state, const char *resource)
+{
+    const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
+    return xml_find(histories, "lrm_resource", "id", resource);
+}
+
+static bool is_failure_record(const xmlNode *op)
+{
+    return strstr(xml_text(op, "id"), "_last_failure_0") != NULL;
+}
+
+static long call_id(const xmlNode *op)
+{
+    return strtol(xml_text(op, "call-id"), NULL, 10);
+}
+
+const xmlNode *capture_last_operation(const xmlNode *history)
+{
+    const xmlNode *last = NULL;
+    EACH(op, history, "lrm_rsc_op")
+    {
+        if (xml_attribute_is(op, "interval", "0") && !is_failure_record(op) &&
+            (last == NULL || call_id(op) > call_id(last))) {
+            last = op;
+        }
+    }
+    return last;
+}
+
+/* Has every operation ended as expected? */
+static bool is_clean(const xmlNode *history)
+{
+    EACH(op, history, "lrm_rsc_op")
+    {
+        char expected[8]; /* the exit code, which is the third field of the key */
+        if (is_failure_record(op) || !xml_attribute_is(op, "op-status", "0") ||
+            sscanf(xml_text(op, "transition-key"), "%*[^:]:%*[^:]:%7[0-9]", expected) != 1 ||
+            !xml_attribute_is(op, "rc-code", expected)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Stopped, or found stopped (exit code 7), and never failed. */
 static bool is_stopped(const xmlNode *history)
 {
-    bool stopped = false;
-    EACH(op, history, "lrm_rsc_op")
+    const xmlNode *last = capture_last_operation(history);
+    return xml_attribute_is(last, "rc-code",
+                            xml_attribute_is(last, "operation", "stop") ? "0" : "7") &&
+           is_clean(history);
+}
+
+static bool has_other_history(const xmlNode *status, const xmlNode *history)
+{
+    EACH(state, status, "node_state")
     {
-        const char *id = xml_text(op, "id");
-        if (strstr(id, "_last_failure_0") != NULL) {
-            return false;
-        }
-        if (strstr(id, "_last_0") != NULL) {
-            stopped = xml_attribute_is(op, "rc-code",
-                                       xml_attribute_is(op, "operation", "stop") ? "0" : "7");
+        const xmlNode *other = capture_find_history(state, xml_text(history, "id"));
+        if (other != NULL && other != history) {
+            return true;
         }
     }
-    return stopped;
+    return false;
 }
 
 /* Removes attributes that are only for people. The magic orders the operations of one resource. */
@@ -229,22 +277,32 @@ static void trim_history(xmlNode *history)
     }
 }
 
-static void forget_stopped(xmlNode *cib)
+/* Removes the histories that end with `operation` and say that a resource is stopped. The last one
+ * of each resource stays, because transition.c needs its digests to record a start. */
+static void forget_stopped(xmlNode *cib, const char *operation)
 {
-    xmlNode *config = xml_need(cib, "configuration");
-    capture_stop_probes(config);
-    EACH(state, xml_child(cib, "status"), "node_state")
+    const xmlNode *resources = xml_child(xml_child(cib, "configuration"), "resources");
+    const xmlNode *status = xml_child(cib, "status");
+    EACH(state, status, "node_state")
     {
         xmlNode *list = xml_edit(xml_child(xml_child(state, "lrm"), "lrm_resources"));
         for (xmlNode *at = xmlFirstElementChild(list), *next; at != NULL; at = next) {
             next = xmlNextElementSibling(at);
-            if (is_stopped(at) && is_single(xml_child(config, "resources"), xml_text(at, "id"))) {
+            if (xml_attribute_is(capture_last_operation(at), "operation", operation) &&
+                is_stopped(at) && is_single(resources, xml_text(at, "id")) &&
+                has_other_history(status, at)) {
                 xml_drop(at);
-            } else {
-                trim_history(at);
             }
         }
     }
+}
+
+static void shorten_status(xmlNode *cib)
+{
+    capture_stop_probes(xml_need(cib, "configuration"));
+    forget_stopped(cib, "monitor"); /* first, since a probe's digests can be out of date */
+    forget_stopped(cib, "stop");
+    xml_edit_matches(cib->doc, HISTORIES, trim_history);
 }
 
 /* Unless its migration-threshold is 0, the scheduler compiles two regular expressions for each
@@ -275,7 +333,7 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
         return NULL;
     }
     const xmlNode *list = xml_child(xml_child(xml_root(doc), "configuration"), "nodes");
-    forget_stopped(xmlDocGetRootElement(doc));
+    shorten_status(xmlDocGetRootElement(doc));
     skip_fail_counts(xmlDocGetRootElement(doc));
     xml_edit_matches(
         doc, "(" CONFIG "/constraints | " CONFIG "/nodes/node)/*[starts-with(@id,'" OUT "')]",

@@ -3,7 +3,7 @@
 
 #include "core/util/owned.h"
 #include "real-backend/capture/cib.h"
-#include "real-backend/cib/xml.h"
+#include "real-backend/capture/tree.h"
 #include "real-backend/protocol/wire.h"
 
 #include <stdlib.h>
@@ -62,20 +62,23 @@ static enum effect graph_effect(xmlDoc *graph)
 
 /* ---- the history ---- */
 
-static xmlNode *history_of(const xmlNode *state, const char *resource)
+/* Returns the history of an action's <primitive> on a node, or NULL. Old versions of Pacemaker kept
+ * that of an anonymous clone under the name of an instance, which the graph gives as "long-id". */
+static xmlNode *find_history(const xmlNode *state, const xmlNode *primitive)
 {
-    const xmlNode *histories = xml_child(xml_child(state, "lrm"), "lrm_resources");
-    return xml_edit(xml_find(histories, "lrm_resource", "id", resource));
+    const char *instance = xml_attribute(primitive, "long-id");
+    const xmlNode *history = instance != NULL ? capture_find_history(state, instance) : NULL;
+    return xml_edit(history != NULL ? history
+                                    : capture_find_history(state, xml_text(primitive, "id")));
 }
 
 /* A copy of the resource's last operation on any node. It has the digests of the parameters,
  * without which the scheduler would restart the resource. NULL: there is none. */
-static xmlNode *copy_last_operation(const xmlNode *status, const char *resource)
+static xmlNode *copy_last_operation(const xmlNode *status, const xmlNode *primitive)
 {
-    CAU_OWNED char *id = xasprintf("%s_last_0", resource);
     EACH(state, status, "node_state")
     {
-        const xmlNode *last = xml_find(history_of(state, resource), "lrm_rsc_op", "id", id);
+        const xmlNode *last = capture_last_operation(find_history(state, primitive));
         if (xml_attribute(last, "op-digest") != NULL) {
             return xmlDocCopyNode(xml_edit(last), last->doc, 1);
         }
@@ -119,15 +122,17 @@ static bool record(const xmlNode *status, const xmlNode *action, const char *ope
     const char *resource = xml_text(primitive, "id");
     const char *node = xml_text(action, "on_node");
     const xmlNode *state = xml_find(status, "node_state", "uname", node);
-    xmlNode *op = state == NULL ? NULL : copy_last_operation(status, resource);
+    xmlNode *op = state == NULL ? NULL : copy_last_operation(status, primitive);
     if (op == NULL) {
         return false;
     }
-    xmlNode *history = history_of(state, resource);
+    xmlNode *history = find_history(state, primitive);
     history = history != NULL ? history : add_history(state, primitive);
     CAU_OWNED char *call = xasprintf("%ld", clear_history(history) + 1);
     CAU_OWNED char *key = xasprintf("%s_%s_0", resource, operation);
+    CAU_OWNED char *id = xasprintf("%s_last_0", resource);
     xmlAddChild(history, op);
+    xml_set(op, "id", id);
     xml_set(op, "operation", operation);
     xml_set(op, "operation_key", key);
     xmlUnsetProp(op, (const xmlChar *)"on_node");

@@ -5,6 +5,7 @@
 scheduler=$(PATH=$PATH:/usr/sbin command -v crm_simulate) || { echo "crm_simulate is missing" && exit 77; }
 shop=$PWD/tests/cli/capture/cluster.xml
 sh tests/cli/capture/large.sh 7 30 >"$tmp/large.xml"
+python3 -B tests/bench/guests.py 3 9 >"$tmp/guests.xml"
 cd "$tmp"
 
 # The real scheduler, with a log of its calls. While the file "slow" exists it refuses to plan without simulating, so
@@ -27,6 +28,25 @@ expect_wording err 'placement: .* --questions 98`'
 ends 0 capture --cib large.xml --questions 0 --out slow.json
 rm slow
 want "the shortcuts change nothing" cmp fast.json slow.json
+
+# With two of three hosts out, some guests have no room, and start again later. Old versions of Pacemaker gave other
+# ids to operations, and to the histories of clones.
+sed -e 's/_last_0"/_old_0"/' guests.xml |
+    awk '/<node_state/ { node++ } { sub(/<lrm_resource id="images/, "&:" node - 1); print }' >old.xml
+for name in guests old; do
+    : >calls
+    ends 0 capture --cib $name.xml --questions 18 --out $name.json
+    want "$name: only the first placement is simulated in full" [ "$(grep -c -e --simulate calls)" -le 2 ]
+    want "$name: a question takes at most two calls" \
+        [ "$(grep -c -e --run calls)" -le $((2 * $(jq '.placement.moves | length' $name.json))) ]
+    jq .placement $name.json >$name.placement
+done
+want "some guests have no room" grep -q '"guest[0-9]="' guests.placement
+want "the ids make no difference" cmp guests.placement old.placement
+: >slow
+ends 0 capture --cib guests.xml --questions 18 --out slow.json
+rm slow
+want "the shortcuts change nothing for guests" cmp guests.json slow.json
 
 # Without stickiness, some roles of this cluster move again once a failback's constraints are gone.
 ends 0 simulate fast.json --out run
