@@ -297,11 +297,48 @@ static void forget_stopped(xmlNode *cib, const char *operation)
     }
 }
 
-static void shorten_status(xmlNode *cib)
+/* Removes the operations of a primitive that has never failed, and all history but its last
+ * operation on each node. Monitors, timeouts and on-fail then decide no placement, but the
+ * scheduler would compute a digest for each. An <op> with content stays: it can hold parameters. */
+static void forget_operations(xmlNode *primitive)
+{
+    const xmlNode *status = xml_child(xml_root(primitive->doc), "status");
+    const char *id = xml_text(primitive, "id");
+    EACH(state, status, "node_state")
+    {
+        if (!is_clean(capture_find_history(state, id))) {
+            return;
+        }
+    }
+    EACH(state, status, "node_state")
+    {
+        xmlNode *history = xml_edit(capture_find_history(state, id));
+        const xmlNode *last = capture_last_operation(history);
+        for (xmlNode *op = xmlFirstElementChild(history), *next; op != NULL; op = next) {
+            next = xmlNextElementSibling(op);
+            if (last != NULL && op != last) {
+                xml_drop(op);
+            }
+        }
+    }
+    xmlNode *list = xml_edit(xml_child(primitive, "operations"));
+    for (xmlNode *op = xmlFirstElementChild(list), *next; op != NULL; op = next) {
+        next = xmlNextElementSibling(op);
+        if (xml_child(op, NULL) == NULL) {
+            xml_drop(op);
+        }
+    }
+}
+
+static void shorten(xmlNode *cib)
 {
     capture_stop_probes(xml_need(cib, "configuration"));
     forget_stopped(cib, "monitor"); /* first, since a probe's digests can be out of date */
     forget_stopped(cib, "stop");
+    if (!xml_edit_matches(cib->doc, CONFIG "/resources//operations[@id-ref]", NULL)) {
+        xml_edit_matches(cib->doc, "(" CONFIG "/resources | " CONFIG "/resources/group)/primitive",
+                         forget_operations);
+    }
     xml_edit_matches(cib->doc, HISTORIES, trim_history);
 }
 
@@ -333,7 +370,7 @@ char *capture_cib_without(const char *text, const char *const *nodes, uint32_t c
         return NULL;
     }
     const xmlNode *list = xml_child(xml_child(xml_root(doc), "configuration"), "nodes");
-    shorten_status(xmlDocGetRootElement(doc));
+    shorten(xmlDocGetRootElement(doc));
     skip_fail_counts(xmlDocGetRootElement(doc));
     xml_edit_matches(
         doc, "(" CONFIG "/constraints | " CONFIG "/nodes/node)/*[starts-with(@id,'" OUT "')]",

@@ -14,6 +14,7 @@ mkdir bin
 cat >bin/crm_simulate <<END
 #!/bin/sh
 echo "\$1" >>"$tmp/calls"
+! grep -q 'name="standby"' "\$3" || cat "\$3" >"$tmp/drain.xml"
 [ "\$1" != --run ] || [ ! -e "$tmp/slow" ] || exit 1
 exec "$scheduler" "\$@"
 END
@@ -47,6 +48,15 @@ want "the ids make no difference" cmp guests.placement old.placement
 ends 0 capture --cib guests.xml --questions 18 --out slow.json
 rm slow
 want "the shortcuts change nothing for guests" cmp guests.json slow.json
+
+# A question needs the operations only of a resource that has failed: on-fail=block keeps this guest where it is.
+sed -e 's/<op id="guest1-monitor"/& on-fail="block"/' \
+    -e '/<lrm_resource id="guest1"/s/\(call-id="3" rc-code="\)0/\11/' guests.xml >blocked.xml
+ends 0 capture --cib blocked.xml --questions 6 --out blocked.json
+want "only the blocked guest stays on its host" \
+    [ "$(grep -o '"guest[14]=' blocked.json | sort -u)" = '"guest4=' ]
+want "only its monitor is in a question" \
+    [ "$(grep -o 'guest[0-9][-_]monitor[_0-9]*"' drain.xml | grep -v _0 | cut -c 1-6 | sort -u)" = guest1 ]
 
 # Without stickiness, some roles of this cluster move again once a failback's constraints are gone.
 ends 0 simulate fast.json --out run
