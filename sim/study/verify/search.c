@@ -5,6 +5,7 @@
 
 #include "sim/study/pool.h"
 #include "sim/study/verify/full_disk.h"
+#include "sim/study/verify/migrating.h"
 
 #include <stdlib.h>
 
@@ -56,9 +57,10 @@ static void evaluate(const struct verify_search *search, struct verify_id id,
         verify_space_split(space, id.number, &fault, &moment);
         idle = &space->idle[fault];
     }
-    if (search->faults == 1 && id.faults == 1 && placement.faults[0].kind == VERIFY_DISK_FULL) {
+    bool is_final = search->faults == 1 && id.faults == 1; /* no further fault is added to it */
+    if (is_final && placement.faults[0].kind == VERIFY_DISK_FULL) {
         verify_run_full_disk(space, &placement, &measures);
-    } else {
+    } else if (!is_final || !verify_skip_migrating(space, &placement.faults[0], &measures)) {
         verify_space_run(space, &placement, &measures, &row->extensions);
     }
     verify_judge(&space->judge, &placement, &measures, idle, &row->result);

@@ -38,6 +38,13 @@ struct verify_course {
     uint32_t storage_moment;
 };
 
+/* What the run without faults does with the services that can migrate: see migrating.h. */
+enum verify_migrating {
+    VERIFY_MIGRATING_UNKNOWN,
+    VERIFY_MIGRATING_ONLY,
+    VERIFY_MIGRATING_RESTARTS
+};
+
 /* Points into itself: do not move it. */
 struct verify_space {
     struct verify_base base;
@@ -46,7 +53,8 @@ struct verify_space {
     struct verify_course plain;        /* without faults */
     struct verify_measures *idle;      /* by fault of the catalog: see verify_judge */
     struct verify_measures *full_disk; /* by write of `plain`: see full_disk.h */
-                                       /* What consecutive numbers share. */
+    enum verify_migrating migrating;
+    /* What consecutive numbers share. */
     struct verify_course drawn;
     struct verify_id drawn_id;
     uint64_t drawn_first;

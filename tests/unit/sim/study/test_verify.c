@@ -1,6 +1,8 @@
 /* sim/study/verify: snapshots, the numbering of placements, parts, and crashes of a worker. */
+#include "core/util/owned.h"
 #include "sim/study/verify/cases.h"
 #include "sim/study/verify/full_disk.h"
+#include "sim/study/verify/migrating.h"
 #include "tests/lib/unit.h"
 
 #include <stdlib.h>
@@ -84,6 +86,51 @@ static void test_a_snapshot_gives_what_a_run_from_the_start_gives(void)
         CU_ASSERT_TRUE(compare_with_replay((struct verify_id){number, 1}));
     }
     close_space();
+}
+
+/* Returns how many failed stops and starts need no run, and compares those with their runs. */
+static uint32_t count_skipped_operations(const char *roles)
+{
+    const struct verify_space_options options = {7, KIND(FAILED_STOP) | KIND(FAILED_START),
+                                                 .plain = false};
+    CAU_OWNED char *text =
+        xasprintf("{\"caucus\": 1, \"cluster\": {\"name\": \"c\"}, \"nodes\": 3,"
+                  " \"updates\": [{\"id\": \"kernel\", \"restart\": true}],"
+                  " \"roles\": [{\"name\": \"web\", \"node\": \"node1\"},"
+                  " {\"name\": \"vm\", \"node\": \"node1\", \"migrate\": \"9s\"}%s]}",
+                  roles);
+    char *why = NULL;
+    uint32_t skipped = 0;
+    scenario = scenario_read(text, strlen(text), NULL, &why);
+    CU_ASSERT_PTR_NOT_NULL_FATAL(scenario);
+    CU_ASSERT_TRUE_FATAL(verify_space_init(&pass.space, scenario, &options, &why));
+    for (uint64_t number = 0; number < pass.space.plain.size; number++) {
+        struct verify_placement placement;
+        struct verify_measures fast, whole;
+        CU_ASSERT_TRUE_FATAL(
+            verify_space_find(&pass.space, (struct verify_id){number, 1}, &placement));
+        if (verify_skip_migrating(&pass.space, &placement.faults[0], &fast)) {
+            verify_space_replay(&pass.space, &placement, &whole);
+            CU_ASSERT_EQUAL(fast.end, whole.end);
+            CU_ASSERT_EQUAL(fast.status, whole.status);
+            CU_ASSERT_EQUAL(
+                memcmp(fast.down, whole.down, scenario->service_count * sizeof *fast.down), 0);
+            free(fast.down);
+            free(whole.down);
+            skipped++;
+        }
+    }
+    close_space();
+    return skipped;
+}
+
+static void test_a_guest_that_only_migrates_needs_no_runs_for_its_stops_and_starts(void)
+{
+    CU_ASSERT_EQUAL(count_skipped_operations(""), 4); /* on its own node and on one other */
+    CU_ASSERT_EQUAL(count_skipped_operations(
+                        ", {\"name\": \"pinned\", \"node\": \"node2\","
+                        " \"migrate\": \"9s\", \"nodes\": [\"node2\"], \"guarded\": false}"),
+                    0);
 }
 
 static struct verify_findings *search_with(struct verify_search search)
@@ -325,6 +372,8 @@ int main(void)
     static const struct unit_test tests[] = {
         {"a snapshot gives what a run from the start gives",
          test_a_snapshot_gives_what_a_run_from_the_start_gives},
+        {"a guest that only migrates needs no runs for its stops and starts",
+         test_a_guest_that_only_migrates_needs_no_runs_for_its_stops_and_starts},
         {"draws reach each pair once", test_draws_reach_each_pair_once},
         {"parts add up to the whole", test_parts_add_up_to_the_whole},
         {"a budget keeps the moments when nodes are out",
