@@ -34,7 +34,11 @@ want "the shortcuts change nothing" cmp fast.json slow.json
 # ids to operations, and to the histories of clones.
 sed -e 's/_last_0"/_old_0"/' guests.xml |
     awk '/<node_state/ { node++ } { sub(/<lrm_resource id="images/, "&:" node - 1); print }' >old.xml
-for name in guests old; do
+# After a live migration, the operation with the id "last" is still the probe that found the guest stopped.
+probe='operation="monitor" interval="0" call-id="1" rc-code="7" op-status="0" transition-key="1:1:7:0"'
+sed "s/\"guest1_last_0\" [^ ]* operation=\"start\"/\"guest1_last_0\" $probe\/><lrm_rsc_op id=\"m\" operation=\"migrate_from\"/" \
+    guests.xml >migrated.xml
+for name in guests old migrated; do
     : >calls
     ends 0 capture --cib $name.xml --questions 18 --out $name.json
     want "$name: only the first placement is simulated in full" [ "$(grep -c -e --simulate calls)" -le 2 ]
@@ -44,6 +48,7 @@ for name in guests old; do
 done
 want "some guests have no room" grep -q '"guest[0-9]="' guests.placement
 want "the ids make no difference" cmp guests.placement old.placement
+want "nor does an earlier migration" cmp guests.placement migrated.placement
 : >slow
 ends 0 capture --cib guests.xml --questions 18 --out slow.json
 rm slow
