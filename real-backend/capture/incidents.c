@@ -60,46 +60,88 @@ void capture_put_suspect(struct json_writer *json, const struct marks *marks, ui
     put_nodes(json, marks, update, false);
 }
 
-/* ---- failures that keep a service off its marked node ---- */
+/* ---- failures that keep services off their marked nodes ---- */
 
-/* A scenario has no role for a clone that runs nowhere, and none for a bundle's stopped replica. */
+struct absence {
+    const struct service *service;
+    const struct snapshot_node *node;
+    bool has_failed; /* otherwise it is a clone that may depend on what has failed */
+};
+
+struct absences {
+    struct absence *list;
+    uint32_t count;
+};
+
+static void absences_clear(struct absences *absences)
+{
+    free(absences->list);
+}
+
 static bool is_kept_off(const struct service *service, const struct mark *mark)
 {
-    bool has_roles = service->kind == SERVICE_PLAIN ||
-                     (service->kind == SERVICE_CLONE && service->instance_count > 0);
-    return has_roles && mark_has_service(mark, service->name) &&
+    return mark_has_service(mark, service->name) &&
            guard_failure(service, mark->node) != CAU_FAILURE_NONE &&
            service_instance_on(service, mark->node) == NULL;
 }
 
-static void add_instance(struct snapshot *folded, const struct service *service, char *node)
+/* Does an anonymous clone that runs elsewhere have an instance left for this node? */
+static bool has_spare_instance(const struct absences *absences, const struct snapshot *snapshot,
+                               const struct service *service, const char *node)
 {
-    static char no_home[] = "";
-    *ARRAY_APPEND(folded->roles, folded->role_count) =
-        (struct snapshot_role){.id = service->name, .node = node, .home = no_home};
+    uint32_t placed = service->instance_count;
+    for (uint32_t i = 0; i < absences->count; i++) {
+        placed += absences->list[i].service == service;
+    }
+    return service->kind == SERVICE_CLONE && service->instance_count > 0 &&
+           placed < service->configured && strchr(service->instances[0].id, ':') == NULL &&
+           service_instance_on(service, node) == NULL &&
+           !snapshot_is_banned(snapshot, service, node);
+}
+
+/* Lists what can run on the marked nodes once their failures are cleared. */
+static struct absences find_absences(const struct snapshot *snapshot)
+{
+    const struct services *services = &snapshot->services;
+    struct absences absences = {0};
+    MARKS marks = {0};
+    marks_parse(&marks, snapshot->marks);
+    for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
+        const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
+        bool is_broken = false;
+        for (uint32_t i = 0; node != NULL && i < services->count; i++) {
+            is_broken |= is_kept_off(&services->list[i], mark);
+        }
+        for (uint32_t i = 0; is_broken && i < services->count; i++) {
+            const struct service *service = &services->list[i];
+            bool has_failed = is_kept_off(service, mark);
+            if (service->kind == SERVICE_PLAIN
+                    ? has_failed
+                    : has_spare_instance(&absences, snapshot, service, node->name)) {
+                *ARRAY_APPEND(absences.list, absences.count) =
+                    (struct absence){service, node, has_failed};
+            }
+        }
+    }
+    return absences;
 }
 
 char *capture_clear_marked_failures(const char *cib, struct snapshot *folded)
 {
-    MARKS marks = {0};
-    marks_parse(&marks, folded->marks);
-    XML_OWNED *doc = marks.count > 0 && cib != NULL ? xml_parse(cib) : NULL;
+    static char no_home[] = "";
+    CAU_AT_END(absences_clear) struct absences absences = find_absences(folded);
+    XML_OWNED *doc = absences.count > 0 && cib != NULL ? xml_parse(cib) : NULL;
     bool cleared = false;
-    for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
-        const struct snapshot_node *node = snapshot_find_node(folded, mark->node);
-        for (uint32_t i = 0; doc != NULL && node != NULL && i < folded->services.count; i++) {
-            const struct service *service = &folded->services.list[i];
-            if (!is_kept_off(service, mark)) {
-                continue;
-            }
-            CAU_OWNED char *xpath =
-                xasprintf("/cib/status/node_state[@uname='%s']//*[self::lrm_resource[@id='%s'] or "
-                          "self::nvpair[starts-with(@name,'fail-count-%s#')]]",
-                          mark->node, service->name, service->name);
-            cleared |= xml_edit_matches(doc, xpath, xml_drop);
-            if (service->kind == SERVICE_CLONE) {
-                add_instance(folded, service, node->name);
-            }
+    for (uint32_t i = 0; doc != NULL && i < absences.count; i++) {
+        const struct absence *one = &absences.list[i];
+        CAU_OWNED char *xpath =
+            xasprintf("/cib/status/node_state[@uname='%s']//*[self::lrm_resource[@id='%s'] or "
+                      "self::nvpair[starts-with(@name,'fail-count-%s#')]]",
+                      one->node->name, one->service->name, one->service->name);
+        cleared |= one->has_failed && xml_edit_matches(doc, xpath, xml_drop);
+        if (one->service->kind == SERVICE_CLONE) {
+            *ARRAY_APPEND(folded->roles, folded->role_count) = (struct snapshot_role){
+                .id = one->service->name, .node = one->node->name, .home = no_home};
         }
     }
     return cleared ? xml_print(doc) : NULL;
@@ -107,28 +149,25 @@ char *capture_clear_marked_failures(const char *cib, struct snapshot *folded)
 
 void capture_put_marked_failures(struct cau_text *text, const struct snapshot *snapshot)
 {
-    MARKS marks = {0};
-    marks_parse(&marks, snapshot->marks);
+    CAU_AT_END(absences_clear) struct absences absences = find_absences(snapshot);
     uint32_t count = 0;
-    for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
-        for (uint32_t i = 0; i < snapshot->services.count; i++) {
-            const struct service *service = &snapshot->services.list[i];
-            if (service->instance_count == 0 || !is_kept_off(service, mark)) {
-                continue;
-            }
-            bool in_group = service->kind == SERVICE_PLAIN && *service->group != '\0';
-            cau_text_say(text, count++ == 0 ? ",\n\"fail_counts\": [" : "");
-            struct json_writer json = capture_begin_row(text);
-            json_begin_array(&json, "services");
-            json_put_string(&json, NULL, in_group ? service->group : service->name);
-            json_end(&json);
-            json_begin_array(&json, "nodes");
-            json_put_string(&json, NULL, mark->node);
-            json_end(&json);
-            json_put_uint(&json, "count", SCENARIO_INFINITY);
-            json_put_string(&json, "age", "0s");
-            json_end(&json);
+    for (uint32_t i = 0; i < absences.count; i++) {
+        const struct service *service = absences.list[i].service;
+        if (service->instance_count == 0) { /* the scenario has no role for it */
+            continue;
         }
+        bool in_group = service->kind == SERVICE_PLAIN && *service->group != '\0';
+        cau_text_say(text, count++ == 0 ? ",\n\"fail_counts\": [" : "");
+        struct json_writer json = capture_begin_row(text);
+        json_begin_array(&json, "services");
+        json_put_string(&json, NULL, in_group ? service->group : service->name);
+        json_end(&json);
+        json_begin_array(&json, "nodes");
+        json_put_string(&json, NULL, absences.list[i].node->name);
+        json_end(&json);
+        json_put_uint(&json, "count", SCENARIO_INFINITY);
+        json_put_string(&json, "age", "0s");
+        json_end(&json);
     }
     cau_text_say(text, count > 0 ? "]" : "");
 }

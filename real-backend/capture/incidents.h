@@ -16,7 +16,8 @@ void capture_put_suspect(struct json_writer *json, const struct marks *marks, ui
  * that can then start are added to the roles of `folded`, from capture_fold_bundles(). */
 char *capture_clear_marked_failures(const char *cib, struct snapshot *folded);
 
-/* Appends the key "fail_counts" with those failures, if there are any. */
+/* Appends the key "fail_counts" with those failures, if there are any. Each added instance gets
+ * one, so that it is stopped until the node is repaired. */
 void capture_put_marked_failures(struct cau_text *text, const struct snapshot *snapshot);
 
 #endif

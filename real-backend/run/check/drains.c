@@ -112,23 +112,27 @@ static bool is_settled(const struct run_guard *guard)
     return guard->snapshot->idle;
 }
 
-/* A marked node goes first, and its update clears the failures of its services [SPEC 10.3]. */
-static bool awaits_repair_of_other(const struct run_guard *guard, const struct snapshot_node *node)
+/* Could the service run on a marked node once that is repaired? Such a node goes first, and its
+ * update clears its failures [SPEC 10.3]. */
+static bool awaits_repair(const struct run_guard *guard, const struct snapshot_node *drained,
+                          uint32_t service_id)
 {
     const struct snapshot *snapshot = guard->snapshot;
     MARKS marks = {0};
     marks_adopt(&marks, snapshot);
     for (const struct mark *mark = marks.list; mark < marks.list + marks.count; mark++) {
-        const struct snapshot_node *other = snapshot_find_node(snapshot, mark->node);
-        if (other == NULL || other == node || !run_takes_part(other, guard->rules.options)) {
-            continue;
-        }
+        const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
+        bool has_failed = false, is_banned = false;
         for (uint32_t i = 0; i < snapshot->services.count; i++) {
             const struct service *service = &snapshot->services.list[i];
-            if (mark_has_service(mark, service->name) &&
-                guard_failure(service, mark->node) != CAU_FAILURE_NONE) {
-                return true;
-            }
+            has_failed |= mark_has_service(mark, service->name) &&
+                          guard_failure(service, mark->node) != CAU_FAILURE_NONE;
+            is_banned |= cau_service_id(service->name) == service_id &&
+                         snapshot_is_banned(snapshot, service, mark->node);
+        }
+        if (has_failed && !is_banned && node != NULL && node != drained &&
+            run_takes_part(node, guard->rules.options)) {
+            return true;
         }
     }
     return false;
@@ -149,7 +153,7 @@ struct drain_outlooks drains_judge(const struct run_guard *guard)
         }
         struct guard_verdict verdict = judge(guard, i);
         bool may_change = cau_reason_has(verdict.why, CAU_REASON_DRAIN_REFUSED) &&
-                          (!is_settled(guard) || awaits_repair_of_other(guard, node));
+                          (!is_settled(guard) || awaits_repair(guard, node, verdict.service));
         if (verdict.why != CAU_WHY_NONE) {
             *ARRAY_APPEND(outlooks.list, outlooks.count) = (struct drain_outlook){
                 xstrdup(node->name), verdict, cau_refusal_is_final(verdict.why) && !may_change};
