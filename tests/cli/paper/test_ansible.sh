@@ -165,6 +165,15 @@ if [ "${CAUCUS_LONG-}" = 1 ]; then
     plays 0 'changed app=6, changed tls=3' --limit '!staging'
     fleet_has app '6 6 5 5 2 2'
 
+    echo "what a failed run has installed beside an incident is approved once the ring is in order"
+    release app 6.1 broken
+    plays 2 'fatal app=6.1' --limit test
+    undo
+    release tls 4
+    plays 2 'fatal tls=4' --limit test
+    release app 6.2
+    plays 0 'changed app=6.2, changed app=6.2 tls=4' --limit '!production'
+
     echo "the other node answers for one that is down, and a ring whose clusters are ignored approves nothing"
     cp "$paper/cib" "$paper/members" "$tmp/"
     dies n1

@@ -25,7 +25,7 @@ options:
   after:
     description:
       - The earlier rings in their order, as names of inventory groups. Without any, all pending updates are installed.
-      - The run installs only the versions that a successful run has installed in the last of these rings, and that no
+      - The run installs only the versions that the last of these rings has installed and not replaced, and that no
         cluster of these rings has rolled back.
       - The task fails if a cluster of these rings does not answer, is being updated, has a node that is offline or marked,
         has a service that fails since an update, or if its last run failed or was a rollback.

@@ -20,7 +20,10 @@ class Version(NamedTuple):
 
 
 class History:
-    """The updates of one cluster that successful runs have installed, and those that were rolled back since."""
+    """The updates that one cluster has installed, and those that were rolled back since.
+
+    The runs need not have succeeded: during an incident none does. What counts is that the cluster is in order now.
+    """
 
     def __init__(self) -> None:
         self.installed: dict[Version, set[str]] = {}  # the update ids, oldest version first
@@ -35,14 +38,13 @@ class History:
                 version = Version(update["Plugin"], update.get("PackageName") or update["UpdateId"], update.get("Version"))
                 if is_rollback:
                     self.rolled_back.add(version._replace(version=update.get("PreviousVersion")))
-                elif run["Status"] == "Succeeded" and update["UpdateResultCode"] == "Succeeded":
+                elif update["UpdateResultCode"] == "Succeeded":
                     self.installed[version] = self.installed.pop(version, set()) | {update["UpdateId"]}
                     self.rolled_back.discard(version)
 
-    def latest_updates(self, excluded: set[Version]) -> set[tuple[str, str]]:
-        """Returns the plug-in and id of the latest update of each package."""
-        latest = {(version.plugin, version.package): ids for version, ids in self.installed.items() if version not in excluded}
-        return {(plugin, update_id) for (plugin, _), ids in latest.items() for update_id in ids}
+    def latest_versions(self, excluded: set[Version]) -> set[Version]:
+        """Returns the latest version of each package."""
+        return set({(version.plugin, version.package): version for version in self.installed if version not in excluded}.values())
 
 
 def find_objections(status: dict[str, Any]) -> Iterator[str]:
@@ -86,5 +88,8 @@ def survived_updates(rings: list[list[Cluster]]) -> dict[str, Any]:
     """Returns the list for `--approved`. It asks one cluster at a time, so that a wrong password fails only once."""
     histories = [[read_history(cluster) for cluster in ring] for ring in rings]
     rolled_back = {version for ring in histories for history in ring for version in history.rolled_back}
-    updates = {update for history in histories[-1] for update in history.latest_updates(rolled_back)}
+    # A cluster may have had to replace a version that another one of its ring still has.
+    replaced = {version for history in histories[-1] for version in history.installed.keys() - history.latest_versions(rolled_back)}
+    updates = {(version.plugin, update_id) for history in histories[-1] for version, ids in history.installed.items()
+               if version not in replaced for update_id in ids}
     return {"caucus_approved": 1, "updates": [{"Plugin": plugin, "UpdateId": update_id} for plugin, update_id in sorted(updates)]}
