@@ -59,6 +59,7 @@ fits 1 "$command"
 jq -r '.Requirements[] | "\(.Requirement): \(.Verdict):"' found/verify.json >whole
 has_verdicts
 expect_match seen '^Page .*found/index.html'
+expect_match joined 'selected kinds'
 on_terminal 'verify pair.json --faults 1 --fault-kinds crash --format json'
 want "JSON is never shortened" jq -e '.Cases | length > 0' seen
 
@@ -91,6 +92,7 @@ compares "$many"
 compares "--require 'P(longer:1m)<10%'"
 expect_match seen '^\* '
 expect_match seen '(current)'
+expect_match joined -e --max-lost-nodes
 
 command="verify pair.json --fault-kinds crash --vary max_failed_nodes=0..1 --require quorum --require 'out<=2'"
 fits 1 "$command"

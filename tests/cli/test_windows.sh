@@ -64,6 +64,9 @@ ends 0 forecast scenarios/windows.json --runs 10 --window 'Sat 22:00-23:30 UTC'
 expect_match "$tmp/out" '^Windows .* 0 % '
 expect_wording "$tmp/out" '^Duration .*[0-9]d.* windows'
 
+ends 0 forecast scenarios/windows.json --runs 50 --window 'Sat 22:00-23:30 UTC' --assume bad-night
+expect_wording "$tmp/out" 'between the windows'
+
 # overruns PROBABILITY CONDITION
 overruns() {
     ends 0 forecast scenarios/windows.json --runs 1000 --window-probability "$1" --format json

@@ -382,10 +382,12 @@ static void append_without_earlier_faults(struct cau_text *text,
 {
     struct sim_count sound = estimate->sound_events[event];
     double share = 1 - estimate->down_before.probability;
-    char buf[MEASURE_TEXT_MAX];
+    char buf[MEASURE_TEXT_MAX], all[MEASURE_TEXT_MAX];
     if (share > 0 && sound.probability < estimate->events[event].probability) {
         sound.probability = fmin(1, sound.probability / share);
-        cau_text_printf(text, " (%s if all nodes are up at its start)", format_count(&sound, buf));
+        if (!streq(format_count(&sound, buf), format_count(&estimate->events[event], all))) {
+            cau_text_printf(text, " (%s if all nodes are up at its start)", buf);
+        }
     }
 }
 
@@ -439,6 +441,10 @@ static void say_risks(const struct answer *answer)
     if (count == 0) {
         cau_text_printf(text, "no failure in these runs, so less than %s with 95 %% confidence",
                         measure_percent(estimate->events[CAMPAIGN_FAILED].high, share));
+    }
+    if (count > 0 && answer->forecast->windows_most > 1 && answer->scenario->fault_count > 0) {
+        cau_text_say(text, "\nthis includes faults between the windows, which also strike "
+                           "without a run");
     }
     cau_text_say(text, answer->scenario->fault_count == 0 ? "\ncrashes are not included\n" : "\n");
 }

@@ -469,6 +469,7 @@ struct output *vary_table_output(struct vary_table *table)
         output_command(out, "Flags", flags.data);
     }
     add_gains(out, table);
+    output_record(out, &table->fields);
     add_free_sides(out, table);
     if (vary_pins_max_lost(table->vary)) {
         output_field(out, "Note",
@@ -489,7 +490,6 @@ struct output *vary_table_output(struct vary_table *table)
                          : "");
         output_select(out, OUTPUT_BOTH);
     }
-    output_record(out, &table->fields);
     return out;
 }
 

@@ -39,7 +39,9 @@ static void add_basis(struct output *out, const struct rendered *rendered)
         guessed |= answer->cases->list[i].result.guessed;
     }
     CAU_OWNED char *tried = verify_report_tried(rendered->root);
-    output_field(out, "Covered", "%s. %s%s", tried, basis,
+    bool is_restricted = answer->worst->timings.options.kinds != VERIFY_ALL_KINDS;
+    output_field(out, "Covered", "%s%s. %s%s", tried,
+                 is_restricted ? ", but only of the selected kinds" : "", basis,
                  guessed ? " In some runs the placement of resources was guessed." : "");
     output_field(out, "Note", "%s", json_get_string(rendered->root, "Note", ""));
 }

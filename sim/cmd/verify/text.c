@@ -68,10 +68,11 @@ static void append_longer_outage(struct cau_text *text, const struct verify_answ
     if (one != NULL) {
         const struct verify_result *longest = &one->result;
         sim_nsec down = longest->with_run.down;
-        cau_text_printf(text, "; after a different fault, %s is %s%s",
+        cau_text_printf(text, "; %s is %s%s if ",
                         answer->search->space->base.scenario.services[longest->service].name,
                         down == SIM_NEVER ? "still down at the end" : "down for ",
                         down == SIM_NEVER ? "" : forecast_span(down, span));
+        verify_describe_faults(text, &answer->search->space->base.scenario, longest);
     }
 }
 

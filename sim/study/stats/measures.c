@@ -79,8 +79,8 @@ static int known_decimals(double value, double error, int most)
 
 static int percent_decimals(double share, double error)
 {
-    double rest = 100 * fmin(share, 1 - share);
-    int most = rest <= 0 || rest >= 10 ? 0 : MAX(1, first_decimal(rest));
+    double rest = 100 * fmin(share, 1 - share); /* weights add up to 1 only within rounding */
+    int most = rest < 1e-10 || rest >= 10 ? 0 : MAX(1, first_decimal(rest));
     return known_decimals(rest, 100 * error, most);
 }
 

@@ -279,7 +279,7 @@ static void test_digits(void)
         {MEASURE_ABORTED, 0.027, 0.005, "97 %"},    {MEASURE_ABORTED, 0.027, 0.0005, "97.3 %"},
         {MEASURE_ABORTED, 0.0021, 0.005, "99.8 %"}, {MEASURE_QUORUM_LOST, 0.00021, 0.01, "0.02 %"},
         {MEASURE_DOWNTIME, 87000, 4000, "1m30s"},   {MEASURE_DOWNTIME, 6000, 4000, "6s"},
-        {MEASURE_DOWNTIME, 200000, 40000, "3m"},
+        {MEASURE_DOWNTIME, 200000, 40000, "3m"},    {MEASURE_QUORUM_LOST, 1 - 2e-16, 0.01, "100 %"},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         char buf[MEASURE_TEXT_MAX];
