@@ -640,8 +640,8 @@ static const struct cau_command command = {
         "an earlier version, it names the columns that it cannot compare.\n"
         "columns\tDescribes the columns of results.csv.\n"
         "deciders\tLists the other tools that Caucus can be compared with, and their settings.\n"
-        "report\tCompares the policies, and plots a measure against a factor. `caucus campaign "
-        "report --help` describes its options.",
+        "report\tCompares the policies, and plots a measure against a factor.\n"
+        "--help\tAfter `report`, prints the options of that command.",
     .exit_codes =
         "0 success; 1 runs are missing, or differ from the stored ones; 64 usage error; 65 invalid "
         "plan, scenario, profile or directory; 70 Caucus violated an invariant or crashed, which "
