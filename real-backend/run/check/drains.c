@@ -130,8 +130,10 @@ static bool awaits_repair(const struct run_guard *guard, const struct snapshot_n
             is_banned |= cau_service_id(service->name) == service_id &&
                          snapshot_is_banned(snapshot, service, mark->node);
         }
-        if (has_failed && !is_banned && node != NULL && node != drained &&
-            run_takes_part(node, guard->rules.options)) {
+        bool returns = node != NULL && node != drained && node->facts.member &&
+                       node->facts.standby != CAU_STANDBY_OTHER &&
+                       run_takes_part(node, guard->rules.options);
+        if (returns && has_failed && !is_banned) {
             return true;
         }
     }

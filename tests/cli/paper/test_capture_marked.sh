@@ -44,9 +44,12 @@ drain_is() {
     is '[.Findings[] | select(.Node == "n2") | .Rule | select(startswith("drain"))]' "[\"$1\"]"
 }
 
-echo "the other node's drain waits for the repair, but no repair lifts a ban"
+echo "the other node's drain waits for the repair, but no repair lifts a ban or a standby"
 broken 2 "$(clone web)"
 drain_is drain-waits
+crm_attribute --node n1 --name standby --update on
+converge
+drain_is drains
 broken 2 "$(primitive db)$(clone web)" "$(location db n1 -INFINITY)"
 drain_is drains
 
