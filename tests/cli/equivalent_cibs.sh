@@ -56,6 +56,8 @@ load() {
     while read -r name; do mkdir -p "$paper/$name"; done <"$paper/nodes"
     contact=root@$(head -n 1 "$paper/nodes")
     sed 's/validate-with="[^"]*"/validate-with="none"/' "$xml" >"$paper/cib"
+    # Its default depends on the version of Pacemaker, which the form new_spelling changes.
+    grep -q concurrent-fencing "$paper/cib" || crm_attribute --name concurrent-fencing --update true
     converge
     cp "$paper/cib" "$tmp/original"
     ready=true
