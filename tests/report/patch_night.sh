@@ -26,7 +26,7 @@ slow=$(awk '$1 == "*" { print $3; exit }' "$tmp/out")
 echo "what is the worst case, and what goes into the ticket?"
 COLUMNS=80
 ends 0 plan $clinic --max-failed-nodes 2 --max-lost-nodes 1 --max-parallel-nodes 2 --require "$in_time" \
-    --window 'Sat 22:00-02:00' --set start=2027-01-04 --out "$tmp/plan"
+    --window 'Sat 22:00-02:00' --set start=2027-01-04 --runs 200 --out "$tmp/plan" # the comparison's sample
 prints '^Ready: .* 2h'
 prints "^$in_time: PASS"
 expect_match "$tmp/plan/index.html" "90th percentile $slow"
