@@ -96,8 +96,6 @@ bool check_may_skip(const struct run_request *request, bool in_run);
 #define CHECK_RESOLVE       "getent hosts" /* a remedy that is run on this machine */
 #define CHECK_SHOW_FAILURES "crm_mon --one-shot --inactive --failcounts"
 
-#define CHECK_PREFERENCE_PREFIX "cli-prefer-" /* of what `crm_resource --move` leaves */
-
 #define EACH_NODE(i) for (uint32_t i = 0; i < check->snapshot->node_count; i++)
 
 #define EACH_SERVICE(service)                                                                      \

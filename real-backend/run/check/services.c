@@ -294,7 +294,7 @@ static bool is_in_effect(const struct services *services, const struct cib_const
 /* One with a lifetime has a rule, and ends by itself. */
 static bool is_lasting_preference(const struct cib_constraint *location)
 {
-    return starts_with(location->id, CHECK_PREFERENCE_PREFIX) && location->node != NULL &&
+    return starts_with(location->id, "cli-prefer-") && location->node != NULL &&
            location->rule == NULL;
 }
 
