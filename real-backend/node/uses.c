@@ -38,7 +38,7 @@ struct search {
     struct strv files; /* found so far, in the order in which they are read */
     uint32_t depths[FILES_MAX];
     uint32_t depth; /* of the files that are being added */
-    struct strv library_dirs, libraries;
+    struct strv lib_dirs, libraries;
 };
 
 /* Adds a regular file, or a link whose target is missing. */
@@ -239,8 +239,8 @@ static void add_library(struct search *search, const char *name)
     const char *suffix = strstr(name, ".so");
     int stem = suffix != NULL ? (int)(suffix - name) : (int)strlen(name);
     for (int pass = 0; pass < 2 && paths.count == 0; pass++) {
-        for (uint32_t i = 0; i < search->library_dirs.count; i++) {
-            const char *dir = *name == '/' ? "" : search->library_dirs.list[i];
+        for (uint32_t i = 0; i < search->lib_dirs.count; i++) {
+            const char *dir = *name == '/' ? "" : search->lib_dirs.list[i];
             CAU_OWNED char *pattern = pass == 0 ? xasprintf("%s/%s", dir, name)
                                                 : xasprintf("%s/%.*s.so*", dir, stem, name);
             list_matches(&paths, pattern);
@@ -263,8 +263,8 @@ static void read_elf(struct search *search, int fd, const ElfW(Ehdr) * header, c
         rest = rest != NULL ? rest : skip_prefix(dirs.list[i], "${ORIGIN}");
         CAU_OWNED char *path = rest != NULL ? xasprintf("%s%s", dir, rest) : xstrdup(dirs.list[i]);
         CAU_OWNED char *resolved = *path == '/' ? realpath(path, NULL) : NULL;
-        if (resolved != NULL && !strv_contains(&search->library_dirs, resolved)) {
-            strv_add(&search->library_dirs, resolved);
+        if (resolved != NULL && !strv_contains(&search->lib_dirs, resolved)) {
+            strv_add(&search->lib_dirs, resolved);
             strv_clear(&search->libraries);
         }
     }
@@ -405,7 +405,7 @@ void node_uses(struct node_job *job)
 {
     alarm(job->request->limit_s); /* a parameter may name a file system that hangs */
     struct search search = {0};
-    list_library_dirs(&search.library_dirs);
+    list_library_dirs(&search.lib_dirs);
     for (uint32_t i = 0; i < job->request->agent_count; i++) {
         add_agent(&search, &job->request->agents[i]);
     }
@@ -424,6 +424,6 @@ void node_uses(struct node_job *job)
     node_say_note(job, "packages", names);
     node_say_ok(job);
     strv_clear(&search.files);
-    strv_clear(&search.library_dirs);
+    strv_clear(&search.lib_dirs);
     strv_clear(&search.libraries);
 }
