@@ -94,30 +94,28 @@ static bool survives(const struct cau_core *core, struct cau_quorum_going going)
     return cau_quorum_survives(&facts, &going);
 }
 
-static bool is_nonvoter_away(const struct cau_core *core)
+static uint32_t count_members_after_turns(const struct cau_core *core)
 {
-    for (uint32_t i = 0; i < core->active_count; i++) {
-        const struct cau_node *node = cau_node_at(core, cau_active(core)[i]);
-        if (node->epoch.in_turn && !node->facts.member && node->facts.votes == 0) {
-            return true;
-        }
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        count += node->facts.member || node->epoch.in_turn;
     }
-    return false;
+    return count;
 }
 
 /* With last_man_standing, quorum needs more votes again once the nodes that are away are back. If
- * too many were in their turn by then, none of them could restart [SPEC 5.2]. */
+ * too many were in their turn by then, none of them could restart. The option also counts members,
+ * so a node without a vote raises the quorum too [SPEC 5.2]. */
 static bool survives_their_return(const struct cau_core *core, struct cau_quorum_going going)
 {
-    if (!core->votes.last_man_standing || core->turn_count == 0) {
+    if (!core->votes.last_man_standing || going.lost + going.away == 0) {
         return true;
     }
-    if (going.away == 0) {
-        /* It counts members, so a node without a vote raises the quorum too. */
-        return going.lost == 0 || !is_nonvoter_away(core);
-    }
-    uint32_t all = core->tally.member_votes + going.away;
-    return 2 * (going.leaves + going.lost + going.away) < all;
+    uint32_t votes = core->tally.member_votes + going.away;
+    uint32_t members = count_members_after_turns(core);
+    uint32_t needed = (votes > members ? votes : members) / 2 + 1;
+    return going.leaves + going.lost + going.away + needed <= votes;
 }
 
 static bool quorum_survives(const struct cau_core *core, const struct cau_node *candidate,

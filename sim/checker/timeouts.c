@@ -262,7 +262,7 @@ void check_admission_wait(struct sim_checker *c, const struct sim_world *world, 
             bool lost = c->nodes[n].lost_at > c->nodes[n].up_at &&
                         c->nodes[n].lost_at <= c->turns[node].finished_at &&
                         (c->nodes[n].lost_at > 0 || !c->scenario->nodes[n].online);
-            may_help |= !other.running && lost && c->scenario->nodes[n].votes > 0 &&
+            may_help |= n != node && !other.running && lost && c->scenario->nodes[n].votes > 0 &&
                         other.feature_set >= actual_node(world, node).feature_set;
         }
         check_waited(c, node, c->turns[node].waited, policy->quorum_wait_ms, "quorum_wait_minutes",
