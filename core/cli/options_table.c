@@ -110,10 +110,12 @@ static const struct cau_option *nearest(const char *name)
 {
     const struct cau_option *ret = NULL;
     for (size_t i = 0, best = 0; i < cau_option_count; i++) {
-        size_t likeness = cau_likeness(name, cau_option_table[i].name);
+        const struct cau_option *option = &cau_option_table[i];
+        size_t likeness = MAX(cau_likeness(name, option->name),
+                              option->cau != NULL ? cau_likeness(name, option->cau) : 0);
         if (likeness > best) {
             best = likeness;
-            ret = &cau_option_table[i];
+            ret = option;
         }
     }
     return ret;

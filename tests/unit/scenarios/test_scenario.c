@@ -483,6 +483,8 @@ static void test_settings(void)
         {"policy.max_failed_node=1",
          "policy.max_failed_node: unknown option; did you mean max_failed_nodes?"},
         {"policy.Nde_Order=a", "policy.Nde_Order: unknown option; did you mean node_order?"},
+        {"policy.MaxFailedNode=1",
+         "policy.MaxFailedNode: unknown option; did you mean max_failed_nodes?"},
         {"policy.nodez=a", "policy.nodez: unknown option; did you mean nodes?"},
         {"policy.no=a", "policy.no: unknown option"},
         {"policy.max_retries_per_node=x",
