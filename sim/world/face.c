@@ -92,11 +92,6 @@ uint32_t sim_world_stale_promotion(const struct sim_world *w)
     return NONE;
 }
 
-bool sim_world_awaits_fencing(const struct sim_world *w)
-{
-    return !sim_transition_may_start(w);
-}
-
 bool sim_world_update_offered(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     return sim_update_offered(w, node, update);

@@ -294,8 +294,6 @@ bool sim_world_is_idle(const struct sim_world *world); /* no action on a role, a
 bool sim_world_fencing_has_failed(const struct sim_world *world); /* at any time so far */
 /* The first service of which a replica was promoted while it was behind, or CAU_NO_NODE. */
 uint32_t sim_world_stale_promotion(const struct sim_world *world);
-/* Is a node to be fenced, so that Pacemaker starts and promotes nothing? */
-bool sim_world_awaits_fencing(const struct sim_world *world);
 /* The rules of quorum, and what a node knows by them. */
 const struct cau_quorum_rules *sim_world_rules(const struct sim_world *world);
 const struct cau_quorum_node *sim_world_quorum(const struct sim_world *world, uint32_t node);
