@@ -15,7 +15,9 @@ cat >"$work/scenario.json" <<'END'
 END
 has_left() { on "$last" cibadmin --query | grep -E "<node_state .*\"$victim\".*in_ccm=\"(false|0)\".*expected=\"down\"" >/dev/null; }
 
-for case; do
+repeats=0
+while [ $# != 0 ]; do
+    case=$1
     bed_up "$work/scenario.json"
     dc=$(on node1 crmadmin -D | grep -o 'node[0-9]')
     mapfile -t others < <(printf '%s\n' "${nodes[@]}" | grep -vx "$dc")
@@ -41,11 +43,19 @@ END
     until_true 300 "$case: Pacemaker does not record $victim as down" has_left
     on "$last" touch /var/tmp/go
     run_wait "$pid"
-    [ "$(facts "$victim" fenced)" = 0 ] || fail "$case: $victim was fenced, so the case proves nothing"
+    fenced=$(facts "$victim" fenced)
     result="$code $(jq -r --arg node "$victim" '.ClusterResult.NodeResults[] | select(.Node == $node) |
         [.Status, (.Conditions[] | select(endswith("Down")))] | join(" ")' "$work/$case/run/report.json")"
     [ "$result" = "$expected" ] || { show_run "$case"; fail "$case: expected '$expected', got '$result'"; }
     check_replay "$work/$case/run"
     say "$case: exit code and result of $victim: $result"
     bed_down
+    # Sometimes Pacemaker does fence the node. The result must be the same, but the case is then still to be shown.
+    if [ "$fenced" = 0 ]; then
+        shift
+    elif [ $((repeats += 1)) -le 2 ]; then
+        say "$case: $victim was fenced; repeating the case"
+    else
+        fail "$case: $victim was fenced again, so the case proves nothing"
+    fi
 done
