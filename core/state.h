@@ -219,9 +219,10 @@ struct cau_node_attempt {
     bool inherited;         /* and that installation was a predecessor's */
     bool watched;           /* the last canary: it stays at the gates for canary_soak */
     bool begun_before;      /* `begun` before the suspend in flight */
+    bool is_further;        /* it begins the further turn of SPEC 10.8 */
     bool gates_passed;      /* after the node's return */
     bool check_skipped;     /* its services could not be judged, or a stop has cut its soak short */
-    uint8_t reserved[6];
+    uint8_t reserved[5];
 };
 #define CAU_NEW_ATTEMPT ((struct cau_node_attempt){.refused_since = CAU_NEVER})
 

@@ -92,7 +92,8 @@ void cau_mark_broken(struct cau_core *core, struct cau_node *node, enum cau_reas
     if (core->plan.policy.rollback ? updated && cau_mark_of(node).why != CAU_WHY_NONE
                                    : updated || node->local.on_trial) {
         core->notes |= CAU_NOTE_SUSPECT;
-        if (why == CAU_WHY_GATE_TIMEOUT && cau_recovery_obstacle(core, node) != CAU_WHY_NONE) {
+        if (why == CAU_WHY_GATE_TIMEOUT &&
+            (core->observer_count == 0 || cau_recovery_obstacle(core, node) != CAU_WHY_NONE)) {
             why = CAU_WHY_UNCHECKED; /* [SPEC 9.21] */
         }
         if (core->plan.policy.rollback && why == CAU_WHY_SERVICE_FAILED) {

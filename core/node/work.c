@@ -357,6 +357,9 @@ void cau_work_begin(struct cau_core *core, struct cau_node *node, struct cau_act
         return;
     }
     node->stored.pre_done = true;
+    if (node->attempt.is_further && !cau_work_left(core, node) && !node->facts.restart_needed) {
+        node->stored.restart_need = CAU_NEED_NONE; /* a forced restart was part of its first turn */
+    }
     if (!cau_work_left(core, node) && !cau_restart_wanted(node)) {
         cau_node_wind_down(core, node, ret);
     } else if (cau_is_suspended(node)) {
