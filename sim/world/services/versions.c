@@ -237,9 +237,6 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
     if (!w->scenario->coordinators[o->coordinator].options.keep_old_packages) {
         flags[index] |= HAVE_NO_WAY_BACK;
     }
-    if (update->impairs == IMPAIRED_DAEMON && !sim_is_impaired(w, o->node, IMPAIRED_DAEMON)) {
-        n->daemon_broken_by = o->coordinator + 1;
-    }
     begin_harm(w, o->node, update);
 }
 
@@ -266,12 +263,17 @@ static void undo(struct sim_world *w, uint32_t node, uint32_t index)
 
 void sim_version_change(struct sim_world *w, const struct op *o, uint32_t update)
 {
+    bool daemon_ran = !sim_is_impaired(w, o->node, IMPAIRED_DAEMON);
+
     nodes(w)[o->node].as_given = false;
     if (sim_rolls_back(w, o->coordinator)) {
         nodes(w)[o->node].undone_by = coords(w)[o->coordinator].run;
         undo(w, o->node, update);
     } else {
         install(w, o, update);
+    }
+    if (daemon_ran && sim_is_impaired(w, o->node, IMPAIRED_DAEMON)) {
+        nodes(w)[o->node].daemon_broken_by = o->coordinator + 1;
     }
     sim_marks_on_version(w, o->node, update);
     for (uint32_t i = 0; i < w->scenario->updates[update].replace_count; i++) {
