@@ -182,6 +182,22 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
     return harm->tries <= 2;
 }
 
+/* Is the update sound, and does a node that the rollback did not reach run with it? That
+ * acquits it [SPEC 10.4]. */
+static bool is_acquitted_elsewhere(const struct sim_checker *c, const struct sim_world *world,
+                                   uint32_t node, uint32_t update)
+{
+    if (!c->harms[update].undone || scenario_update_is_bad(&c->scenario->updates[update])) {
+        return false;
+    }
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (n != node && sim_world_update_installed(world, n, update)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void check_bad_update(struct sim_checker *c, const struct sim_world *world,
                       const struct sim_event *event)
 {
@@ -199,6 +215,8 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
     } else if (use_try(c, world, event)) {
         c->harms[event->value] = (struct known_harm){.installer = 1 + event->coordinator,
                                                      .tries = c->harms[event->value].tries};
+    } else if (is_acquitted_elsewhere(c, world, event->node, event->value)) {
+        c->harms[event->value] = (struct known_harm){.installer = 1 + event->coordinator};
     } else if (violates_unless(c, RULE_S62,
                                is_known_to(c, event->coordinator, event->value) &&
                                    c->coordinators[event->coordinator].epoch >= c->epoch,
@@ -216,8 +234,10 @@ static bool has_untried_fix(const struct sim_checker *c, const struct sim_world 
     for (uint32_t u = 0; !actual_node(world, node).has_failures && u < c->scenario->update_count;
          u++) {
         const struct scenario_update *fix = &c->scenario->updates[u];
+        /* One that is offered again after its installation looks as if it had been removed. */
+        bool is_gone = !sim_world_update_installed(world, node, u) || fix->fate == FATE_LOOPS;
         if (sim_world_is_likely_culprit(world, u) && sim_world_is_suspect(world, node, u) &&
-            !sim_world_update_installed(world, node, u)) {
+            is_gone) {
             return true;
         }
         for (uint32_t i = 0; i < fix->replace_count; i++) {
@@ -259,7 +279,8 @@ void check_trial_move(struct sim_checker *c, const struct sim_world *world,
 }
 
 /* May a mark have ended after the node's last scan, with no chance to repeat it? [SPEC 10.2] */
-static bool may_be_released_late(const struct sim_checker *c, const struct sim_world *world)
+static bool may_be_released_late(const struct sim_checker *c, const struct sim_world *world,
+                                 uint32_t node)
 {
     const struct cau_options *options = run_options(c);
     bool ended = false;
@@ -268,6 +289,9 @@ static bool may_be_released_late(const struct sim_checker *c, const struct sim_w
     }
     bool limited = options->window_count > 0 || options->policy.begin_until_ms != CAU_NEVER ||
                    options->policy.stop_after_ms != CAU_NEVER || c->scenario->request_count > 0;
+    /* An administrator may delete the failed service, or move it to a marked node. */
+    limited |= c->judge.happened[SIM_RESOURCE_DELETED] ||
+               c->last_loss >= c->turns[node].scanned_at - SETTLED;
     /* A try is kept apart from new updates [SPEC 10.9]. */
     return ((ended || options->policy.auto_rollback) && limited) || c->run.lockings > 1;
 }
@@ -288,7 +312,7 @@ bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32
     if (!marked || policy_of(c, claim->coordinator)->retry_suspects) {
         return false;
     }
-    if (violates(c, RULE_S75, !suspect && !may_be_released_late(c, world))) {
+    if (violates(c, RULE_S75, !suspect && !may_be_released_late(c, world, node))) {
         checker_violation(c, claim->at, "S75: %s has succeeded but lacks %s, which is no suspect",
                           node_name(c, node), c->scenario->updates[update].id);
     }

@@ -90,8 +90,8 @@ void check_no_daemon_broken(struct sim_checker *c, const struct cau_record *resu
 
 void check_daemon_record(struct sim_checker *c, const struct cau_record *record)
 {
-    if (record->why != CAU_WHY_DAEMON_FAILED) {
-        return;
+    if (record->why != CAU_WHY_DAEMON_FAILED || record->state == CAU_NODE_CANCELED) {
+        return; /* a canceled node has the reason of the run */
     }
     bool waits =
         !record->transient && !cau_final(record->state) && !c->turns[record->node].had_error;

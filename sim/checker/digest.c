@@ -41,6 +41,7 @@ static void list_node_times(const struct sim_checker *c, uint32_t node, struct s
                          &turn->seen_at,
                          &turn->worked_at,
                          &turn->put_back_at,
+                         &turn->scanned_at,
                          &turn->resumed_at,
                          &turn->post_script_at};
     ret->count = 0;

@@ -231,7 +231,9 @@ static void check_node_order(struct sim_checker *c, uint32_t node)
         run_options(c)->policy.canary == CAU_CANARY_AUTO && run->first_turns > run->auto_canaries;
     uint64_t claim = is_past_canaries ? plain_rank : turn->rank;
     bool comparable = run->ahead_rank != 0 && c->turns[run->ahead].site_rank == turn->site_rank;
-    if (comparable && !run->roles_are_moving &&
+    /* A turn without work that leads to a further one has no record [SPEC 10.8]. */
+    bool may_be_further = c->any_marked && !turn->plugins.has_updates;
+    if (comparable && !run->roles_are_moving && !may_be_further &&
         violates_unless(c, RULE_S34, claim < run->ahead_rank,
                         may_be_held_up(c, node, run->ahead) ? EXEMPT_NODE_HELD_UP
                                                             : exempt_if_fault_since(c, 0))) {

@@ -26,7 +26,11 @@ static void on_error(struct sim_checker *c, const struct cau_record *error)
 {
     struct judged_run *run = &c->judged[error->node].run;
     bool is_barred = knows_starts_are_barred(c, error->node);
-    if (error->why == CAU_WHY_SERVICE_NOT_RECOVERED && violates(c, RULE_S87, is_barred)) {
+    bool is_unrecovered = error->why == CAU_WHY_SERVICE_NOT_RECOVERED;
+    if (is_unrecovered && c->coordinators[c->run.holder].stopped_at <= c->now) {
+        /* That may be only the reason of the stop, so its mark decides. */
+        run->false_blame = is_barred ? CAU_WHY_SERVICE_NOT_RECOVERED : CAU_WHY_NONE;
+    } else if (is_unrecovered && violates(c, RULE_S87, is_barred)) {
         checker_violation(c, c->now, "S87: %s is blamed for a service that may not start",
                           node_name(c, error->node));
     } else if (error->why == CAU_WHY_GATE_TIMEOUT && run->changed) {

@@ -15,6 +15,7 @@ void check_plugin_overlap(struct sim_checker *c, const struct sim_operation *op)
                           serial ? "in parallel" : "one at a time");
     }
     plugins->sent_at = op->at;
+    turn->scanned_at = op->kind == CAU_ACT_SCAN ? op->at : turn->scanned_at;
     plugins->pending++;
     plugins->has_updates |= op->kind == CAU_ACT_STAGE;
     turn->attempt.next_plugin = 0;

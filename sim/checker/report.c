@@ -2,6 +2,22 @@
  * its claims about a node are checked at the next event. */
 #include "sim/checker/state.h"
 
+/* A manual rollback that takes over an automatic one accepts the nodes that are already undone,
+ * with the updates that were kept there [SPEC 10.7]. */
+static bool was_kept_by_predecessor(const struct sim_checker *c, const struct sim_world *world,
+                                    uint32_t node, uint32_t update)
+{
+    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
+        if (c->scenario->coordinators[i].automatic &&
+            cau_guid_equal(c->coordinators[i].run, c->run.id) &&
+            c->nodes[node].installed_at >= c->run.began_at &&
+            !sim_world_undo_offered(world, i, node, update)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_updated(struct sim_checker *c, const struct sim_world *world, uint32_t node)
 {
     const struct claim *claim = &c->turns[node].claim;
@@ -11,7 +27,9 @@ static void check_updated(struct sim_checker *c, const struct sim_world *world, 
             continue;
         }
         if (policy_of(c, claim->coordinator)->rollback) {
-            if (violates(c, RULE_S64, sim_world_undo_offered(world, claim->coordinator, node, u))) {
+            if (violates(c, RULE_S64,
+                         sim_world_undo_offered(world, claim->coordinator, node, u) &&
+                             !was_kept_by_predecessor(c, world, node, u))) {
                 checker_violation(c, claim->at, "S64: %s has succeeded but still has the update %s",
                                   node_name(c, node), update->id);
             }

@@ -170,7 +170,7 @@ struct turn_state {
     sim_nsec seen_at; /* the coordinator last took it as it was: a loss before that is dealt with */
     sim_nsec worked_at;   /* the last suspend, installation or restart began */
     sim_nsec put_back_at; /* its last attempt with work ended */
-    sim_nsec resumed_at, post_script_at;
+    sim_nsec scanned_at, resumed_at, post_script_at;
     uint8_t why;    /* enum cau_reason of its latest status */
     uint8_t state;  /* enum cau_node_state as reported; CAU_NODE_STATES: not known */
     bool worked;    /* it was suspended, installed on or restarted: in this run, */
