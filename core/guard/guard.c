@@ -109,7 +109,7 @@ static uint32_t count_members_after_turns(const struct cau_core *core)
  * so a node without a vote raises the quorum too [SPEC 5.2]. */
 static bool survives_their_return(const struct cau_core *core, struct cau_quorum_going going)
 {
-    if (!core->votes.last_man_standing || going.lost + going.away == 0) {
+    if (!core->votes.last_man_standing || core->turn_count == 0 || going.lost + going.away == 0) {
         return true;
     }
     uint32_t votes = core->tally.member_votes + going.away;
