@@ -168,6 +168,7 @@ struct cau_node_local {
     bool result_owed;       /* its NodeResult is still to be written */
     bool unrecovered;       /* its services did not come back in time */
     bool on_trial;          /* it was marked when the order was made [SPEC 10.3] */
+    bool mark_was_deleted;  /* and the services of that mark were deleted then */
     bool was_canary;
     bool installed_unseen; /* an installation was begun whose result never came */
     bool booted;           /* it has booted since it was first worked on */
@@ -186,9 +187,10 @@ struct cau_node_epoch {
     cau_msec deferred_until; /* it waits for a window from then on, for "not now"; or 0 */
     cau_msec repair_ms;      /* how long its next drain has waited for the repair of storage */
     cau_msec refusal_ms;     /* how long storage has refused its suspends, in all attempts */
-    cau_msec doubt_since; /* the watch has been able to judge its doubt since then, or CAU_NEVER */
-    cau_msec observed_ms; /* of its period of observation, before doubt_since */
-    uint8_t doubt;        /* enum cau_doubt */
+    cau_msec doubt_since;  /* the watch has been able to judge its doubt since then, or CAU_NEVER */
+    cau_msec observed_ms;  /* of its period of observation, before doubt_since */
+    cau_msec score_due_at; /* a replica that was missing may have its old score until then */
+    uint8_t doubt;         /* enum cau_doubt */
     uint8_t doubt_reported; /* enum cau_reason */
     uint8_t resume_tries;   /* since it was left suspended */
     bool in_turn;           /* admitted: its update is under way */

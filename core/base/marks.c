@@ -62,6 +62,10 @@ void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_
         !cau_has_suspect_installed(node) && !(old.checks & CAU_CHECK_AFTER_UNDO)) {
         old = (struct cau_node_mark){0};
     }
+    if (node->local.mark_was_deleted && mark.service != 0) {
+        old.service = 0; /* or the mark would end with that service */
+        node->local.mark_was_deleted = false;
+    }
     bool kernel = old.why == CAU_WHY_KERNEL_FAILED || mark.why == CAU_WHY_KERNEL_FAILED;
     /* What broke first still has to be shown to work. */
     if (cau_mark_names_cause(old.why) && (old.service != 0 || mark.service == 0)) {

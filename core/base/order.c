@@ -82,6 +82,7 @@ void cau_make_order(struct cau_core *core)
     for (uint32_t i = 0; i < count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         node->local.on_trial = cau_mark_of(node).why != CAU_WHY_NONE;
+        node->local.mark_was_deleted = node->facts.mark_deleted;
         core->trial_count += node->local.on_trial;
         order[i] = i;
     }

@@ -102,14 +102,17 @@ static bool may_be_out_or_returning(const struct cau_node *node)
     return is_out_or_returning(node) || (node->epoch.in_turn && cau_is_suspended(node) && !refused);
 }
 
-/* `since` bounds the wait, even with a wrong clock or further failures. */
+/* Returns until when a replica that has been restarted on the peer may have its old score. After a
+ * failed monitor on a node that the run has changed, the period of observation covers that. */
 static cau_msec score_trusted_at(const struct cau_node *node, const struct cau_node *peer)
 {
+    if (peer->facts.monitor_failed == 0 || peer->stored.begun) {
+        return peer->epoch.score_due_at;
+    }
+    /* `since` bounds the wait, even with a wrong clock or further failures. */
     return cau_msec_min(peer->facts.monitor_failed_at, node->since) + CAU_PROOF_MS;
 }
 
-/* A replica that the cluster has just restarted may still have its old score. On a node that the
- * run has changed, the period of observation covers that. */
 static const struct cau_node *find_restarted_replica(const struct cau_core *core,
                                                      const struct cau_node *node)
 {
@@ -118,8 +121,8 @@ static const struct cau_node *find_restarted_replica(const struct cau_core *core
     }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *peer = cau_node_at(core, i);
-        if (peer != node && peer->facts.monitor_failed != 0 && peer->facts.replica_rank != 0 &&
-            !peer->stored.begun && core->now < score_trusted_at(node, peer)) {
+        if (peer != node && peer->facts.replica_rank != 0 &&
+            core->now < score_trusted_at(node, peer)) {
             return peer;
         }
     }
@@ -149,7 +152,10 @@ uint32_t cau_service_unsettled(const struct cau_core *core, const struct cau_nod
         }
     }
     const struct cau_node *peer = find_restarted_replica(core, node);
-    return peer != NULL ? peer->facts.monitor_failed : 0;
+    if (peer == NULL) {
+        return 0;
+    }
+    return peer->stored.begun ? peer->facts.service_monitored : peer->facts.monitor_failed;
 }
 
 bool cau_service_others_may_be_out(const struct cau_core *core, const struct cau_node *node)
