@@ -209,6 +209,10 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
         c->harms[event->value].installer = 1 + event->coordinator;
     }
     if (policy_of(c, event->coordinator)->rollback) {
+        if (tries > 0 && !c->harms[event->value].undone &&
+            !c->scenario->coordinators[event->coordinator].automatic) {
+            tries--; /* a try that a person ends has not failed */
+        }
         c->any_undone = true;
         c->harms[event->value] = (struct known_harm){
             .run = c->run.id, .node = 1 + event->node, .undone = true, .tries = tries};

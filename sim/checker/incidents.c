@@ -19,6 +19,7 @@ static bool consume_takeover(struct sim_checker *c, const struct sim_event *even
     bool belongs = copy->server != 0 && *takeover_at != 0 &&
                    event->at <= *takeover_at + copy->monitor + TAKEOVER_SLACK;
     *takeover_at = belongs ? 0 : *takeover_at;
+    c->judged[event->node].takeover_failures += belongs;
     return belongs;
 }
 
@@ -26,6 +27,9 @@ void takeover_remark(struct sim_checker *c, const struct cau_record *record)
 {
     const struct scenario *s = c->scenario;
     bool is_judged = c->judge.world != NULL && record->why == CAU_WHY_MONITOR_FAILED;
+    /* A successor excuses only one of the failures that it finds on record [SPEC 9.23]. */
+    is_judged =
+        is_judged && (c->run.lockings == 1 || c->judged[record->node].takeover_failures < 2);
     for (uint32_t i = 0; is_judged && i < s->role_count; i++) {
         if (s->roles[i].server != 0 && s->services[s->roles[i].service].id == record->service &&
             violates(c, RULE_S92, c->judge.failed_monitors == 0 && s->fail_count_count == 0)) {

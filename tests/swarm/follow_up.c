@@ -251,39 +251,18 @@ static bool was_service_drained_later(const struct follow_up *f, const struct si
     return false;
 }
 
-/* Had such a host succeeded before the node was drained? It was then marked too [SPEC 10.3]. */
-static bool did_service_host_go_first(const struct follow_up *f, const struct sim_world *w,
-                                      uint32_t node)
-{
-    for (uint32_t i = 0; i < f->scenario.role_count; i++) {
-        uint32_t host = roles(w)[i].node;
-        if (host != NONE && f->report.drained_later[host][node] &&
-            sim_mark_has_service(w, node, f->scenario.roles[i].service)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A mark stays until a drain brings its service to the node. No drain is directed there after mere
- * failed monitors, under a forced pause, by a run that is told to do without evidence, or once the
- * service's node has had its turn [SPEC 10.4, 10.8]. */
+ * failed monitors or under a forced pause, and none is made for that alone [SPEC 10.4, 10.8]. */
 static bool has_mark_without_service(const struct follow_up *f, const struct sim_world *w)
 {
     bool drains = f->coordinators[f->first].options.policy.pause == CAU_PAUSE_AUTO;
-    bool evidence_skipped = false;
-    for (uint32_t i = 0; i < f->first; i++) {
-        const struct cau_policy *policy = &f->coordinators[i].options.policy;
-        evidence_skipped |= policy->recover_limit_ms == 0 || policy->retry_suspects;
-    }
     for (uint32_t n = 0; n < f->scenario.node_count; n++) {
         bool runs = marks(w)[n].cause.service != 0;
         for (uint32_t i = 0; i < f->scenario.service_count; i++) {
             runs &= !sim_mark_has_service(w, n, i) ||
                     (sim_baseline_instance(w, i, n) & CAU_INSTANCE_RUNNING);
         }
-        bool no_drain_left = (evidence_skipped || did_service_host_go_first(f, w, n)) &&
-                             !was_service_drained_later(f, w, n);
+        bool no_drain_left = !was_service_drained_later(f, w, n);
         if ((f->report.conditions[n] & CAU_CONDITION_MARKED) &&
             (marks(w)[n].cause.by_monitor || !drains || no_drain_left) && !runs) {
             return true;
