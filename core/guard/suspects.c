@@ -86,7 +86,8 @@ static uint32_t checks_applied(const struct cau_core *core, const struct cau_nod
 bool cau_trial_awaits_service(const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    bool may_work = facts->fix_installed || facts->mark_by_monitor || facts->mark_doubtful;
+    bool has_fix = facts->fix_installed || (facts->mark_doubtful && node->stored.begun);
+    bool may_work = has_fix || facts->mark_by_monitor;
     return may_work && !(facts->mark_checks & CAU_CHECK_AFTER_UNDO) &&
            facts->evidence == CAU_EVIDENCE_UNTRIED && facts->evidence_service != 0;
 }

@@ -90,7 +90,7 @@ static uint64_t repeat_findings(void)
     static const uint64_t of_long_series[] = {
         22,   111,  375,  745,  815,  863,  1023, 1311, 1351, 1631,   2951,        3460,
         4007, 4565, 4623, 4717, 5087, 1094, 1201, 1868, 3367, 3455,   3528,        4592,
-        4791, 4828, 5831, 5887, 7007, 7687, 9107, 9459, 9788, 320136, 734537273343};
+        4791, 4828, 5831, 5887, 7007, 7687, 9107, 9459, 9788, 320136, 734537273343, 5399};
     uint64_t broken = 0;
     for (size_t i = 0; i < sizeof clusters / sizeof *clusters; i++) {
         broken += series(ENGINE_HEAP, clusters[i], 1, 25);
