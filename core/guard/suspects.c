@@ -32,13 +32,21 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
     return tries ? CAU_ALLOW_RETRY | CAU_ALLOW_NO_OTHERS : 0;
 }
 
+/* The service could not start there, and nothing has changed that could have cured it. */
+static bool has_kept_culprit(const struct cau_node *node)
+{
+    return cau_has_suspect_installed(node) && node->facts.evidence == CAU_EVIDENCE_UNTRIED &&
+           node->facts.evidence_service != 0 && !cau_trial_awaits_service(node);
+}
+
 /* A try teaches nothing while a service fails without it. */
 static bool is_any_node_broken(const struct cau_core *core)
 {
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
         if (node->events.unstable_service != 0 ||
-            (node->local.on_trial && node->facts.evidence == CAU_EVIDENCE_FAILED)) {
+            (node->local.on_trial &&
+             (node->facts.evidence == CAU_EVIDENCE_FAILED || has_kept_culprit(node)))) {
             return true;
         }
     }
