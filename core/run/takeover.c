@@ -98,6 +98,9 @@ void cau_recover(struct cau_core *core)
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
         node->epoch.to_recover = !cau_final(node->state) && cau_node_may_be_out(node);
+        if (node->stored.begun) { /* its replica may have just returned [SPEC 9.2] */
+            node->epoch.score_due_at = core->now + node->facts.monitor_ms;
+        }
         if (went_down_unseen(node)) {
             cau_node_went_down(core, node);
             cau_recount(core, node);
