@@ -187,7 +187,9 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
 static bool is_acquitted_elsewhere(const struct sim_checker *c, const struct sim_world *world,
                                    uint32_t node, uint32_t update)
 {
-    if (!c->harms[update].undone || scenario_update_is_bad(&c->scenario->updates[update])) {
+    const struct scenario_update *u = &c->scenario->updates[update];
+    bool is_sound = !scenario_update_is_bad(u) && !u->fails_gate && u->impairs == IMPAIRED_NONE;
+    if (!c->harms[update].undone || !is_sound) {
         return false;
     }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -209,7 +211,7 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
         c->harms[event->value].installer = 1 + event->coordinator;
     }
     if (policy_of(c, event->coordinator)->rollback) {
-        if (tries > 0 && !c->harms[event->value].undone &&
+        if (tries > 0 && c->harms[event->value].node == 0 &&
             !c->scenario->coordinators[event->coordinator].automatic) {
             tries--; /* a try that a person ends has not failed */
         }
@@ -238,10 +240,8 @@ static bool has_untried_fix(const struct sim_checker *c, const struct sim_world 
     for (uint32_t u = 0; !actual_node(world, node).has_failures && u < c->scenario->update_count;
          u++) {
         const struct scenario_update *fix = &c->scenario->updates[u];
-        /* One that is offered again after its installation looks as if it had been removed. */
-        bool is_gone = !sim_world_update_installed(world, node, u) || fix->fate == FATE_LOOPS;
         if (sim_world_is_likely_culprit(world, u) && sim_world_is_suspect(world, node, u) &&
-            is_gone) {
+            !sim_world_update_installed(world, node, u)) {
             return true;
         }
         for (uint32_t i = 0; i < fix->replace_count; i++) {
@@ -293,8 +293,8 @@ static bool may_be_released_late(const struct sim_checker *c, const struct sim_w
     }
     bool limited = options->window_count > 0 || options->policy.begin_until_ms != CAU_NEVER ||
                    options->policy.stop_after_ms != CAU_NEVER || c->scenario->request_count > 0;
-    /* An administrator may delete the failed service, or move it to a marked node. */
-    limited |= c->judge.happened[SIM_RESOURCE_DELETED] ||
+    /* The failed service may be deleted, or move to a marked node because another has left. */
+    limited |= (ended && c->judge.happened[SIM_RESOURCE_DELETED]) ||
                c->last_loss >= c->turns[node].scanned_at - SETTLED;
     /* A try is kept apart from new updates [SPEC 10.9]. */
     return ((ended || options->policy.auto_rollback) && limited) || c->run.lockings > 1;

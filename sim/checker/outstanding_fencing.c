@@ -22,12 +22,23 @@ static bool knows_starts_are_barred(const struct sim_checker *c, uint32_t node)
     return c->quorum_lost_at < c->now - checker_slack(c) - NEXT_VIEW;
 }
 
+static bool has_other_unrecovered(const struct sim_checker *c, uint32_t node)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (n != node && c->judged[n].run.unrecovered) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_error(struct sim_checker *c, const struct cau_record *error)
 {
     struct judged_run *run = &c->judged[error->node].run;
     bool is_barred = knows_starts_are_barred(c, error->node);
     bool is_unrecovered = error->why == CAU_WHY_SERVICE_NOT_RECOVERED;
-    if (is_unrecovered && c->coordinators[c->run.holder].stopped_at <= c->now) {
+    run->unrecovered |= is_unrecovered;
+    if (is_unrecovered && has_other_unrecovered(c, error->node)) {
         /* That may be only the reason of the stop, so its mark decides. */
         run->false_blame = is_barred ? CAU_WHY_SERVICE_NOT_RECOVERED : CAU_WHY_NONE;
     } else if (is_unrecovered && violates(c, RULE_S87, is_barred)) {

@@ -251,6 +251,7 @@ struct judged_node {
         uint8_t status;             /* of its latest result */
         uint8_t false_blame;        /* a reason that it got while Pacemaker could start nothing */
         bool changed;               /* updated or restarted */
+        bool unrecovered;           /* it has had the error ServiceNotRecovered */
         bool crash_is_known, was_shut_down, has_failed;
     } run;                        /* in the run that has the lock, or had it last */
     sim_nsec since[JUDGED_FACTS]; /* when `holds` last changed */

@@ -51,8 +51,8 @@ static cau_msec state_limit(const struct sim_checker *c, struct cau_policy polic
     case CAU_NODE_RESUMING: /* an installer, then the resume and the failback, each with 9.4 */
         return cau_msec_add(p->install_limit_ms,
                             times(2, cau_msec_add(p->resume_limit_ms, p->recover_limit_ms)));
-    case CAU_NODE_SCANNING: /* it is repeated when a try begins, and when that is empty [SPEC 10.9]
-                             */
+    case CAU_NODE_SCANNING:
+        /* It is repeated when a try begins, and when that is empty [SPEC 10.9]. */
         return (c->any_marked && p->auto_rollback ? 3 : 1) * plugins * p->scan_limit_ms;
     case CAU_NODE_RESCANNING:
         return plugins * p->scan_limit_ms + p->install_limit_ms;

@@ -262,7 +262,8 @@ static bool has_mark_without_service(const struct follow_up *f, const struct sim
             runs &= !sim_mark_has_service(w, n, i) ||
                     (sim_baseline_instance(w, i, n) & CAU_INSTANCE_RUNNING);
         }
-        bool no_drain_left = !was_service_drained_later(f, w, n);
+        bool no_drain_left =
+            f->report.status[n] == CAU_STATUS_SUCCEEDED && !was_service_drained_later(f, w, n);
         if ((f->report.conditions[n] & CAU_CONDITION_MARKED) &&
             (marks(w)[n].cause.by_monitor || !drains || no_drain_left) && !runs) {
             return true;

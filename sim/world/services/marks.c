@@ -298,7 +298,13 @@ void sim_marks_on_scan(struct sim_world *w, const struct op *o)
     }
     for (uint32_t u = 0; sim_is_marked(w, o->node) && u < w->scenario->update_count; u++) {
         if (sim_world_is_suspect(w, o->node, u) && w->scenario->updates[u].plugin == o->plugin) {
-            cau_incidents_on_scan(&store, o->node, u, sim_update_wanted(w, o->node, u));
+            bool offered = sim_update_wanted(w, o->node, u);
+
+            if (offered && sim_world_update_installed(w, o->node, u)) {
+                cau_incidents_on_unfinished(&store, o->node, u);
+            } else {
+                cau_incidents_on_scan(&store, o->node, u, offered);
+            }
             sim_touch(w, o->node);
         }
     }
