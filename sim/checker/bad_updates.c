@@ -237,8 +237,13 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
 static bool has_untried_fix(const struct sim_checker *c, const struct sim_world *world,
                             uint32_t node)
 {
-    for (uint32_t u = 0; !actual_node(world, node).has_failures && u < c->scenario->update_count;
-         u++) {
+    if (actual_node(world, node).has_failures) {
+        return false;
+    }
+    if (sim_world_is_mark_doubtful(world, node) && c->nodes[node].installed_at >= c->run.began_at) {
+        return true; /* any update may be the fix [SPEC 10.3] */
+    }
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
         const struct scenario_update *fix = &c->scenario->updates[u];
         if (sim_world_is_likely_culprit(world, u) && sim_world_is_suspect(world, node, u) &&
             !sim_world_update_installed(world, node, u)) {

@@ -9,8 +9,9 @@ static bool was_kept_by_predecessor(const struct sim_checker *c, const struct si
 {
     for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
         if (c->scenario->coordinators[i].automatic &&
-            cau_guid_equal(c->coordinators[i].run, c->run.id) && result_of(c, i, node)->count > 0 &&
-            !result_of(c, i, node)->failed && !sim_world_undo_offered(world, i, node, update)) {
+            cau_guid_equal(c->coordinators[i].run, c->run.id) &&
+            c->nodes[node].installed_at >= c->run.began_at &&
+            !sim_world_undo_offered(world, i, node, update)) {
             return true;
         }
     }

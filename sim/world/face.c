@@ -12,8 +12,10 @@ static bool is_to_be_fenced(const struct sim_world *w, uint32_t node)
     const struct node *n = &nodes(w)[node];
     bool is_member = n->running && sim_part(w, node) == w->strongest;
 
-    return n->fence_state != FENCE_NONE && n->fence_state != FENCE_RESETTING &&
-           (!is_member || n->must_be_fenced);
+    if (n->fence_state == FENCE_NONE) {
+        return n->must_be_fenced; /* without quorum, its fencing has not begun */
+    }
+    return n->fence_state != FENCE_RESETTING && (!is_member || n->must_be_fenced);
 }
 
 void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_truth *ret)

@@ -308,6 +308,8 @@ bool sim_world_lock(const struct sim_world *world, struct cau_lock *ret);
 /* Is the update a likely culprit of an open incident, or of one that has ended? */
 bool sim_world_is_likely_culprit(const struct sim_world *world, uint32_t update);
 bool sim_world_is_former_suspect(const struct sim_world *world, uint32_t update);
+/* As cau_mark_is_doubtful(). */
+bool sim_world_is_mark_doubtful(const struct sim_world *world, uint32_t node);
 /* As cau_mark_is_rolled_back(). */
 bool sim_world_is_rolled_back(const struct sim_world *world, uint32_t node);
 /* Does the mark of the node have the update? */

@@ -34,6 +34,13 @@ bool sim_world_is_likely_culprit(const struct sim_world *w, uint32_t update)
     return suspects(w)[update].incident != 0 && cau_suspect_is_likely(&store, update);
 }
 
+bool sim_world_is_mark_doubtful(const struct sim_world *w, uint32_t node)
+{
+    const struct cau_incidents store = sim_incidents(w);
+
+    return cau_mark_is_doubtful(&store, node);
+}
+
 bool sim_world_is_former_suspect(const struct sim_world *w, uint32_t update)
 {
     return suspects(w)[update].former;
