@@ -437,7 +437,10 @@ void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
         return;
     }
     state->spent = sim_world_clock(world, event->coordinator, event->at) - state->update_began;
-    if (violates(c, RULE_S76, !state->update_failed || !any_mark_has_cause(c, world))) {
+    bool replayed = c->scenario->coordinators[c->run.holder].resumes;
+    if (violates(c, RULE_S76, !any_mark_has_cause(c, world)) ||
+        violates_unless(c, RULE_S76, !state->update_failed,
+                        exempt_if(replayed, EXEMPT_JOURNAL_REPLAY))) {
         checker_violation(c, event->at, "S76: a rollback starts although no update broke a node");
     }
     bool saw_all = c->run.lockings == 1 && is_undisturbed(c, event->coordinator);

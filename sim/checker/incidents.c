@@ -27,9 +27,8 @@ void takeover_remark(struct sim_checker *c, const struct cau_record *record)
 {
     const struct scenario *s = c->scenario;
     bool is_judged = c->judge.world != NULL && record->why == CAU_WHY_MONITOR_FAILED;
-    /* A successor excuses only one of the failures that it finds on record [SPEC 9.23]. */
-    is_judged =
-        is_judged && (c->run.lockings == 1 || c->judged[record->node].takeover_failures < 2);
+    /* Only one failure on a node is excused, even if the server starts there again [SPEC 9.23]. */
+    is_judged = is_judged && c->judged[record->node].takeover_failures < 2;
     for (uint32_t i = 0; is_judged && i < s->role_count; i++) {
         if (s->roles[i].server != 0 && s->services[s->roles[i].service].id == record->service &&
             violates(c, RULE_S92, c->judge.failed_monitors == 0 && s->fail_count_count == 0)) {
@@ -376,10 +375,13 @@ void incidents_event(struct sim_checker *c, const struct sim_event *event)
     } else if (event->kind == SIM_SUSPENDED || event->kind == SIM_CLEANED_UP ||
                event->kind == SIM_FAILURES_EXPIRED) {
         forget_failures(c, event->node);
+        c->judged[event->node].takeover_failures = 0;
     } else if (event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_BANNED) {
         c->judge.services_changed_at = event->at;
     } else if (event->kind == SIM_ROLE_STARTED && c->scenario->roles[event->value].copy != 0) {
         c->judged[event->node].takeover_at = event->at;
+    } else if (event->kind == SIM_ROLE_STOPPED && c->scenario->roles[event->value].copy != 0) {
+        c->judged[event->node].takeover_at = 0;
     }
 }
 

@@ -256,7 +256,7 @@ struct judged_node {
     } run;                        /* in the run that has the lock, or had it last */
     sim_nsec since[JUDGED_FACTS]; /* when `holds` last changed */
     sim_nsec takeover_at;         /* a role that takes one over has started; 0 after the failure */
-    uint32_t takeover_failures;   /* failed monitors that belonged to one */
+    uint32_t takeover_failures;   /* failed monitors that belonged to one, since its drain */
     sim_nsec fenced_at;           /* last, or 0 */
     uint64_t reported_by[JUDGED_FACTS]; /* coordinators that have made a remark of the fact */
     bool holds[JUDGED_FACTS];
