@@ -590,7 +590,8 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
 
 /* ---- Records ---- */
 
-/* A coordinator has taken the lock. Nobody has watched the nodes, so only their state counts. */
+/* A coordinator has taken the lock. Nobody has watched the nodes, so only their state counts, and
+ * only with quorum. */
 static void on_locking(struct sim_checker *c)
 {
     bool is_new = c->run.lockings == 1;
@@ -607,7 +608,8 @@ static void on_locking(struct sim_checker *c)
                                : judged->since[FACT_DOWN];
         bool is_unsaved = judged->run.status == CAU_STATUS_SUCCEEDED &&
                           lost_at < c->turns[n].claim.at + c->in_flight;
-        judged->run.crashed_at = is_down && !is_unsaved ? judged->since[FACT_DOWN] : SIM_NEVER;
+        bool is_found = is_down && !is_unsaved && c->quorum_lost_at == SIM_NEVER;
+        judged->run.crashed_at = is_found ? judged->since[FACT_DOWN] : SIM_NEVER;
         judged->run.crash_is_known = false;
         judged->run.conditions = 0;
     }
