@@ -15,7 +15,7 @@ static const struct {
     {"faults that were not selected", NULL},
     {"failed fencing", " failed_fencing "},
     {"longer timeouts", " longer_timeouts "},
-    {"fence races gone wrong", " mutual_fencing isolated_node_fences late_fencing "},
+    {"fence races gone wrong", " mutual_fencing isolated_node_fences late_fencing early_return "},
     {"failed promotions", " failed_promotion failed_demotion "},
     {"degraded storage", " storage_degraded "},
     {"replication lag", " replication_lag "},

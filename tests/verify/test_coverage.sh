@@ -49,6 +49,14 @@ for command in plan 'forecast --runs 10' 'verify --fault-kinds stop --vary canar
     is '[.. | objects | select(.Method == "search") | .NotCovered | index("storage_degraded") != null] | unique' '[true]'
 done
 
+# A node that boots about as fast as its loss is noticed can return too early, unless its start is delayed.
+for row in '0s true' '2m false'; do
+    jq --arg delay "${row% *}" '.cluster += {detection: "66s", start_delay: $delay} | .node_defaults.boot = "40s"' \
+        plain.json >quick.json
+    ends 0 verify ./quick.json --faults 1 --fault-kinds crash --require 'out<=2' --format json
+    is '.Requirements[0].NotCovered | index("early_return") != null' "${row#* }"
+done
+
 # In a cluster in which everything can fail, each kind of `simulate --fault` is tried or named.
 jq '.sites = [{name: "a"}, {name: "b"}] | .nodes = [{name: "node1", site: "a"}, {name: "node2", site: "b"}] |
     .roles[0].promotable = true | .cluster.quorum.witness = {algorithm: "ffsplit"}' plain.json >sites.json

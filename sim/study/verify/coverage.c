@@ -1,6 +1,8 @@
 /* See coverage.h. */
 #include "sim/study/verify/coverage.h"
 
+#include "sim/world/chance.h"
+
 /* The bits of the kinds that a search would try if the user named them all. */
 static uint32_t possible_kinds(const struct scenario *scenario)
 {
@@ -46,6 +48,21 @@ static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind 
     return !needs_roles || scenario->role_count > 0;
 }
 
+/* Can a fenced node be back before its fencing is confirmed? That waits for a new membership, which
+ * can take longer than one detection time. */
+static bool has_quick_boot(const struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        const struct scenario_dist *boot = &scenario->nodes[i].boot;
+        sim_nsec typical =
+            boot->law == LAW_SEQUENCE ? boot->values[0] : sim_chance_quantile(boot, 0.5);
+        if (typical / 2 + scenario->start_delay / 2 < scenario->detection) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Adds the failures that a real cluster of this kind can have, and a simulated one cannot. */
 static void list_model_gaps(const struct scenario *scenario, struct strv *names)
 {
@@ -69,6 +86,7 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
         {scenario_has_fence_needs(scenario, FENCE_NEEDS_NODE_POWER) ||
              scenario_has_fence_needs(scenario, FENCE_NEEDS_SITE_POWER),
          "late_fencing"},
+        {scenario->fencing && has_quick_boot(scenario), "early_return"},
         {replicated, "replication_lag"},
         {true, "cluster_software_failure"},
         {scenario->role_count > 1, "high_load"},
