@@ -226,6 +226,7 @@ void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, 
         mark->cause = cau_incident_of(store, update)->cause;
         mark->cause.why = CAU_WHY_UNCHECKED;
         mark->has_fix = true;
+        mark->undo_begun = false;
     }
     cau_incidents_set_state(store, node, update, CAU_SUSPECT_INSTALLED);
 }

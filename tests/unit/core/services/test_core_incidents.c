@@ -195,6 +195,15 @@ static void test_full_store(void)
     RETRIED("");
 }
 
+static void test_try_ends_the_rollback(void)
+{
+    begin("a", false);
+    apply(0, CAU_MARK_ROLL_BACK, "", false);
+    set(0, "b", CAU_SUSPECT_INSTALLED);
+    cau_incidents_on_unfinished(&store, 0, 1);
+    CU_ASSERT_EQUAL(cau_suspect_state(&store, 0, 1), CAU_SUSPECT_INSTALLED);
+}
+
 static const struct unit_test tests[] = {
     {"the suspects that the service does not use are tried first", test_others_go_first},
     {"likely culprits are tried once half of them are gone", test_half_must_be_gone},
@@ -205,6 +214,8 @@ static const struct unit_test tests[] = {
     {"a fix that was not checked is still a fix", test_unchecked_fix},
     {"a kept suspect needs evidence after two further failures", test_kept_suspect},
     {"a full store still counts a try, and gives none back", test_full_store},
+    {"a suspect that is offered during its try is no unfinished downgrade",
+     test_try_ends_the_rollback},
 };
 
 int main(void)
