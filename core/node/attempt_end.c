@@ -122,11 +122,11 @@ bool cau_node_runs_old_kernel(const struct cau_core *core, const struct cau_node
 static void judge_result(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
     bool complete = !node->stored.stopped && !cau_restart_postponed(node);
+    cau_trial_judge(core, node, ret); /* first, since a failed trial leaves the gates out */
     if (node->error == CAU_WHY_NONE && complete && node->stored.unchecked &&
         cau_node_was_updated(core, node)) {
         node->error = CAU_WHY_UNCHECKED;
     }
-    cau_trial_judge(core, node, ret);
     if (classify(core, node) == CAU_STATUS_SUCCEEDED && cau_node_runs_old_kernel(core, node)) {
         node->error = CAU_WHY_OLD_KERNEL;
     }
