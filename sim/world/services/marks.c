@@ -309,6 +309,8 @@ void sim_marks_on_scan(struct sim_world *w, const struct op *o)
 
             if (offered && sim_world_update_installed(w, o->node, u)) {
                 cau_incidents_on_unfinished(&store, o->node, u);
+            } else if (cau_suspect_state(&store, o->node, u) == CAU_SUSPECT_UNDOING) {
+                sim_marks_on_version(w, o->node, u); /* a scan finds out how that has ended */
             } else {
                 cau_incidents_on_scan(&store, o->node, u, offered);
             }
