@@ -35,8 +35,9 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
 /* The service could not start there, and nothing has changed that could have cured it. */
 static bool has_kept_culprit(const struct cau_node *node)
 {
-    return cau_has_suspect_installed(node) && node->facts.evidence == CAU_EVIDENCE_UNTRIED &&
-           node->facts.evidence_service != 0 && !cau_trial_awaits_service(node);
+    const struct cau_node_facts *facts = &node->facts;
+    return cau_has_suspect_installed(node) && facts->evidence == CAU_EVIDENCE_UNTRIED &&
+           facts->evidence_service != 0 && !facts->mark_by_monitor && !facts->fix_installed;
 }
 
 /* A try teaches nothing while a service fails without it. */

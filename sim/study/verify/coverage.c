@@ -1,8 +1,6 @@
 /* See coverage.h. */
 #include "sim/study/verify/coverage.h"
 
-#include "sim/world/chance.h"
-
 /* The bits of the kinds that a search would try if the user named them all. */
 static uint32_t possible_kinds(const struct scenario *scenario)
 {
@@ -54,9 +52,9 @@ static bool has_quick_boot(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->node_count; i++) {
         const struct scenario_dist *boot = &scenario->nodes[i].boot;
-        sim_nsec typical =
-            boot->law == LAW_SEQUENCE ? boot->values[0] : sim_chance_quantile(boot, 0.5);
-        if (typical / 2 + scenario->start_delay / 2 < scenario->detection) {
+        bool is_listed = boot->law == LAW_EMPIRICAL || boot->law == LAW_SEQUENCE;
+        sim_nsec usual = is_listed ? boot->values[0] : boot->a; /* or the shortest */
+        if (usual / 2 + scenario->start_delay / 2 < scenario->detection) {
             return true;
         }
     }
