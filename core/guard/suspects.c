@@ -36,8 +36,9 @@ uint8_t cau_suspects_allowed(const struct cau_core *core, const struct cau_node 
 static bool has_kept_culprit(const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
+    bool has_fix = facts->fix_installed && !(facts->mark_checks & CAU_CHECK_AFTER_UNDO);
     return cau_has_suspect_installed(node) && facts->evidence == CAU_EVIDENCE_UNTRIED &&
-           facts->evidence_service != 0 && !facts->mark_by_monitor && !facts->fix_installed;
+           facts->evidence_service != 0 && !facts->mark_by_monitor && !has_fix;
 }
 
 /* A try teaches nothing while a service fails without it. */
