@@ -437,7 +437,8 @@ void check_rollback_is_due(struct sim_checker *c, const struct sim_world *world,
         return;
     }
     state->spent = sim_world_clock(world, event->coordinator, event->at) - state->update_began;
-    bool replayed = c->scenario->coordinators[c->run.holder].resumes;
+    bool replayed = c->scenario->coordinators[c->run.holder].resumes &&
+                    c->coordinators[c->run.holder].cluster_results == 0;
     if (violates(c, RULE_S76, !any_mark_has_cause(c, world)) ||
         violates_unless(c, RULE_S76, !state->update_failed,
                         exempt_if(replayed, EXEMPT_JOURNAL_REPLAY))) {

@@ -86,6 +86,10 @@ static void on_installed(struct sim_checker *c, const struct sim_world *world,
     c->nodes[event->node].daemon_harmed |=
         c->scenario->updates[event->value].impairs == IMPAIRED_DAEMON;
     c->nodes[event->node].install_failed |= event->code != CAU_UPDATE_SUCCEEDED;
+    if (event->code == CAU_UPDATE_SUCCEEDED &&
+        c->scenario->coordinators[event->coordinator].automatic) {
+        c->nodes[event->node].undone_by = 1 + event->coordinator;
+    }
 }
 
 static void on_up(struct sim_checker *c, const struct sim_world *world,

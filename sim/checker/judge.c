@@ -282,6 +282,20 @@ static void on_coordinator_ended(struct sim_checker *c, const struct sim_event *
 }
 
 /* Called before the other rules see the event. */
+/* A coordinator that took the lock without quorum sees the nodes only now. It cannot know of an
+ * earlier crash of a node that is back. */
+static void on_quorum_back(struct sim_checker *c, sim_nsec now)
+{
+    sample_all(c, now);
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        struct judged_node *judged = &c->judged[n];
+        if (judged->run.crashed_at < c->run.locked_at && !judged->run.crash_is_known &&
+            !judged->holds[FACT_DOWN]) {
+            judged->run.crashed_at = SIM_NEVER;
+        }
+    }
+}
+
 void judge_event(struct sim_checker *c, const struct sim_event *event)
 {
     note_known_crashes(c, event->at);
@@ -310,6 +324,9 @@ void judge_event(struct sim_checker *c, const struct sim_event *event)
         c->judge.freed_by_holder = event->code == CAU_LOCK_FREE && c->judge.has_result &&
                                    event->epoch == c->coordinators[c->run.holder].epoch &&
                                    c->rival_epoch <= event->epoch;
+        return;
+    case SIM_QUORUM_BACK:
+        on_quorum_back(c, event->at);
         return;
     case SIM_COORDINATOR_ENDED:
         on_coordinator_ended(c, event);
@@ -590,8 +607,7 @@ static void on_cluster_result(struct sim_checker *c, const struct cau_record *re
 
 /* ---- Records ---- */
 
-/* A coordinator has taken the lock. Nobody has watched the nodes, so only their state counts, and
- * only with quorum. */
+/* A coordinator has taken the lock. Nobody has watched the nodes, so only their state counts. */
 static void on_locking(struct sim_checker *c)
 {
     bool is_new = c->run.lockings == 1;
@@ -608,8 +624,7 @@ static void on_locking(struct sim_checker *c)
                                : judged->since[FACT_DOWN];
         bool is_unsaved = judged->run.status == CAU_STATUS_SUCCEEDED &&
                           lost_at < c->turns[n].claim.at + c->in_flight;
-        bool is_found = is_down && !is_unsaved && c->quorum_lost_at == SIM_NEVER;
-        judged->run.crashed_at = is_found ? judged->since[FACT_DOWN] : SIM_NEVER;
+        judged->run.crashed_at = is_down && !is_unsaved ? judged->since[FACT_DOWN] : SIM_NEVER;
         judged->run.crash_is_known = false;
         judged->run.conditions = 0;
     }

@@ -7,15 +7,9 @@
 static bool was_kept_by_predecessor(const struct sim_checker *c, const struct sim_world *world,
                                     uint32_t node, uint32_t update)
 {
-    for (uint32_t i = 0; i < c->scenario->coordinator_count; i++) {
-        if (c->scenario->coordinators[i].automatic &&
-            cau_guid_equal(c->coordinators[i].run, c->run.id) &&
-            c->nodes[node].installed_at >= c->run.began_at &&
-            !sim_world_undo_offered(world, i, node, update)) {
-            return true;
-        }
-    }
-    return false;
+    uint32_t by = c->nodes[node].undone_by;
+    return by != 0 && cau_guid_equal(c->coordinators[by - 1].run, c->run.id) &&
+           !sim_world_undo_offered(world, by - 1, node, update);
 }
 
 static void check_updated(struct sim_checker *c, const struct sim_world *world, uint32_t node)

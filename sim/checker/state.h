@@ -33,6 +33,7 @@ struct node_history {
     bool was_switched_off; /* at lost_at, in an orderly way */
     bool install_failed;   /* or was canceled: the risk that the last old member has to take */
     bool daemon_harmed;    /* it has got an update that breaks a daemon */
+    uint32_t undone_by;    /* 1 + the last automatic rollback that has undone an update, or 0 */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
     sim_nsec got_new_at;          /* it last installed an update that was no suspect */
