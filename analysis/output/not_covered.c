@@ -26,7 +26,7 @@ static const struct {
     {"boot problems", " slow_boot startup_fail old_kernel update_falls_back "},
     {"administrators' changes",
      " power_off standby maintenance ineligible ban add_resource delete_resource "},
-    {"slow nodes or links", " high_load slow_link repository_broken "},
+    {"slow nodes or links", " high_load slow_link slow_membership repository_broken "},
 };
 
 static size_t find_group(const char *kind)

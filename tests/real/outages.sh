@@ -3,7 +3,9 @@
 #
 # A testbed is calibrated and captured. Twelve single faults are drawn from SEED, each during the update of one node,
 # and all predictions are printed before the first fault is injected. The client's outage must be within 5 s or 25 %
-# of the prediction in ten of them, and never exceed the worst case of `caucus verify` by more than that.
+# of the prediction in ten of them, and never exceed the worst case of `caucus verify` by more than that. Beyond the worst
+# case, only the time is accepted by which Corosync's log shows that a joining node has prolonged a detection, and only
+# because the verdict names that as not covered.
 #
 # The client runs on node1, which no fault hits, and reads the banner of sshd at the cluster's address.
 set -euo pipefail
@@ -92,15 +94,31 @@ predict() { # NAME UPDATED STATE AFTER KIND TARGET LENGTH
 worst_case() { # UPDATED
     "$caucus" verify "$work/captured.json" --nodes "$1" --faults 1 --fault-kinds crash,hang,isolate \
         --require 'down:ip<=255s' --format json >"$work/verdict" || [ $? = 1 ] || fail "verify has failed"
-    jq -e '.Requirements[0] | select(.Verdict != "FAIL").WorstSeconds' "$work/verdict" ||
-        fail "the worst case bounds nothing: $(jq -c .Requirements "$work/verdict")"
+    jq -e '.Requirements[0] | select(.Verdict != "FAIL" and (.NotCovered | index("slow_membership"))).WorstSeconds' \
+        "$work/verdict" || fail "the worst case bounds nothing: $(jq -c .Requirements "$work/verdict")"
+}
+
+# The seconds by which all losses so far took longer to detect than the token and consensus timeouts, if a node has joined
+# meanwhile.
+slow_membership() {
+    on node1 cat /var/log/corosync/corosync.log | awk -v detection="$(jq -r .cluster.detection "$work/captured.json")" '
+        { split($3, clock, ":"); now = clock[1] * 3600 + clock[2] * 60 + clock[3] }
+        /Token has not been received in/ && !is_lost { is_lost = 1; has_joined = 0; lost_at = now - $(NF - 1) / 1000 }
+        /rx: host: .* is up/ { has_joined = 1 }
+        /A new membership/ && is_lost {
+            excess = (now - lost_at + 86400) % 86400 - detection
+            if (has_joined && excess > 0) sum += excess
+            is_lost = 0
+        }
+        END { printf "%d", sum }'
 }
 
 has_entered() { # NAME NODE STATE
     grep -F "\"$2\"" "$work/$1/records" | grep "\"Status\": *\"$3\"" >/dev/null
 }
 
-inject() { # NAME UPDATED STATE AFTER KIND TARGET LENGTH: sets `outage`
+inject() { # NAME UPDATED STATE AFTER KIND TARGET LENGTH: sets `outage` and `prolonged`
+    prolonged=$(slow_membership)
     start_client "$work/$1.answers"
     run_start "$1" --nodes "$2"
     until_true 300 "$2 is $3" has_entered "$1" "$2" "$3"
@@ -116,6 +134,7 @@ inject() { # NAME UPDATED STATE AFTER KIND TARGET LENGTH: sets `outage`
     on node1 rm /run/client
     wait "$client"
     outage=$(awk 'NR > 1 && $1 - last > 1 { sum += $1 - last } { last = $1 } END { printf "%.1f", sum }' "$work/$1.answers")
+    prolonged=$(($(slow_membership) - prolonged))
     forget_updates
 }
 
@@ -131,11 +150,12 @@ done
 for i in "${!faults[@]}"; do
     read -r -a fault <<<"${faults[i]}"
     inject "fault$i" "${fault[@]}"
-    say "${faults[i]}: predicted ${predicted[i]} s, the client saw $outage s; the run ended with $code"
-    echo "$outage ${predicted[i]} ${worst[${fault[0]}]}" >>"$work/results"
+    say "${faults[i]}: predicted ${predicted[i]} s, the client saw $outage s ($prolonged s of slow membership);" \
+        "the run ended with $code"
+    echo "$outage ${predicted[i]} ${worst[${fault[0]}]} $prolonged" >>"$work/results"
 done
 awk 'function tolerance(time) { return time > 20 ? time / 4 : 5 }
-    { near += ($1 > $2 ? $1 - $2 : $2 - $1) <= tolerance($2); beyond += $1 > $3 + tolerance($3) }
+    { near += ($1 > $2 ? $1 - $2 : $2 - $1) <= tolerance($2); beyond += $1 - $4 > $3 + tolerance($3) }
     END { print near " of " NR " close to the prediction, " beyond " beyond the worst case"; exit near < 10 || beyond > 0 }' \
     "$work/results" || fail "the predictions were not good enough"
 bed_down

@@ -57,6 +57,13 @@ for row in '0s true' '2m false'; do
     is '.Requirements[0].NotCovered | index("early_return") != null' "${row#* }"
 done
 
+# A third node can join while the loss of another is being detected.
+for row in '2 false' '3 true'; do
+    jq --argjson nodes "${row% *}" '.nodes = $nodes | .cluster.quorum.two_node = ($nodes == 2)' plain.json >size.json
+    ends 0 verify ./size.json --faults 1 --fault-kinds stop --require 'out<=2' --format json
+    is '.Requirements[0].NotCovered | index("slow_membership") != null' "${row#* }"
+done
+
 # In a cluster in which everything can fail, each kind of `simulate --fault` is tried or named.
 jq '.sites = [{name: "a"}, {name: "b"}] | .nodes = [{name: "node1", site: "a"}, {name: "node2", site: "b"}] |
     .roles[0].promotable = true | .cluster.quorum.witness = {algorithm: "ffsplit"}' plain.json >sites.json

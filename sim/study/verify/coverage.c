@@ -85,6 +85,7 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
              scenario_has_fence_needs(scenario, FENCE_NEEDS_SITE_POWER),
          "late_fencing"},
         {scenario->fencing && has_quick_boot(scenario), "early_return"},
+        {scenario->node_count > 2, "slow_membership"},
         {replicated, "replication_lag"},
         {true, "cluster_software_failure"},
         {scenario->role_count > 1, "high_load"},
