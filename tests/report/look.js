@@ -26,13 +26,15 @@ async function check(page, name, width) {
     return result.passes.length;
 }
 
-// Every part that can be scrolled gets the focus, in the order of the page.
+// Every part that can be scrolled gets the focus, in the order of the page. Enter opens a folded section.
 async function tab(page, name) {
     const wanted = await page.evaluate(() => document.querySelectorAll('.scroll').length);
     const links = await page.evaluate(() => document.querySelectorAll('a[href], summary').length);
     let reached = 0;
     for (let i = 0; i < wanted + links; i++) {
         await page.keyboard.press('Tab');
+        if (await page.evaluate(() => document.activeElement.matches('details:not([open]) > summary')))
+            await page.keyboard.press('Enter');
         reached += await page.evaluate(() => document.activeElement.classList.contains('scroll'));
     }
     if (reached !== wanted)
