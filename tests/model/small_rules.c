@@ -35,11 +35,11 @@ static void judge_new_turn(struct small_model *model, const struct small_cluster
     small_judge(model, SMALL_RULE_LIMIT, failed <= model->setup.max_failed);
 }
 
-/* A node whose turn an earlier run had begun is no further one, and may finish [SPEC 10.2]. */
+/* A marked node has had its turn before. It is no further one, and may finish [SPEC 10.2]. */
 static void judge_install(struct small_model *model, const struct small_cluster *cluster,
                           const struct small_node *target)
 {
-    for (uint32_t i = 0; target->mark != CAU_WHY_UNCHECKED && i < model->setup.nodes; i++) {
+    for (uint32_t i = 0; target->mark == CAU_WHY_NONE && i < model->setup.nodes; i++) {
         const struct small_node *node = &cluster->nodes[i];
         if (node->installed_in != 0 && node->installed_in != cluster->run) {
             small_judge(model, SMALL_RULE_UNCHECKED, node->check != SMALL_NOT_CHECKED);
