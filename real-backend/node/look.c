@@ -435,7 +435,8 @@ void look_watch(int out, int asked, bool cluster, bool clusterless)
             (!clusterless && sbd_check(&watch.sbd, false))) {
             look(&watch, false);
         } else if (watch.cluster && now >= watch.cluster_at &&
-                   (watch.partial || cluster_differs(&watch, now))) {
+                   (watch.partial || look_cluster_fencing_is_due(&watch.seen) ||
+                    cluster_differs(&watch, now))) {
             look(&watch, true);
         }
     }

@@ -365,9 +365,10 @@ static bool any_pending(const char *cib)
     return false;
 }
 
-static cau_msec keep_limit(const char *mon)
+bool look_cluster_fencing_is_due(const struct look_cluster *cluster)
 {
-    return strstr(mon, " unclean=\"true\"") != NULL ? UNCLEAN_KEEP_MS : KEEP_MS;
+    return cluster->mon != NULL && clock_monotonic_ms() - cluster->read_at >= UNCLEAN_KEEP_MS &&
+           strstr(cluster->mon, " unclean=\"true\"") != NULL;
 }
 
 /* Reading a large CIB keeps its daemon busy for seconds, so its version is checked first. */
@@ -394,8 +395,8 @@ bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited)
     }
     char *cib = current_cib(cluster, &hung);
     bool keep = cluster->mon != NULL && cluster->simulate != NULL && cluster->fencing != NULL &&
-                clock_monotonic_ms() - cluster->read_at < keep_limit(cluster->mon) &&
-                look_same_but_ours(cib, cluster->cib);
+                clock_monotonic_ms() - cluster->read_at < KEEP_MS &&
+                !look_cluster_fencing_is_due(cluster) && look_same_but_ours(cib, cluster->cib);
     if ((waited < OURS_MS && keep) || (waited < BUSY_MS && any_pending(cib))) {
         free(cib);
         return false;

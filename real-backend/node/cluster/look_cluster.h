@@ -15,6 +15,8 @@ struct look_cluster {
  * False, and nothing is changed, if what there is to see is worth waiting for longer than `waited`
  * milliseconds, of which CAU_NEVER is enough. */
 bool look_cluster_renew(struct look_cluster *cluster, cau_msec waited);
+/* While a node is unclean, the history of fencing is read again every few seconds. */
+bool look_cluster_fencing_is_due(const struct look_cluster *cluster);
 void look_cluster_done(struct look_cluster *cluster);
 
 /* Do two texts of `cibadmin --query` differ at most in versions and in what Caucus keeps there for

@@ -142,9 +142,10 @@ echo "a confirmation during the run lets the updated node succeed"
 new_cluster "$(clone cache)"
 start_installing
 loses_power n3
-fails_to_fence n3 now
 touch "$tmp/go"
 await recorded n1 OtherNodeUnclean
+fails_to_fence n3 now # the run only waits by now, and this does not change the CIB
+await recorded n3 NodeUnfenced
 ends 0 status root@n1
 advises "$tmp/out" CONFIRM_FENCING
 want "the advice must work" follow CONFIRM_FENCING "$tmp/out" 0
