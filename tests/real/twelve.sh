@@ -43,8 +43,8 @@ is_known_difference() { # NAME
         real-07-*) steps='{"a3": 13, "b1": 20, "b2": 20}' ;;
         # a failback with nothing to move, which is sent if the last poll does not show the node's maintenance
         real-13-*) steps='{"node1": 19, "node2": 19, "node3": 19}' ;;
-        real-22-*) steps='{"node1": 10}' ;; # whether the drain is over, or must be canceled, when a poll shows the loss
         real-29-*) steps='{"node1": 20}' ;; # whether a poll falls into the second before the fencing
+        real-32-*) steps='{"node1": 18}' ;; # whether ssh or the cluster notices the crash first
         back) steps='{"node1": 20}' ;; # whether the failback answers before it is canceled
         real-20-*) # two drains that begin together may end in either order
             [ "$(drain_order "$work/$1.sim")" != "$(drain_order "$work/$1.real/c1")" ] || any_order=true ;;
