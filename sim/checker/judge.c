@@ -281,7 +281,6 @@ static void on_coordinator_ended(struct sim_checker *c, const struct sim_event *
     }
 }
 
-/* Called before the other rules see the event. */
 /* A coordinator that took the lock without quorum sees the nodes only now. It cannot know of an
  * earlier crash of a node that is back. */
 static void on_quorum_back(struct sim_checker *c, sim_nsec now)
@@ -296,6 +295,7 @@ static void on_quorum_back(struct sim_checker *c, sim_nsec now)
     }
 }
 
+/* Called before the other rules see the event. */
 void judge_event(struct sim_checker *c, const struct sim_event *event)
 {
     note_known_crashes(c, event->at);
