@@ -230,8 +230,15 @@ static int open_cluster(struct run *run)
     return code == 0 ? 0 : run_say_why(run->request, why, code);
 }
 
-/* Another coordinator may have taken the run over: that is said now, with who it is and whether it
- * is alive. A cluster that does not answer yet is waited for by the run itself. */
+/* A node that has booted answers from the CIB that it saved earlier, until it has joined. */
+static bool is_current(const struct snapshot *snapshot)
+{
+    uint32_t self = snapshot->observer.node;
+    return snapshot->observer.quorate && self != CAU_NO_NODE && snapshot->nodes[self].facts.member;
+}
+
+/* Refuses early if another coordinator has taken the run over, and prints who that is. Without a
+ * current copy of the lock, the run itself waits for the cluster and reads the lock then. */
 static int check_holder(struct run *run, uint64_t *ret_epoch)
 {
     RUN_ANSWER answer = {0};
@@ -239,8 +246,11 @@ static int check_holder(struct run *run, uint64_t *ret_epoch)
     if (!run_try_refresh(&run->cluster, &answer)) {
         return session_sudo_refuser() != NULL ? CAU_EXIT_INPUT : 0;
     }
-    *ret_epoch = lock->epoch;
     run->cluster.large_look_ms = trim_look_ms(&answer.look);
+    if (!is_current(&answer.snapshot)) {
+        return 0;
+    }
+    *ret_epoch = lock->epoch;
     if (lock->phase == CAU_LOCK_FREE || run_lock_is_owned(lock, run->live.manifest.orchestrator) ||
         run_rests(&answer.snapshot, NULL)) {
         return 0;
