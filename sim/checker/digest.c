@@ -41,7 +41,6 @@ static void list_node_times(const struct sim_checker *c, uint32_t node, struct s
                          &turn->seen_at,
                          &turn->worked_at,
                          &turn->put_back_at,
-                         &turn->scanned_at,
                          &turn->resumed_at,
                          &turn->post_script_at};
     ret->count = 0;
@@ -151,10 +150,12 @@ static void add_node(const struct reader *reader, uint32_t node)
     sim_time_rewrite(&copy->status_at, reader->now,
                      copy->attempt.in_turn && !turn->finished ? 0 : reader->cutoff);
     copy->waited = 0; /* judged with its result */
+    copy->scanned_at = 0;
     const int64_t comparisons[] = {
         turn->finished ? 0 : MIN(reader->now - turn->since, checker_wait_memory(c)),
         !turn->finished && c->run.doubt_at >= turn->since,
         !turn->finished && c->nodes[node].lost_at > turn->suspending_at - checker_slack(c),
+        !turn->finished && c->last_loss >= turn->scanned_at - SETTLED,
         c->has_clones && checker_returned_undisturbed(c, node)};
     sim_digest_add(reader->digest, comparisons, sizeof comparisons);
 }

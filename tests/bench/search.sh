@@ -3,12 +3,11 @@
 #
 # wait     The plan of a pair whose replica never catches up, which waits for three hours, against that of the healthy
 #          pair; the best of five. Fails above 3 times.
-# sixteen  All single faults of 16 nodes and 100 resources, against the build that OLD names, or else against --plain.
-#          Both run at once on one processor, for about five minutes. Fails if the worst cases differ, above 500 MB, or
-#          with OLD if it is not 3 times as fast.
+# sixteen  All single faults of 16 nodes and 100 resources, against --plain. Both run at once on one processor, for
+#          about six minutes. Fails if the worst cases differ, above 500 MB, or if it is not 1.5 times as fast.
 set -euo pipefail
 [ $# -ge 1 ] || { echo "usage: tests/bench/search.sh CAUCUS [wait|sixteen]" >&2; exit 64; }
-"$(dirname "$0")/build.sh" "$1" ${OLD:+"$OLD"}
+"$(dirname "$0")/build.sh" "$1"
 caucus=$1
 tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
@@ -48,19 +47,18 @@ sixteen() {
                                stop: "\(2 + . % 4 * 3)s", start: "\(5 + . % 5 * 5)s"}]),
          updates: [{id: "kernel", size: "70MB", install: {lognormal: {median: "4m", sigma: 0.3}}, restart: true},
                    {id: "openssl", size: "2MB", install: "10s"}]}' >"$tmp/sixteen.json"
-    local search=(verify "$tmp/sixteen.json" --faults 1 --format json) plain=(--plain) goal=0 memory
-    [ -z "${OLD-}" ] || plain=() goal=3
-    timed old taskset -c 0 "${OLD:-$caucus}" "${search[@]}" "${plain[@]}" &
+    local search=(verify "$tmp/sixteen.json" --faults 1 --format json) memory
+    timed old taskset -c 0 "$caucus" "${search[@]}" --plain &
     timed new taskset -c 0 "$caucus" "${search[@]}"
     wait $!
     read -r _ _ memory <"$tmp/new.time"
     local found='[.WorstCase, .Cases, .Defects, .Covered.Singles, .Timeline]'
     cmp <(jq "$found" "$tmp/old.out") <(jq "$found" "$tmp/new.out")
-    awk -v old="$(least old)" -v new="$(least new)" -v memory="$memory" -v goal="$goal" \
+    awk -v old="$(least old)" -v new="$(least new)" -v memory="$memory" \
         -v runs="$(jq .Covered.Runs "$tmp/new.out")" 'BEGIN {
         printf "verify: %d runs in %.0f s and %d MB against %.0f s: %.2f times as fast, with the same results\n",
             runs, new, memory / 1000, old, old / new
-        exit old < goal * new || memory > 500000 }'
+        exit old < 1.5 * new || memory > 500000 }'
 }
 
 [ "${2:-wait}" != wait ] || long_wait

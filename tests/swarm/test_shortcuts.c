@@ -5,7 +5,8 @@
  *
  * Each timing gets at most RUNS consecutive single faults of the search, or all if RUNS is 0. The
  * plain runs also test the digests: after equal ones, the checker must judge and excuse each rule
- * equally often. */
+ * equally often. An ordinary run must have digests again soon after a fault, or nothing is gained.
+ */
 #include "core/util/owned.h"
 #include "sim/study/verify/timings.h"
 #include "sim/world/digest.h"
@@ -178,6 +179,31 @@ static void compare_cluster(uint64_t cluster, uint32_t runs, struct tally *tally
     scenario_free(scenario);
 }
 
+/* How many turns of twelve nodes end without a digest, if a node crashes in the first turn. */
+static uint32_t count_turns_without_digest(void)
+{
+    static const char text[] =
+        "{\"caucus\": 1, \"cluster\": {\"name\": \"c\"}, \"nodes\": 12,"
+        " \"updates\": [{\"id\": \"kernel\", \"install\": \"4m\", \"restart\": true}],"
+        " \"faults\": [{\"kind\": \"crash\", \"nodes\": [\"node12\"], \"at\": \"2m\", \"repair\": "
+        "\"30s\"}]}";
+    CAU_OWNED char *why = NULL;
+    struct scenario *scenario = scenario_read(text, sizeof text - 1, NULL, &why);
+    struct verify_trial trial;
+    struct sim_digest digest;
+    uint32_t with_digest = 0;
+    if (scenario == NULL || !verify_trial_begin(&trial, scenario, 1, &why)) {
+        fprintf(stderr, "%s\n", why);
+        exit(1);
+    }
+    while (verify_trial_next_turn(&trial, SIM_NEVER)) {
+        with_digest += verify_trial_digest(&trial, &digest);
+    }
+    verify_trial_drop(&trial);
+    scenario_free(scenario);
+    return 12 - with_digest;
+}
+
 int main(int argc, char **argv)
 {
     uint64_t first = argc == 4 ? strtoull(argv[1], NULL, 10) : 30;
@@ -193,5 +219,7 @@ int main(int argc, char **argv)
            " states were met again\n",
            tally.runs, count, tally.differ, tally.reused, tally.clusters_with_reuse, tally.jumps,
            tally.met_again);
-    return tally.differ > 0 || tally.reused == 0 || tally.jumps == 0;
+    uint32_t without_digest = count_turns_without_digest();
+    printf("%" PRIu32 " of 12 turns after a crash end without a digest\n", without_digest);
+    return tally.differ > 0 || tally.reused == 0 || tally.jumps == 0 || without_digest > 3;
 }
