@@ -377,6 +377,7 @@ struct cau_tally {
     uint32_t grouped[32];  /* nodes by conflict group */
     bool written;          /* this step wrote the lock: with the next one the list begins anew */
     uint32_t member_votes; /* of all nodes that are members, on the active list or not */
+    uint32_t missing;      /* updated nodes that are gone and expected back, listed or not */
 };
 
 struct cau_tallied {  /* one of these for each node */

@@ -32,6 +32,8 @@ void cau_tally_others(const struct cau_core *core, const struct cau_node *node,
                       enum cau_count count, uint32_t *ret_lost, uint32_t *ret_away);
 uint32_t cau_tally_between(const struct cau_core *core, const struct cau_node *node, bool members);
 bool cau_tally_conflicts(const struct cau_core *core, const struct cau_node *node);
+/* Is any updated node gone and expected back? `node` may have changed since it was counted. */
+bool cau_tally_any_missing(const struct cau_core *core, const struct cau_node *node);
 
 /* ---- predicates.c ---- */
 bool cau_node_lost(const struct cau_core *core, const struct cau_node *node);

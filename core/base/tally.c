@@ -16,6 +16,7 @@ enum {
     TURNS = 1u << 2, /* COUNT_TURNS */
     MEMBER = 1u << 3,
     BETWEEN = 1u << 4,
+    MISSING = 1u << 5,
 };
 
 /* Is this node out of service, or soon to be, by our doing? */
@@ -25,14 +26,20 @@ static bool is_out(const struct cau_node *node)
            node->step.barrier == CAU_BARRIER_OPEN;
 }
 
+static bool is_missing(const struct cau_node *node)
+{
+    bool is_watched = node->stored.watch == CAU_WATCH_ON || node->stored.watch == CAU_WATCH_CRASHED;
+    return is_watched && !node->facts.member && !node->facts.shut_down;
+}
+
 static unsigned standing(const struct cau_node *node)
 {
+    unsigned presence = (node->facts.member ? MEMBER : 0u) | (is_missing(node) ? MISSING : 0u);
     if (!node->queue.listed) {
-        return node->facts.member ? MEMBER : 0u;
+        return presence;
     }
     bool out = is_out(node);
-    return ACTIVE | (out ? OUT : 0u) | (out || node->epoch.in_turn ? TURNS : 0u) |
-           (node->facts.member ? MEMBER : 0u) |
+    return ACTIVE | presence | (out ? OUT : 0u) | (out || node->epoch.in_turn ? TURNS : 0u) |
            (!node->epoch.in_turn && !cau_final(node->state) ? BETWEEN : 0u);
 }
 
@@ -46,6 +53,7 @@ static void count(struct cau_core *core, uint32_t index, bool add)
     sums[CAU_COUNT_OUT] += (mine->standing & OUT) != 0 ? votes : 0u;
     sums[CAU_COUNT_TURNS] += (mine->standing & TURNS) != 0 ? votes : 0u;
     tally->member_votes += (mine->standing & MEMBER) != 0 ? votes : 0u;
+    tally->missing += (mine->standing & MISSING) != 0 ? one : 0u;
     tally->between[(mine->standing & MEMBER) != 0] += (mine->standing & BETWEEN) != 0 ? one : 0u;
     uint32_t groups = cau_plan_node_at(core, index)->conflict_groups;
     for (unsigned i = 0; (mine->standing & ACTIVE) != 0 && i < 32 && groups >> i != 0; i++) {
@@ -123,6 +131,12 @@ uint32_t cau_tally_between(const struct cau_core *core, const struct cau_node *n
     uint8_t mine = cau_tallied_at(core, cau_index(core, node))->standing;
     bool counts = (mine & BETWEEN) != 0 && ((mine & MEMBER) != 0) == members;
     return core->tally.between[members] - (counts ? 1u : 0u);
+}
+
+bool cau_tally_any_missing(const struct cau_core *core, const struct cau_node *node)
+{
+    uint32_t own = (cau_tallied_at(core, cau_index(core, node))->standing & MISSING) != 0 ? 1u : 0u;
+    return core->tally.missing > own || is_missing(node);
 }
 
 bool cau_tally_conflicts(const struct cau_core *core, const struct cau_node *node)

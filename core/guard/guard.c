@@ -259,18 +259,8 @@ static bool doubt_bars(const struct cau_core *core, const struct cau_node *node)
  * expected back [SPEC 11.1]. */
 static bool crash_bars_install(const struct cau_core *core, const struct cau_node *node)
 {
-    if (core->plan.policy.rollback || node->attempt.touched) {
-        return false;
-    }
-    for (uint32_t i = 0; i < core->plan.node_count; i++) {
-        const struct cau_node *other = cau_node_at(core, i);
-        bool is_awaited =
-            other->stored.watch == CAU_WATCH_ON || other->stored.watch == CAU_WATCH_CRASHED;
-        if (is_awaited && !other->facts.member && !other->facts.shut_down) {
-            return true;
-        }
-    }
-    return false;
+    return !core->plan.policy.rollback && !node->attempt.touched &&
+           cau_tally_any_missing(core, node);
 }
 
 /* May the node's turn begin? */

@@ -483,6 +483,7 @@ bool sim_world_digest(const struct sim_world *w, uint32_t coordinator, uint64_t 
         faults(copy)[i].count = faults(copy)[i].cause = 0;
     }
     shift_unless_past(&copy->alerts_until, w->now);
+    shift_unless_past(&copy->last_missed_at, w->now);
     copy->now = w->now % MS(1); /* the coordinator's clock counts whole milliseconds */
     clear_unread(copy);
     sim_digest_add(digest, copy, w->at_blobs);

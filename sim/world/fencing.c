@@ -134,6 +134,7 @@ void sim_fencing_node_lost(struct sim_world *w, uint32_t node)
 {
     if (w->strongest != NONE && sim_part(w, node) == w->strongest) {
         nodes(w)[node].missed_at = sim_later(w->now, w->scenario->detection);
+        w->last_missed_at = nodes(w)[node].missed_at;
         sim_transition_stall(w);
     }
 }

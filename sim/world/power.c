@@ -235,12 +235,7 @@ static void up(struct sim_world *w, uint32_t node)
  */
 static sim_nsec time_until_losses_are_noticed(const struct sim_world *w)
 {
-    sim_nsec last = w->now;
-
-    for (uint32_t i = 0; i < w->scenario->node_count; i++) {
-        last = nodes(w)[i].missed_at > last ? nodes(w)[i].missed_at : last;
-    }
-    return last - w->now;
+    return w->last_missed_at > w->now ? w->last_missed_at - w->now : 0;
 }
 
 /* An orderly shutdown begins: the stack leaves first, so roles are safe and nobody is fenced. */

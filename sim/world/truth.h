@@ -415,6 +415,7 @@ struct sim_world {
     uint32_t timer_settle_soon;
     uint32_t timer_window;
     sim_nsec alerts_until;          /* outside gates say "not now" until then */
+    sim_nsec last_missed_at;        /* the latest `missed_at` of any node */
     sim_nsec lost_until;            /* see sim_world_lost_until */
     uint64_t unnumbered;            /* operations so far that have no id */
     uint32_t blocked, watched;      /* lists of operations */

@@ -20,7 +20,7 @@ struct witness {
 };
 
 static uint64_t renewed, rows, spared, taken_over, differing, elsewhere, by_rows;
-static uint64_t asked, out, in_turn, between, conflicting, wrong;
+static uint64_t asked, out, in_turn, between, conflicting, missing, wrong;
 static size_t witness_at, most;
 
 static size_t size(const struct cau_plan *plan)
@@ -98,6 +98,18 @@ static bool counts(const struct cau_node *node, enum cau_count count)
            (count == CAU_COUNT_TURNS && node->epoch.in_turn);
 }
 
+static bool is_any_missing(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        if ((node->stored.watch == CAU_WATCH_ON || node->stored.watch == CAU_WATCH_CRASHED) &&
+            !node->facts.member && !node->facts.shut_down) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What the guard is told of the others, if it asks about this node. */
 static void ask(const struct cau_core *core, uint32_t index)
 {
@@ -126,7 +138,9 @@ static void ask(const struct cau_core *core, uint32_t index)
     wrong += cau_tally_between(core, node, false) != waiting[false];
     wrong += cau_tally_between(core, node, true) != waiting[true];
     wrong += cau_tally_conflicts(core, node) != conflict;
+    wrong += cau_tally_any_missing(core, node) != is_any_missing(core);
     asked++;
+    missing += is_any_missing(core);
     out += votes[CAU_COUNT_OUT][0] + votes[CAU_COUNT_OUT][1] > 0;
     in_turn += votes[CAU_COUNT_TURNS][1] > votes[CAU_COUNT_OUT][1];
     between += waiting[false] + waiting[true] > 0;
@@ -237,6 +251,7 @@ static void test_others(void)
     CU_ASSERT_TRUE(in_turn > asked / 100);
     CU_ASSERT_TRUE(between > 100);
     CU_ASSERT_TRUE(conflicting > 100);
+    CU_ASSERT_TRUE(missing > 100);
 }
 
 int main(void)
