@@ -432,8 +432,8 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
     struct node *n = &nodes(w)[o->node];
 
     /* What an earlier attempt has broken is still expected. */
-    n->noted_impaired = sim_impairments_before_turn(w, o->coordinator, o->node) &
-                        (n->noted_at != 0 ? n->noted_impaired : UINT16_MAX);
+    uint16_t earlier = n->noted_at != 0 ? n->noted_impaired : UINT16_MAX;
+    n->noted_impaired = sim_impairments_before_turn(w, o->coordinator, o->node) & earlier;
     forget(w, o->node);
     w->noted_run = run;
     w->notes_count = true;
