@@ -199,7 +199,8 @@ def settle(config, source, target, *event):
     for _ in range(TRANSITIONS_MAX):
         answer = ET.fromstring(run("crm_simulate", "--simulate", "--xml-file", source, "--save-output", target,
                                    "--output-as=xml", *event))
-        if answer.find("transition/rsc_action") is None and answer.find("transition/fencing_action") is None:
+        # Pacemaker 3.0 prints neither the transition nor its result after an injected event.
+        if not event and answer.find("transition/rsc_action") is None and answer.find("transition/fencing_action") is None:
             return read_scheduler_places(config, answer.find("revised_cluster_status"))
         source, event = target, ()
     return None

@@ -44,8 +44,8 @@ expect_match out '^Waits .* 30m .* a\b'
 expect_match out '^Fails      a: .*db'
 expect_no_match out force_pause
 expect_json forecast.json '.NotDone[0] | .Error == "NothingToPromote" and .Service == "db"'
-# Whether db also restarts on the other node here differs between the schedulers of Pacemaker 2 and 3.
-mask_wording '/^## forecast --may-stop db-clone/,/^Waits/{/^Restarts/d}'
+# Whether db also restarts on the other node here differs between the schedulers of Pacemaker 2 and 3, and so do the times.
+mask_wording '/^## forecast --may-stop db-clone/,/^Waits/{/^Restarts/d;s/[0-9][0-9m]*s/TIME/g}'
 again --may-stop db-clone,address
 expect_match out '^Order      b, a$'
 
