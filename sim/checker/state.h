@@ -167,7 +167,7 @@ struct turn_state {
     cau_msec tried; /* when the first order of this attempt may have been sent, or CAU_NEVER */
     cau_msec first_asked, answered; /* gates or pre script, by this coordinator; or CAU_NEVER */
     sim_nsec since;                 /* in `state` */
-    sim_nsec status_at;             /* of its latest status */
+    sim_nsec status_at;             /* when its state or reason last changed */
     sim_nsec seen_at; /* the coordinator last took it as it was: a loss before that is dealt with */
     sim_nsec worked_at;   /* the last suspend, installation or restart began */
     sim_nsec put_back_at; /* its last attempt with work ended */

@@ -8,7 +8,7 @@
 static void note_silence(struct turn_state *turn, sim_nsec now)
 {
     turn->in_doubt |= turn->state == CAU_NODE_SUSPENDING && turn->why == CAU_WHY_NONE &&
-                      now - turn->status_at > SILENT_MS * MS;
+                      now - turn->status_at >= SILENT_MS * MS;
 }
 
 static void on_work(struct sim_checker *c, const struct sim_world *world,
@@ -223,7 +223,9 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     turn->attempt.lacked_votes |=
         record->why == CAU_WHY_QUORUM_WOULD_BE_LOST && record->state > CAU_NODE_SUSPENDING;
     note_silence(turn, c->now);
-    turn->status_at = c->now;
+    if (record->state != turn->state || record->why != turn->why) { /* not only a new fact */
+        turn->status_at = c->now;
+    }
     check_daemon_record(c, record);
     if (record->transient) {
         check_error(c, record);
