@@ -32,7 +32,8 @@ static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char 
     return true;
 }
 
-static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
+static struct swarm_result run_series(enum engine_id engine, uint64_t first, uint64_t clusters,
+                                      uint32_t runs)
 {
     const struct swarm swarm = {.first = first,
                                 .clusters = clusters,
@@ -45,6 +46,13 @@ static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters,
            engine_name(engine), first, first + clusters - 1, result.runs, result.broken);
     counts_add(&counts, &result.counts);
     options = result.options;
+    return result;
+}
+
+/* Returns the number of broken runs and exceeded ceilings. */
+static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
+{
+    struct swarm_result result = run_series(engine, first, clusters, runs);
     return result.broken + counts_check_ceilings(&result.counts, result.runs, runs);
 }
 
@@ -68,7 +76,8 @@ static bool read_commit(char *ret, int size)
     return read;
 }
 
-/* So that each change meets other clusters. */
+/* So that each change meets other clusters. The ceilings do not apply: a limit that depends on the
+ * cluster is met by all of its runs, so its rate varies eightfold between series this small. */
 static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
 {
     char hash[11];
@@ -77,7 +86,7 @@ static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
         return 0;
     }
     printf("commit %s\n", hash);
-    return series(ENGINE_HEAP, strtoull(hash, NULL, 16), clusters, runs);
+    return run_series(ENGINE_HEAP, strtoull(hash, NULL, 16), clusters, runs).broken;
 }
 
 /* Clusters that once broke a rule. Stored scenarios would miss L9, L10 and the last screen. */
