@@ -126,7 +126,7 @@ counts() { # NUMBER PATTERN: so many lines of the cluster's state fit
     [ "$(on n1 crm_mon -1 --output-as=xml 2>/dev/null | grep -c "$2")" = "$1" ]
 }
 all_members() { counts ${#machines[@]} '<node .* online="true".* pending="false" unclean="false"'; }
-knows() { ip netns exec vms "$CAUCUS" status "$work/cluster.json" >"$work/status" 2>&1; }
+knows() { ip netns exec vms "$CAUCUS" status "$work/${cluster:-cluster}.json" >"$work/status" 2>&1; }
 boots() { for m in "${machines[@]}"; do echo "$m $(on "$m" cat /proc/sys/kernel/random/boot_id)"; done; }
 
 configure_sbd() { # MACHINE COMMAND: installs sbd_node.sh as vm-sbd, and runs one of its commands

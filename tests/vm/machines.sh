@@ -103,6 +103,7 @@ before_ordinary() {
     done
     sed s/root@/caucus@/g "$work/cluster.json" >"$work/ordinary.json"
     cluster=ordinary
+    until_true "caucus does not reach the cluster as an ordinary user" knows # a first login can take over 30 s
 }
 
 before_soft() { options+=(--attempt-soft-reboot); }
