@@ -223,7 +223,8 @@ static void on_status(struct sim_checker *c, const struct cau_record *record)
     turn->attempt.lacked_votes |=
         record->why == CAU_WHY_QUORUM_WOULD_BE_LOST && record->state > CAU_NODE_SUSPENDING;
     note_silence(turn, c->now);
-    if (record->state != turn->state || record->why != turn->why) { /* not only a new fact */
+    bool new_reason = record->why != turn->why && record->why != CAU_WHY_WARN_AFTER;
+    if (record->state != turn->state || new_reason) {
         turn->status_at = c->now;
     }
     check_daemon_record(c, record);
