@@ -14,7 +14,9 @@ export LC_ALL=C
 compare=(--assume typical --vary 'max_failed_nodes=0,1,4,11' --runs 1000)
 status=0
 
-"$old" scenario new --nodes 12 --sites 2 --witness --database | sed '/^ *\/\//d' >"$tmp/fixed.json"
+scenario() { "$1" scenario new --nodes 12 --sites 2 --witness --database | sed '/^ *\/\//d'; }
+scenario "$new" >"$tmp/readme.json"
+scenario "$old" >"$tmp/fixed.json" # for the timing: the earlier build cannot read newer keys
 jq '.nodes[].boot = {lognormal: {median: "90s", sigma: 0.25}} | .updates[0].install = {lognormal: {median: "3m", sigma: 0.3}}' \
     "$tmp/fixed.json" >"$tmp/random.json"
 
@@ -38,11 +40,11 @@ ratios fixed || status=1
 ratios random || status=1
 
 # The true value: 20,000 bad updates in the typical mix, among the typical faults.
-jq '.bad_updates = {fails: 0.5, breaks: 0.25, kills: 0.15, crashes: 0.1}' "$tmp/fixed.json" >"$tmp/bad.json"
+jq '.bad_updates = {fails: 0.5, breaks: 0.25, kills: 0.15, crashes: 0.1}' "$tmp/readme.json" >"$tmp/bad.json"
 truth=$("$new" forecast "$tmp/bad.json" --assume typical --vary max_failed_nodes=1,0 --runs 20000 --format json |
     jq '.Rows[0].NodesHarmedPerBadUpdate')
 for seed in $(seq 20); do
-    "$new" forecast "$tmp/fixed.json" "${compare[@]}" --seed "$seed" --format json
+    "$new" forecast "$tmp/readme.json" "${compare[@]}" --seed "$seed" --format json
 done | jq -s --argjson truth "$truth" '{TrueHarm: $truth, Choices: (map(.Recommended.Flags) | unique),
     Harm: (map(.Recommended.NodesHarmedPerBadUpdate) | [min, max])}' | tee "$tmp/seeds"
 jq -e '(.Choices | length) == 1 and (.TrueHarm as $truth | .Harm | all(. / $truth - 1 | fabs <= 0.05))' "$tmp/seeds" \
