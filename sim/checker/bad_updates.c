@@ -48,6 +48,17 @@ static void forget_deleted_services(struct sim_checker *c, const struct sim_worl
     }
 }
 
+static bool is_suspect_anywhere(const struct sim_checker *c, const struct sim_world *world,
+                                uint32_t update)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (sim_world_is_suspect(world, n, update)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Notes which runs could store their marks, and which nodes are exempt from the rules about order
  * and gates. */
 void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
@@ -70,6 +81,9 @@ void checker_note_marks(struct sim_checker *c, const struct sim_world *world,
         c->nodes[n].was_marked = actual_node(world, n).mark != CAU_WHY_NONE;
         c->any_marked |= c->nodes[n].was_marked;
         forget_erased_failures(c, world, n);
+    }
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        c->harms[u].was_suspect = c->any_marked && is_suspect_anywhere(c, world, u);
     }
 }
 
@@ -163,12 +177,11 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
                     const struct sim_event *event)
 {
     struct known_harm *harm = &c->harms[event->value];
-    bool is_suspect = false;
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        is_suspect |= sim_world_is_suspect(world, n, event->value);
-    }
-    if (!policy_of(c, event->coordinator)->auto_rollback || !is_suspect) {
-        c->nodes[event->node].got_new_at = c->any_marked ? event->at : 0;
+    if (!policy_of(c, event->coordinator)->auto_rollback ||
+        !is_suspect_anywhere(c, world, event->value)) {
+        if (!harm->was_suspect) { /* one that this run has acquitted is no new update */
+            c->nodes[event->node].got_new_at = c->any_marked ? event->at : 0;
+        }
         return false;
     }
     if (harm->undone && c->run.lockings == 1 && !was_released(c, event->value) &&
@@ -219,10 +232,13 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
         c->harms[event->value] = (struct known_harm){
             .run = c->run.id, .node = 1 + event->node, .undone = true, .tries = tries};
     } else if (use_try(c, world, event)) {
-        c->harms[event->value] = (struct known_harm){.installer = 1 + event->coordinator,
-                                                     .tries = c->harms[event->value].tries};
+        c->harms[event->value] =
+            (struct known_harm){.installer = 1 + event->coordinator,
+                                .tries = c->harms[event->value].tries,
+                                .was_suspect = c->harms[event->value].was_suspect};
     } else if (is_acquitted_elsewhere(c, world, event->node, event->value)) {
-        c->harms[event->value] = (struct known_harm){.installer = 1 + event->coordinator};
+        c->harms[event->value] = (struct known_harm){
+            .installer = 1 + event->coordinator, .was_suspect = c->harms[event->value].was_suspect};
     } else if (violates_unless(c, RULE_S62,
                                is_known_to(c, event->coordinator, event->value) &&
                                    c->coordinators[event->coordinator].epoch >= c->epoch,

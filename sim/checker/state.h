@@ -36,7 +36,7 @@ struct node_history {
     uint32_t undone_by;    /* 1 + the last automatic rollback that has undone an update, or 0 */
     sim_nsec restarted_at, stack_stopped_at, stack_started_at;
     sim_nsec up_at, installed_at; /* last booted, last installed */
-    sim_nsec got_new_at;          /* it last installed an update that was no suspect */
+    sim_nsec got_new_at;          /* it last installed a new update, not a suspect */
     sim_nsec drained_at;          /* last */
     uint32_t drained_role;        /* 1 + a service with one instance that it had then, or 0 */
     sim_nsec ineligible_at;       /* by a fault */
@@ -55,6 +55,7 @@ struct known_harm {
     bool undone;
     uint8_t tries;     /* runs that have installed it although it was known to be bad */
     bool failed_start; /* that is how it showed */
+    bool was_suspect;  /* when the lock was last claimed */
     bool freed;        /* that run has freed its lock, so it could store its marks */
 };
 
