@@ -18,6 +18,7 @@
 #include "real-backend/node/service.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -68,20 +69,22 @@ static enum cau_soft_boot prepare_soft(const struct wire_request *request, bool 
     return load_kernel(ret_loaded) ? CAU_SOFT_ENABLED : CAU_SOFT_NOT_INSTALLED;
 }
 
-/* Tells systemd; "" when it obeys, else a sentence. */
-static char *order(const char *what, bool *ret_hung, int *ret_status)
+/* Asks systemd for a restart. Returns "" on success, else an error message. `*ret_unsure`: the
+ * restart may be under way all the same, because systemctl timed out or was killed. The shutdown
+ * that it has started can kill it. */
+static char *order(const char *what, bool *ret_unsure, int *ret_status)
 {
     const char *const argv[] = {"systemctl", what, NULL};
     NODE_TOOL tool = {.argv = argv, .limit_ms = ORDER_MS, .steady = true};
     int rc = node_tool_run(&tool);
-    *ret_hung = rc == 0 && tool.timed_out;
+    *ret_unsure = rc == 0 && (tool.timed_out || tool.status > 128);
     *ret_status = rc == 0 ? tool.status : -rc;
     return *ret_status == 0
                ? xstrdup("")
                : xasprintf("systemctl %s: %.300s", what, rc != 0 ? strerror(-rc) : tool.errors);
 }
 
-static char *order_full(struct node_job *job, bool *ret_hung, int *ret_status)
+static char *order_full(struct node_job *job, bool *ret_unsure, int *ret_status)
 {
     struct utsname running;
     kernel_running(&running);
@@ -91,8 +94,8 @@ static char *order_full(struct node_job *job, bool *ret_hung, int *ret_status)
     if (trial == TRIAL_ERROR) {
         return xstrdup(message);
     }
-    char *why = order("reboot", ret_hung, ret_status);
-    if (*ret_status != 0 && !*ret_hung) {
+    char *why = order("reboot", ret_unsure, ret_status);
+    if (*ret_status != 0 && !*ret_unsure) {
         trial_cancel();
     } else if (message != NULL) {
         node_say_note(job, trial == TRIAL_ARMED ? "trial" : "no-trial", message);
@@ -178,15 +181,26 @@ static void go(const struct node_job *job, enum cau_boot boot, enum cau_soft_boo
     }
 }
 
+/* If the restart may be under way, the list of services to start after it stays. */
+static void report_error(struct node_job *job, enum cau_result_code code, int32_t error,
+                         const char *message)
+{
+    if (code != CAU_RC_UNKNOWN) {
+        service_forget();
+    }
+    node_say_end(job, code, error, "%s", message);
+}
+
 static void by_systemd(struct node_job *job)
 {
-    bool loaded = false, hung = false, wanted = job->request->restart == CAU_RESTART_SOFT;
+    bool loaded = false, unsure = false, wanted = job->request->restart == CAU_RESTART_SOFT;
     enum cau_soft_boot soft = wanted ? prepare_soft(job->request, &loaded) : CAU_SOFT_NOT_ENABLED;
     enum cau_boot boot = loaded ? CAU_BOOT_SOFT : CAU_BOOT_FULL;
     int status = 0;
-    CAU_OWNED char *why = loaded ? order("kexec", &hung, &status) : order_full(job, &hung, &status);
-    if (loaded && *why != '\0' && !hung) {
-        cau_replace(&why, order_full(job, &hung, &status));
+    CAU_OWNED char *why =
+        loaded ? order("kexec", &unsure, &status) : order_full(job, &unsure, &status);
+    if (loaded && *why != '\0' && !unsure) {
+        cau_replace(&why, order_full(job, &unsure, &status));
         boot = CAU_BOOT_FULL;
     } else if (loaded) {
         note_no_trial(job, "a soft restart bypasses GRUB");
@@ -194,8 +208,7 @@ static void by_systemd(struct node_job *job)
     if (*why == '\0') {
         go(job, boot, soft);
     } else {
-        service_forget();
-        node_say_end(job, hung ? CAU_RC_UNKNOWN : CAU_RC_FAILED, status, "%s", why);
+        report_error(job, unsure ? CAU_RC_UNKNOWN : CAU_RC_FAILED, status, why);
     }
 }
 
@@ -220,8 +233,8 @@ static void by_plugin(struct node_job *job)
         note_no_trial(job, "a plug-in restarts the node");
         go(job, CAU_BOOT_CUSTOM, CAU_SOFT_NOT_ENABLED);
     } else {
-        service_forget();
-        node_say_end(job, end.code, end.error, "%s", end.text);
+        bool unsure = end.error == 128 + SIGTERM; /* perhaps by the shutdown that it has started */
+        report_error(job, unsure ? CAU_RC_UNKNOWN : end.code, end.error, end.text);
     }
 }
 

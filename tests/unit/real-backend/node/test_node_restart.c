@@ -2,6 +2,7 @@
 #define _GNU_SOURCE 1
 #include "core/util/file.h"
 #include "real-backend/node/base/boot.h"
+#include "real-backend/node/plugin/plugin.h"
 #include "tests/unit/real-backend/node/node_rig.h"
 
 static void test_restart(void)
@@ -135,12 +136,55 @@ static void test_never_begins(void)
     free(boot);
 }
 
+/* The shutdown can kill the command that has started it. Pacemaker is disabled here, so it must
+ * stay on the list of services to start after the restart. */
+static void test_killed_command(void)
+{
+    static const struct {
+        uint8_t restart, code;
+        const char *end, *ordered;
+    } cases[] = {{CAU_RESTART_FULL, CAU_RC_FAILED, "exit 1", "reboot\n"},
+                 {CAU_RESTART_FULL, CAU_RC_UNKNOWN, "kill $$", "reboot\n"},
+                 {CAU_RESTART_SOFT, CAU_RC_UNKNOWN, "kill $$", "kexec\n"},
+                 {CAU_RESTART_CUSTOM, CAU_RC_FAILED, "exit 1", "plug-in\n"},
+                 {CAU_RESTART_CUSTOM, CAU_RC_UNKNOWN, "kill $$", "plug-in\n"}};
+    CAU_OWNED char *boot = boot_id(), *plugins = node_path(PLUGIN_LOCAL);
+    struct talk talk;
+    cluster(HELD_2, "0", true);
+    put("bin/kexec", "#!/bin/sh\n", 0700);
+    put("bin/systemctl",
+        "#!/bin/sh\ncd $CAUCUS_NODE_ROOT\ncase $1 in\n"
+        "is-enabled) echo disabled ;;\nis-active) echo active ;;\n"
+        "reboot | kexec) echo $1 >>ordered; . ./end ;;\nesac\n",
+        0700);
+    CU_ASSERT_EQUAL(cau_make_dirs(plugins, 0700), 0);
+    put(PLUGIN_LOCAL "/bios", "#!/bin/sh\ncd $CAUCUS_NODE_ROOT\necho plug-in >>ordered\n. ./end\n",
+        0700);
+    talk_begin(&talk, false);
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        put("ordered", "", 0600);
+        put("end", cases[i].end, 0600);
+        CU_ASSERT_EQUAL(ask(&talk, (struct wire_request){.verb = WIRE_RESTART,
+                                                         .key = KEY_2,
+                                                         .boot = boot,
+                                                         .restart = cases[i].restart,
+                                                         .plugin = "bios"}),
+                        cases[i].code);
+        CAU_OWNED char *ordered = get("ordered");
+        CU_ASSERT_STRING_EQUAL(ordered, cases[i].ordered);
+        CU_ASSERT_EQUAL(node_has(NODE_STATE "/start-again"), cases[i].code == CAU_RC_UNKNOWN);
+    }
+    talk_end(&talk);
+    make_tools();
+}
+
 static const struct unit_test tests[] = {
     {"the stand-ins", make_tools},
     {"restart", test_restart},
     {"kinds of restart", test_kinds_of_restart},
     {"unfinished packages", test_unfinished_packages},
     {"a restart that never begins", test_never_begins},
+    {"the shutdown kills the command", test_killed_command},
 };
 
 int main(void)

@@ -174,7 +174,7 @@ static void restart(const char *setup, uint8_t code, const char *note)
         noted = noted || (talk.said.kind == WIRE_NOTE && strcmp(talk.said.name, note) == 0);
     }
     CU_ASSERT_EQUAL(talk.said.code, code);
-    CU_ASSERT_EQUAL(noted, code == CAU_RC_OK);
+    CU_ASSERT_EQUAL(noted, code != CAU_RC_FAILED);
     CU_ASSERT_EQUAL(shell("grep -qx reboot systemctl"), code == CAU_RC_OK);
     talk_end(&talk);
     while (wait(NULL) > 0) { /* for the job, which outlives its session */
@@ -189,6 +189,13 @@ static void restarts(void)
     restart("touch etc/caucus/no-trial-boot", CAU_RC_OK, "no-trial");
 }
 
+static void test_killed_systemctl(void)
+{
+    put("bin/systemctl", "#!/bin/sh\n[ $1 != reboot ] || kill $$\n", 0700);
+    restart(":", CAU_RC_UNKNOWN, "trial");
+    CU_ASSERT(shell("grep -x caucus_trial=due boot/grub/grubenv"));
+}
+
 static const struct unit_test tests[] = {
     {"the stand-ins", make_tools},
     {"the script", script},
@@ -198,6 +205,7 @@ static const struct unit_test tests[] = {
     {"configurations that are left alone", left_alone},
     {"a trial that cannot be written", cannot_be_written},
     {"what a restart does and reports", restarts},
+    {"the trial stays if the shutdown kills systemctl", test_killed_systemctl},
 };
 
 int main(void)
