@@ -45,7 +45,8 @@ in_service() { # NAME
     places | diff "$work/places" - || fail "$1: roles are not back where they were"
 }
 reports() { # NAME JQ-EXPRESSION
-    jq -e ".ClusterResult | $2" "$work/$1/report.json" >/dev/null || fail "$1: the report must have $2"
+    jq -e ".ClusterResult | $2" "$work/$1/report.json" >/dev/null ||
+        { jq -c .ClusterResult "$work/$1/report.json" >&2; fail "$1: the report must have $2"; }
 }
 run_end() { # NAME: it must have updated and restarted every machine
     local name=$1 code=0 machine version
@@ -108,7 +109,8 @@ before_ordinary() {
 
 before_soft() { options+=(--attempt-soft-reboot); }
 after_soft() {
-    reports "$name" 'all(.NodeResults[]; .NodeRebootResult.BootType | test("Soft"))'
+    # The kind is unknown if the shutdown cuts off the machine's reply.
+    reports "$name" '[.NodeResults[].NodeRebootResult.BootType] - ["Unknown"] | unique == ["SoftReboot"]'
     for m in "${machines[@]}"; do # 13 is kexec's number in the boot protocol
         [ "$(on "$m" cat /proc/sys/kernel/bootloader_type)" = $((13 * 16)) ] || fail "soft: $m went through GRUB"
     done
