@@ -33,5 +33,6 @@ bool fit_lognormal(const sim_nsec *values, uint32_t count, struct fit *ret)
                                  .shape = ceil(sigma * 1e4) / 1e4},
                         .distance = distance,
                         .good = distance < critical_distance(count)};
-    return true;
+    return ret->dist.a > 0 && ret->dist.shape >= SCENARIO_SHAPE_MIN &&
+           ret->dist.shape <= SCENARIO_SIGMA_MAX;
 }

@@ -10,8 +10,8 @@ struct fit {
     bool good;       /* chance explains that gap, by Lilliefors' test at 5 % */
 };
 
-/* Fits `count` rising values, at least two. False if there is nothing to fit: they are all the
- * same, or one is zero. */
+/* Fits `count` values in ascending order, at least two. Returns false if one is zero, or if a
+ * scenario cannot hold the result, as when the values are almost equal. */
 bool fit_lognormal(const sim_nsec *values, uint32_t count, struct fit *ret);
 
 #endif

@@ -16,6 +16,8 @@
 #define MSEC  INT64_C(1000000) /* ns */
 #define DRIFT 0.04 /* two series of runs on an idle testbed took 108 and 115 s on average */
 
+#define VALUES_KEPT 1000u /* in a list of times; every node and update of a scenario has a copy */
+
 /* A node as its last record left it. */
 struct place {
     cau_msec since;
@@ -247,6 +249,18 @@ void measured_end(struct measured *measured)
     }
 }
 
+/* Keeps at most VALUES_KEPT evenly spaced quantiles, with the shortest and the longest time. */
+static void draw_from_values(const struct measured_set *set, struct scenario *scenario,
+                             struct scenario_dist *dist)
+{
+    sim_nsec kept[VALUES_KEPT];
+    uint32_t count = set->count < VALUES_KEPT ? set->count : VALUES_KEPT;
+    for (uint64_t i = 0; i < count; i++) {
+        kept[i] = set->values[i * (set->count - 1) / (count - 1)];
+    }
+    scenario_set_values(scenario, dist, kept, count);
+}
+
 /* From a log-normal distribution where one fits; else from the values themselves. */
 static void draw_from(const struct measured_set *set, struct scenario *scenario,
                       struct scenario_dist *dist)
@@ -258,7 +272,7 @@ static void draw_from(const struct measured_set *set, struct scenario *scenario,
     if (fit_lognormal(set->values, set->count, &fit) && fit.good) {
         *dist = fit.dist;
     } else {
-        scenario_set_values(scenario, dist, set->values, set->count);
+        draw_from_values(set, scenario, dist);
     }
 }
 

@@ -603,5 +603,5 @@ const struct scn_law scn_laws[4] = {
     {"uniform", "min", "max", NULL, LAW_UNIFORM, 0},
     {"exponential", "mean", NULL, NULL, LAW_EXPONENTIAL, 0},
     {"weibull", "scale", NULL, "shape", LAW_WEIBULL, 100},
-    {"lognormal", "median", NULL, "sigma", LAW_LOGNORMAL, 10},
+    {"lognormal", "median", NULL, "sigma", LAW_LOGNORMAL, SCENARIO_SIGMA_MAX},
 };

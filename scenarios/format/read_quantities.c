@@ -112,8 +112,9 @@ static void read_law(struct scn_reader *reader, const struct scn_law *law, const
     }
     if (law->shape) {
         dist->shape = shape.json ? scn_number(&shape) : 0;
-        if (!(dist->shape >= 0.01 && dist->shape <= law->shape_max)) {
-            scn_fail(reader, &shape, "must be a number, 0.01..%g", law->shape_max);
+        if (!(dist->shape >= SCENARIO_SHAPE_MIN && dist->shape <= law->shape_max)) {
+            scn_fail(reader, &shape, "must be a number, %g..%g", SCENARIO_SHAPE_MIN,
+                     law->shape_max);
         }
     }
 }

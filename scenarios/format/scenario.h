@@ -30,6 +30,9 @@ enum scenario_law {
     LAW_SEQUENCE,    /* `values` in their order, and then again: a trace */
 };
 
+#define SCENARIO_SHAPE_MIN 0.01 /* of a Weibull shape or a sigma */
+#define SCENARIO_SIGMA_MAX 10
+
 struct scenario_dist {
     enum scenario_law law;
     sim_nsec a, b;

@@ -259,8 +259,8 @@ static void put_distribution(struct cau_text *to, const char *name, const char *
         if (law->b != NULL) {
             cau_text_printf(to, ",'%s':" REF("duration"), law->b);
         } else if (law->shape != NULL) {
-            cau_text_printf(to, ",'%s':{'type':'number','minimum':0.01,'maximum':%g}", law->shape,
-                            law->shape_max);
+            cau_text_printf(to, ",'%s':{'type':'number','minimum':%g,'maximum':%g}", law->shape,
+                            SCENARIO_SHAPE_MIN, law->shape_max);
         }
         cau_text_printf(to, "},'required':['%s'%s%s%s]" CLOSED "},'required':['%s']" CLOSED, law->a,
                         second != NULL ? ",'" : "", second != NULL ? second : "",

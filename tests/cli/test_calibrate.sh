@@ -101,6 +101,21 @@ want "the scenario draws from the fit, and from the values" jq -e '.nodes[0] |
     (.boot.lognormal | (.median | test("^1m[34]")) and (.sigma - 0.3 | fabs) < 0.06) and
     (.startup.empirical | unique) == ["50s", "5s"]' fitted.json
 
+# The scenario stays valid if restarts differ by less than the smallest sigma.
+jq '.nodes = 60 | .node_defaults = {shutdown: "5m", boot: {lognormal: {median: "100s", sigma: 0.01}}}' real.json >even.json
+run even even.json --engine heap --seed 2
+ends 0 calibrate even --on guess.json --out narrow.json
+ends 0 scenario check narrow.json
+want "the scenario draws from the values" jq -e '.nodes[0].boot.empirical | length == 60' narrow.json
+
+# Each update gets its own list of times, so a long history is sampled.
+jq '.nodes = 60 | .node_defaults.boot = "1s" | .updates = [range(20) | {id: "u\(.)", install: "1s"}] |
+    .updates[0].install = {empirical: ["1s", "21s"]}' real.json >many.json
+run many many.json --engine heap
+ends 0 calibrate many --on guess.json --out sampled.json
+want "1,000 of 1,200 times, from both peaks" \
+    jq -e '.updates[0].install.empirical | length == 1000 and [first[:3], last[:3]] == ["1.0", "2.0"]' sampled.json
+
 # Four samples are too few.
 jq '.nodes = 4' real.json >few.json
 run few few.json --engine heap
