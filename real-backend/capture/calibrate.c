@@ -186,6 +186,15 @@ static int write_scenario(const struct request *request, const struct measured *
             "of %.0f %%\n",
             100 * scenario->measured.spread, 100 * scenario->measured.drift);
     scenario_free(scenario);
+    /* A measured duration can contradict the scenario, for example by exceeding a timeout. */
+    scenario_free(scenario_read(text, strlen(text), NULL, &why));
+    if (why != NULL) {
+        cau_say(COMMAND,
+                "%s was not written, because %s is invalid with the measured durations: %s",
+                request->out, request->scenario, why);
+        free(why);
+        return CAU_EXIT_INPUT;
+    }
     int rc = cau_output_write_named(request->out, text);
     if (rc < 0) {
         cau_say(COMMAND, "%s: cannot be written: %s", request->out, strerror(-rc));

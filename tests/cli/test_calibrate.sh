@@ -116,6 +116,14 @@ ends 0 calibrate many --on guess.json --out sampled.json
 want "1,000 of 1,200 times, from both peaks" \
     jq -e '.updates[0].install.empirical | length == 1000 and [first[:3], last[:3]] == ["1.0", "2.0"]' sampled.json
 
+# A measured move does not fit into the scenario's timeouts.
+jq '.roles = [{name: "web", node: "node1", stop: "2s", start: "50s"}]' real.json >web.json
+run web web.json --engine heap
+jq '.measured = {} | .roles[0] += {start: "3s", stop_timeout: "5s", start_timeout: "5s"}' web.json >tight.json
+ends 65 calibrate web --on tight.json --out invalid.json
+expect_match err 'tight.json .*roles.0..stop_timeout'
+want "no invalid scenario is written" [ ! -e invalid.json ]
+
 # Four samples are too few.
 jq '.nodes = 4' real.json >few.json
 run few few.json --engine heap
