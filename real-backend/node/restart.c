@@ -181,16 +181,6 @@ static void go(const struct node_job *job, enum cau_boot boot, enum cau_soft_boo
     }
 }
 
-/* If the restart may be under way, the list of services to start after it stays. */
-static void report_error(struct node_job *job, enum cau_result_code code, int32_t error,
-                         const char *message)
-{
-    if (code != CAU_RC_UNKNOWN) {
-        service_forget();
-    }
-    node_say_end(job, code, error, "%s", message);
-}
-
 static void by_systemd(struct node_job *job)
 {
     bool loaded = false, unsure = false, wanted = job->request->restart == CAU_RESTART_SOFT;
@@ -207,9 +197,12 @@ static void by_systemd(struct node_job *job)
     }
     if (*why == '\0') {
         go(job, boot, soft);
-    } else {
-        report_error(job, unsure ? CAU_RC_UNKNOWN : CAU_RC_FAILED, status, why);
+        return;
     }
+    if (!unsure) {
+        service_forget();
+    }
+    node_say_end(job, unsure ? CAU_RC_UNKNOWN : CAU_RC_FAILED, status, "%s", why);
 }
 
 static void pass_note(void *ctx, const char *name, const char *text)
@@ -233,8 +226,10 @@ static void by_plugin(struct node_job *job)
         note_no_trial(job, "a plug-in restarts the node");
         go(job, CAU_BOOT_CUSTOM, CAU_SOFT_NOT_ENABLED);
     } else {
-        bool unsure = end.error == 128 + SIGTERM; /* perhaps by the shutdown that it has started */
-        report_error(job, unsure ? CAU_RC_UNKNOWN : end.code, end.error, end.text);
+        /* The shutdown that a plug-in has started can make it fail in any way. So the list of
+         * services to start after the restart stays, until it expires. */
+        bool killed = end.error == 128 + SIGTERM;
+        node_say_end(job, killed ? CAU_RC_UNKNOWN : end.code, end.error, "%s", end.text);
     }
 }
 

@@ -172,7 +172,8 @@ static void test_killed_command(void)
                         cases[i].code);
         CAU_OWNED char *ordered = get("ordered");
         CU_ASSERT_STRING_EQUAL(ordered, cases[i].ordered);
-        CU_ASSERT_EQUAL(node_has(NODE_STATE "/start-again"), cases[i].code == CAU_RC_UNKNOWN);
+        CU_ASSERT_EQUAL(node_has(NODE_STATE "/start-again"),
+                        cases[i].code == CAU_RC_UNKNOWN || cases[i].restart == CAU_RESTART_CUSTOM);
     }
     talk_end(&talk);
     make_tools();
