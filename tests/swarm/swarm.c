@@ -4,6 +4,7 @@
 #include "sim/checker/checker.h"
 #include "tests/swarm/follow_up.h"
 #include "tests/swarm/last_screen.h"
+#include "tests/swarm/no_harm.h"
 #include "tests/swarm/parallel.h"
 
 #include <ctype.h>
@@ -38,6 +39,7 @@ struct listener {
     struct follow_up *follow_up; /* the checker does not see its runs */
     bool follows_up, handed_over;
     struct screen_judge *screen; /* or NULL */
+    struct harm_log harms;
 };
 
 static void note_moment(struct moments *moments, sim_nsec at, uint32_t node)
@@ -71,6 +73,7 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     if (l->screen != NULL) {
         screen_judge_event(l->screen, world, what);
     }
+    harm_log_event(&l->harms, world, what);
     l->checker->event(l->checker->ctx, world, what);
 }
 
@@ -194,9 +197,12 @@ static void play(struct cursor *cursor, const struct scenario *scenario, enum en
     struct screen_judge screen = {0};
     bool reads_screen =
         decider == NULL && follow_up.fits && (cursor->cluster + cursor->run) % SCREEN_EVERY == 0;
-    struct listener listener = {
-        sim_checker_watch(checker),   &cursor->latest, scenario, &follow_up, follows_up, false,
-        reads_screen ? &screen : NULL};
+    struct listener listener = {.checker = sim_checker_watch(checker),
+                                .moments = &cursor->latest,
+                                .scenario = scenario,
+                                .follow_up = &follow_up,
+                                .follows_up = follows_up,
+                                .screen = reads_screen ? &screen : NULL};
     const struct sim_watch watch = {.ctx = &listener,
                                     .event = on_event,
                                     .record = on_record,
@@ -221,6 +227,11 @@ static void play(struct cursor *cursor, const struct scenario *scenario, enum en
     } else {
         judge(cursor, simulation, checker, &listener);
         sim_play_end(simulation, NULL);
+    }
+    if (cursor->finding[0] == '\0' && engine == ENGINE_HEAP) {
+        follow_up_init(&follow_up, scenario); /* undoes the follow-up's repairs */
+        cursor->result.counts.judged[RULE_S93] +=
+            no_harm_check(&listener.harms, &options, cursor->finding, sizeof cursor->finding);
     }
     sim_history_clear(&screen.history);
     sim_checker_free(checker);
