@@ -157,7 +157,7 @@ enum cau_note {
     CAU_NOTE_NO_QUORUM = 1u << 20,        /* it saw one without quorum */
     CAU_NOTE_UNSETTLED = 1u << 21,        /* it saw nodes that disagreed on membership or quorum */
     CAU_NOTE_ROLLBACK_DUE = 1u << 22,     /* a rollback follows by itself [SPEC 10.7] */
-    CAU_NOTE_LAGGING_PROMOTED = 1u << 23, /* [SPEC 9.12] */
+    CAU_NOTE_LAGGING_PROMOTED = 1u << 23, /* [SPEC 9.25] */
 };
 
 /* What the closing look has found about a node, as a set of bits [SPEC 11.5]. */

@@ -46,6 +46,8 @@ struct cau_node_facts {
     uint32_t migration_failed; /* has failed a live migration since its note, on any node */
     uint32_t changed_service;  /* that `change` is about */
     uint32_t service_waiting;  /* is down, and would run if we ended the node's standby */
+    uint32_t awaits_primary;   /* has no primary, and an outdated copy on it [SPEC 9.24] */
+    uint32_t promoted_outdated; /* its outdated copy on it has been promoted [SPEC 9.25] */
     uint32_t service_monitored; /* promotable and in its note, with the longest monitor interval: */
     uint32_t monitor_ms;        /* its promotion scores may be this old */
     uint32_t replica_rank;      /* cau_replica_rank() of its best unpromoted replica; 0 = none */
@@ -83,14 +85,13 @@ struct cau_node_facts {
     bool mark_by_monitor; /* the mark's service had started, and failed only later */
     bool mark_deleted;    /* all services that the mark is about have been deleted */
     bool fix_installed;   /* as cau_mark.has_fix */
-    bool replica_behind;  /* it runs a replica that is measured to be behind */
     bool mark_doubtful;   /* as stored */
     bool monitor_repeated;   /* without a note: monitor_failed has a fail count above 1 */
     bool migration_may_fail; /* migration_failed is in may_stop */
     bool failed_at_start;    /* without a note: monitor_failed has failed its start instead */
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
-    uint8_t zero[2];         /* in place of padding: facts are compared as bytes */
+    uint8_t zero[3];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

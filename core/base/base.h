@@ -37,6 +37,8 @@ bool cau_tally_any_missing(const struct cau_core *core, const struct cau_node *n
 
 /* ---- predicates.c ---- */
 bool cau_node_lost(const struct cau_core *core, const struct cau_node *node);
+/* A minority calls all other nodes unclean, which proves nothing of one that answers [SPEC 3.2]. */
+bool cau_node_is_unclean(const struct cau_core *core, const struct cau_node *node);
 bool cau_node_resumed_by_other(const struct cau_node *node);
 bool cau_node_installs_live(const struct cau_core *core, const struct cau_node *node);
 /* Did its attempt end before anything was done, so that it does not count? */

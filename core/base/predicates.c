@@ -1,11 +1,18 @@
 /* What the state says about a node and its services. Nothing here changes the state. */
 #include "core/base/base.h"
 
+bool cau_node_is_unclean(const struct cau_core *core, const struct cau_node *node)
+{
+    const struct cau_node_facts *facts = &node->facts;
+    return !facts->clean && (core->quorate || facts->member || !facts->reachable);
+}
+
 /* Gone for longer than an installer may restart the cluster stack, or booted without our doing. */
 bool cau_node_lost(const struct cau_core *core, const struct cau_node *node)
 {
     const struct cau_node_facts *facts = &node->facts;
-    if (!facts->clean || (facts->boot_id != 0 && facts->boot_id != node->boot_before)) {
+    if (cau_node_is_unclean(core, node) ||
+        (facts->boot_id != 0 && facts->boot_id != node->boot_before)) {
         return true;
     }
     return node->gone_since != CAU_NEVER && core->now >= node->gone_since + CAU_LOST_GRACE_MS;
@@ -44,7 +51,7 @@ bool cau_node_is_down(const struct cau_core *core, const struct cau_node *node)
 {
     cau_msec grace = cau_stopping(core) ? CAU_DOWN_MS : CAU_LOST_GRACE_MS;
     bool long_gone = node->gone_since != CAU_NEVER && core->now >= node->gone_since + grace;
-    return !cau_is_there(node) && (!node->facts.clean || long_gone);
+    return !cau_is_there(node) && (cau_node_is_unclean(core, node) || long_gone);
 }
 
 /* Until when the run's end waits for a failed node that is down, to resume it: as long as a restart
@@ -216,8 +223,10 @@ enum cau_reason cau_recovery_obstacle(const struct cau_core *core, const struct 
     if (!core->quorate) {
         return CAU_WHY_NOT_QUORATE;
     }
-    return core->unclean_count > (uint32_t)!node->facts.clean ? CAU_WHY_OTHER_NODE_UNCLEAN
-                                                              : CAU_WHY_NONE;
+    if (core->unclean_count > (uint32_t)!node->facts.clean) {
+        return CAU_WHY_OTHER_NODE_UNCLEAN;
+    }
+    return node->facts.awaits_primary != 0 ? CAU_WHY_NO_PRIMARY : CAU_WHY_NONE;
 }
 
 uint8_t cau_policy_checks(const struct cau_core *core)

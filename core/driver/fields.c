@@ -534,11 +534,11 @@ static void set_default(const struct cau_fields *fields, char *ret)
     }
 }
 
-static bool check_needed(struct cau_json *json, const struct cau_fields *fields, uint64_t seen)
+static bool check_needed(struct cau_json *json, const struct cau_fields *fields, const bool *seen)
 {
     for (uint32_t i = 0; i < fields->count; i++) {
         const struct cau_field *field = &fields->list[i];
-        if ((field->flags & CAU_FIELD_NEEDED) && !(seen & UINT64_C(1) << i)) {
+        if ((field->flags & CAU_FIELD_NEEDED) && !seen[i]) {
             cau_json_fail(json, "is missing");
             return cau_json_blame(json, field->name, strlen(field->name));
         }
@@ -549,7 +549,7 @@ static bool check_needed(struct cau_json *json, const struct cau_fields *fields,
 static bool read_struct(const struct reader *reader, const struct cau_fields *fields, char *ret)
 {
     struct cau_json *json = reader->json;
-    uint64_t seen = 0;
+    bool seen[CAU_FIELDS_MAX] = {false};
     uint32_t next = 0;
     set_default(fields, ret);
     if (!cau_json_expect(json, '{')) {
@@ -562,13 +562,13 @@ static bool read_struct(const struct reader *reader, const struct cau_fields *fi
             return false;
         }
         uint32_t at = find_member(fields, next, name, size);
-        if (at == UINT32_MAX || seen & UINT64_C(1) << at) {
+        if (at == UINT32_MAX || seen[at]) {
             cau_json_fail(json,
                           at == UINT32_MAX ? "unknown member of a %s" : "duplicate member of a %s",
                           fields->what);
             return cau_json_blame(json, name, size);
         }
-        seen |= UINT64_C(1) << at;
+        seen[at] = true;
         next = at + 1;
         if (!cau_json_expect(json, ':') || !read_value(reader, &fields->list[at], ret)) {
             return cau_json_blame(json, name, size);

@@ -60,10 +60,12 @@ struct cau_field {
     uint8_t flags;       /* enum cau_field_flag */
 };
 
+#define CAU_FIELDS_MAX 96
+
 struct cau_fields {
     const char *what; /* the struct's name */
     const struct cau_field *list;
-    uint32_t count; /* at most 64 */
+    uint32_t count; /* at most CAU_FIELDS_MAX */
     size_t size;    /* of the struct */
 };
 

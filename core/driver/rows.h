@@ -42,7 +42,7 @@
 
 /* Defines cau_fields_`name` over the rows list_`name`. */
 #define TABLE(scope, s, name)                                                                      \
-    _Static_assert(ARRAY_SIZE(list_##name) <= 64, "what was seen is a set of 64");                 \
+    _Static_assert(ARRAY_SIZE(list_##name) <= CAU_FIELDS_MAX, "too many fields");                  \
     scope const struct cau_fields cau_fields_##name = {#name, list_##name,                         \
                                                        ARRAY_SIZE(list_##name), sizeof(s)}
 

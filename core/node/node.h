@@ -109,6 +109,8 @@ enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct
 bool cau_service_must_spare(const struct cau_core *core, const struct cau_node *node);
 /* Extends the pause of a node that waits for a spare copy, if another node is asking to drain. */
 bool cau_service_extend_pause(struct cau_core *core, struct cau_node *node);
+/* Stops the run if an outdated copy has been promoted on the node [SPEC 9.25]. */
+void cau_service_check_promotion(struct cau_core *core, const struct cau_node *node);
 /* Whenever a node is looked at: new failed starts, and services that need it back. */
 void cau_service_watch(struct cau_core *core, struct cau_node *node, struct cau_actions *ret);
 

@@ -176,7 +176,7 @@ bool cau_service_drain_fenced(const struct cau_core *core, const struct cau_node
     cau_msec since = node->suspended_at != CAU_NEVER ? node->suspended_at : core->start;
     bool went_down = !cau_is_there(node) || facts->boot_id != node->boot_before;
     return facts->standby == CAU_STANDBY_OURS && core->plan.policy.pause != CAU_PAUSE_NO_DRAIN &&
-           (!facts->clean || (went_down && facts->fenced_at >= since));
+           (cau_node_is_unclean(core, node) || (went_down && facts->fenced_at >= since));
 }
 
 enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct cau_node *node)
@@ -188,6 +188,19 @@ enum cau_reason cau_service_stop_for_fencing(struct cau_core *core, const struct
 }
 
 /* ---- at any time ---- */
+
+void cau_service_check_promotion(struct cau_core *core, const struct cau_node *node)
+{
+    if (node->facts.promoted_outdated == 0 || (core->notes & CAU_NOTE_LAGGING_PROMOTED) ||
+        !cau_lock_held(core) || core->state >= CAU_RUN_REPORTING) {
+        return;
+    }
+    core->notes |= CAU_NOTE_LAGGING_PROMOTED;
+    core->lock.tell = true;
+    if (core->plan.mode == CAU_MODE_RUN) {
+        cau_service_stop_run(core, CAU_WHY_LAGGING_PROMOTED, node->facts.promoted_outdated);
+    }
+}
 
 static void check_failed_start(struct cau_core *core, struct cau_node *node,
                                struct cau_actions *ret)

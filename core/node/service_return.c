@@ -153,13 +153,15 @@ static enum cau_reason update_clock(const struct cau_core *core, struct cau_node
 static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau_reason obstacle,
                           bool overdue, struct cau_actions *ret)
 {
+    uint32_t service = obstacle == CAU_WHY_NO_PRIMARY ? node->facts.awaits_primary : 0;
     node->idle_since = CAU_NEVER;
     if (!overdue) {
-        cau_service_wait(core, node, obstacle, 0, ret);
+        cau_service_wait(core, node, obstacle, service, ret);
         return false;
     }
     node->attempt.check_skipped = true;
-    cau_service_stop_run(core, obstacle == CAU_WHY_NOT_QUORATE ? CAU_WHY_QUORUM_LOST : obstacle, 0);
+    cau_service_stop_run(core, obstacle == CAU_WHY_NOT_QUORATE ? CAU_WHY_QUORUM_LOST : obstacle,
+                         service);
     return true;
 }
 

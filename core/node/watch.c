@@ -125,6 +125,7 @@ static void name_lost_service(struct cau_node *node, enum cau_reason why)
 {
     node->service = why == CAU_WHY_SERVICE_NOT_RECOVERED ? node->facts.instance_lost
                     : why == CAU_WHY_SERVICE_FAILED      ? node->facts.monitor_failed
+                    : why == CAU_WHY_NO_PRIMARY          ? node->facts.awaits_primary
                     : why == CAU_WHY_DAEMON_FAILED       ? 0
                                                          : node->facts.lacks_service;
 }

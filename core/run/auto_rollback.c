@@ -33,6 +33,9 @@ static bool is_due(const struct cau_core *core)
         core->now >= cau_msec_add(core->start, policy->stop_after_ms)) {
         return false;
     }
+    if (core->notes & CAU_NOTE_LAGGING_PROMOTED) {
+        return false; /* it would restart the former primary, which then drops its writes */
+    }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         if (has_bad_update(core, cau_node_at(core, i)) && can_begin(core, i)) {
             return true;

@@ -39,7 +39,6 @@ void cau_forget_in_flight(struct cau_core *core, struct cau_actions *ret)
         node->epoch = CAU_NEW_EPOCH;
         node->step = CAU_NEW_STEP;
         node->attempt.drains_first = node->attempt.gates_passed = false;
-        node->facts.replica_behind = false; /* it may have caught up since */
         node->attempt.plugins_failed = node->attempt.plugins_broken = 0;
         cau_set_timer(core, node, CAU_NEVER);
         if (cau_final(node->state)) {

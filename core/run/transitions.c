@@ -18,6 +18,11 @@ static enum cau_reason cause(const struct cau_core *core)
     if (core->spoiled_count == 0 && core->closing_why != CAU_WHY_NONE) {
         return (enum cau_reason)core->closing_why;
     }
+    for (uint32_t i = 0; core->spoiled_count == 0 && i < core->plan.node_count; i++) {
+        if (cau_node_at(core, i)->facts.awaits_primary != 0 && core->plan.mode == CAU_MODE_RUN) {
+            return CAU_WHY_NO_PRIMARY; /* [SPEC 9.24] */
+        }
+    }
     return cau_marks_withhold(core) ? CAU_WHY_SUSPECT_UPDATE : CAU_WHY_NONE;
 }
 
@@ -205,6 +210,9 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
 {
     emit_map(core, ret);
     touch_nodes_in_need_of_help(core);
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        cau_service_check_promotion(core, cau_node_at(core, i));
+    }
     if (core->plan.mode == CAU_MODE_RECOVER) {
         recover_only(core, ret);
     } else if (core->lock.took_over || core->after_replay) {

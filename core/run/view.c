@@ -7,10 +7,10 @@
 
 /* Debian's Pacemaker is stopped from its unpacking until it is configured, and hundreds of packages
  * may come between the two [SPEC 3.2]. */
-static bool installer_lives(const struct cau_node *node)
+static bool installer_lives(const struct cau_core *core, const struct cau_node *node)
 {
     return (node->state == CAU_NODE_INSTALLING || node->attempt.install_unknown) &&
-           !cau_restart_ordered(node) && node->facts.busy && node->facts.clean;
+           !cau_restart_ordered(node) && node->facts.busy && !cau_node_is_unclean(core, node);
 }
 
 /* From a minority, all other nodes look unclean, but they still answer. */
@@ -31,17 +31,6 @@ static bool has_gone_down(const struct cau_core *core, const struct cau_node *no
     return is_silent(facts) || (facts->boot_id != 0 && boot != 0 && facts->boot_id != boot);
 }
 
-/* The cluster may promote a replica in spite of a hold, as when the primary fails [SPEC 9.12]. */
-static void note_lagging_promotion(struct cau_core *core, const struct cau_node_facts *before,
-                                   const struct cau_node_facts *now)
-{
-    if (before->replica_behind && !now->replica_behind &&
-        now->roles_promoted > before->roles_promoted) {
-        core->notes |= CAU_NOTE_LAGGING_PROMOTED;
-        core->lock.tell = true;
-    }
-}
-
 static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
 {
     assert(facts->node < core->plan.node_count);
@@ -56,7 +45,6 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     if (has_gone_down(core, node, facts)) {
         cau_node_went_down(core, node);
     }
-    note_lagging_promotion(core, &node->facts, facts);
     node->facts = *facts;
     memset(node->facts.zero, 0, sizeof node->facts.zero); /* the digest covers it */
     core->unclean_count += !facts->clean;
@@ -68,13 +56,14 @@ static void take_node(struct cau_core *core, const struct cau_node_facts *facts)
     }
     node->local.known = true;
     cau_feature_set_see(core, node);
-    if (facts->reachable && (facts->member || installer_lives(node))) {
+    if (facts->reachable && (facts->member || installer_lives(core, node))) {
         node->gone_since = CAU_NEVER;
     } else if (node->gone_since == CAU_NEVER) {
         node->gone_since = core->now;
     }
     cau_down_seen(core, node);
     cau_migration_check(core, node); /* before another node acts on this view */
+    cau_service_check_promotion(core, node);
     cau_recount(core, node);
     cau_touch(core, node);
 }

@@ -51,6 +51,10 @@ enum cau_agent_trait {
     CAU_AGENT_STARTS_ALONE = 1 << 17,
     /* With ENSA1, ERS ends once ASCS has started beside it, and ASCS is not failed back. */
     CAU_AGENT_COPY_ENDS = 1 << 18,
+    /* It needs the other copies to restore a lost primary, so an outdated one is not banned. */
+    CAU_AGENT_WAITS_FOR_COPIES = 1 << 19,
+    /* With `two_node_mode`, it does not wait for them, and the ban applies. */
+    CAU_AGENT_TWO_NODE_MODE = 1 << 20,
 };
 
 /* `agents` is "ocf:heartbeat:pgsql", the type alone, or several of these separated by blanks, as

@@ -24,7 +24,6 @@ void cau_facts_add_recovery(struct cau_node_facts *facts, const struct cau_servi
     bool worse = recovery->own_worse && !recovery->own_unknown;
     set_fact(&facts->instance_lost,
              service->configured > 1 && !leaderless && (recovery->own_missing || worse), service);
-    facts->replica_behind |= recovery->own_behind;
     facts->still_behind |= recovery->still_behind;
     if (recovery->disabled) {
         cau_facts_add_change(facts, CAU_WHY_SERVICE_DISABLED, service->id);

@@ -77,9 +77,8 @@ void cau_recovery_judge(struct cau_recovery *ret, const struct cau_service *serv
         ret->own_worse = is_own_replica_worse(service, note, own);
         ret->lacks_replicas = now.ready < expected.ready || ret->own_worse;
         ret->own_unknown = !service->promotable && (own & CAU_INSTANCE_UNANSWERED);
-        ret->own_behind =
-            service->promotable && !cau_hold_may_end(own) && !(own & CAU_INSTANCE_UNANSWERED);
-        ret->still_behind = service->promotable && !ret->lacks_replicas && !cau_hold_may_end(own);
+        ret->still_behind =
+            service->promotable && !ret->lacks_replicas && !cau_hold_may_end(own, false);
     }
     ret->expected = expected;
     ret->down =

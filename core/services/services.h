@@ -50,7 +50,7 @@ struct cau_service {
     uint32_t members;       /* those of them that have a node on which they are allowed */
     uint32_t min_instances; /* that it needs to serve, a primary included; 0 and 1 mean the same */
     struct cau_counts now;
-    /* These two matter only while the service is down or stopped. */
+    /* These two matter only while the service is down or stopped, or its primary is to move. */
     struct cau_counts planned; /* once the scheduler has finished what it is doing */
     struct cau_counts held;    /* 0 or 1 each: noted by a node that the run holds in standby */
     bool serves;               /* not a fencing device, an orphan or a clone like ping */
@@ -63,6 +63,9 @@ struct cau_service {
     bool minimum_given;      /* the option min_instances names it */
     bool elects_late;        /* by the option, or by what is known of its agent */
     bool scores_one_replica; /* its agent may score only one of several good replicas */
+    bool score_proves_sync;  /* its agent never has an outdated copy promoted */
+    bool waits_for_copies;   /* without a primary, its agent needs the other copies to choose one */
+    bool stateless;          /* its copies keep no data that matters */
     bool electing;           /* cau_service_awaits_election() of it or of something that it needs */
 };
 
@@ -119,11 +122,13 @@ enum cau_reason cau_budget_objection(const struct cau_service *service,
  * `with_primary`: the role is a primary, or is tied to one. */
 bool cau_failback_returns(enum cau_failback mode, enum cau_failback policy, bool with_primary);
 
-/* Must the primary be kept in place while the node with this note returns? */
-bool cau_hold_is_needed(const struct cau_service *service, const struct cau_service_note *note);
+/* Must the primary be kept in place while the node with this note returns? `outdated`: by its
+ * record in copies.h. */
+bool cau_hold_is_needed(const struct cau_service *service, const struct cau_service_note *note,
+                        bool outdated);
 
 /* `own` is the returned node's instance now. */
-bool cau_hold_may_end(uint8_t own);
+bool cau_hold_may_end(uint8_t own, bool outdated);
 
 /* May a later run release a hold? It has no note of the replica, so it needs proof: a measurement
  * or, for an agent that cannot be measured, a score. */
@@ -219,7 +224,6 @@ struct cau_recovery {
     bool own_missing;  /* the node's instance is neither back nor replaced */
     bool own_worse;    /* it runs a replica that is worse than the instance that it had */
     bool own_unknown;  /* of a plain clone: that is only because its answer is missing */
-    bool own_behind;   /* its own replica is measured to be behind */
     bool still_behind; /* its own replica lags, which is not waited for */
     bool disabled;     /* it is in the note, but an administrator has stopped it since */
 };

@@ -14,11 +14,23 @@ void cau_drain_add_instance(struct cau_drain *drain, uint8_t instance, bool prom
     drain->promotes_lagging |= promoted && lagging;
 }
 
+/* Could the drain have an outdated copy promoted? One that is about to start has no score yet, so
+ * the scheduler's answer does not show that it may win. */
+static bool risks_writes(const struct cau_service *service, const struct cau_drain *drain)
+{
+    bool moves_primary = (drain->budget.own & CAU_INSTANCE_PROMOTED) && service->promotable;
+    return drain->promotes_lagging ||
+           (moves_primary && service->planned.running > service->now.running);
+}
+
 static enum cau_reason judge_promotion(const struct cau_service *service,
                                        const struct cau_drain *drain)
 {
+    if (risks_writes(service, drain)) {
+        return CAU_WHY_REPLICA_BEHIND;
+    }
     if (drain->after.promoted > 0) {
-        return drain->promotes_lagging ? CAU_WHY_REPLICA_BEHIND : CAU_WHY_NONE;
+        return CAU_WHY_NONE;
     }
     if (drain->electing) { /* the winner is not known yet, so one replica in sync is enough */
         return drain->any_in_sync ? CAU_WHY_NONE : CAU_WHY_REPLICA_BEHIND;
@@ -46,9 +58,12 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
     /* A service that is only on its way to some node is guarded too. */
     uint32_t running = service->now.running + service->planned.running + service->held.running;
     uint32_t promoted = service->now.promoted + service->planned.promoted + service->held.promoted;
-    if (!drain->predicted || running == 0 || service->may_stop ||
-        !cau_service_is_guarded(service)) {
+    if (!drain->predicted || running == 0 || !cau_service_is_guarded(service)) {
         return CAU_WHY_NONE;
+    }
+    if (service->may_stop) { /* that accepts an outage, but no loss of writes */
+        return !service->stateless && risks_writes(service, drain) ? CAU_WHY_REPLICA_BEHIND
+                                                                   : CAU_WHY_NONE;
     }
     if (drain->after.running == 0) {
         return drain->electing ? CAU_WHY_NONE : CAU_WHY_SERVICE_WOULD_STOP;

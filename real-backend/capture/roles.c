@@ -387,6 +387,7 @@ static void append_replica(struct writer *writer, const struct role *role)
     json_put_int(&writer->json, "score", score);
     capture_put_duration(&writer->json, "monitor", service->monitor_ms);
     append_flag(writer, "known_to_elect_late", service->elects_late, false);
+    append_flag(writer, "stateless", service->stateless, false);
     append_flag(writer, "rejoins", rejoins(writer, service), true);
     append_evidence(writer, service);
     append_flag(writer, "outranks_primary",

@@ -158,6 +158,9 @@ struct real_backend {
     cau_msec born;
     cau_msec measure_tick;  /* measure.c has handled its timers up to then */
     cau_msec release_again; /* no stale hold is released before then */
+    uint64_t ban_n;         /* the request that changes bans, or 0; */
+    uint32_t ban_node;      /* it was sent to this node */
+    cau_msec ban_again;     /* no further one is sent before then */
     cau_msec explain_at;    /* needed.c logs no further shortage before then */
     char *explained;        /* ... and logged this one last */
     cau_msec observe_at;    /* the look under way was asked for then; CAU_NEVER = none */
@@ -328,6 +331,14 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
 void background_broken(struct real_backend *backend, uint32_t node);
 void background_move(struct real_backend *backend, cau_msec now);
 cau_msec background_limit(const struct real_backend *backend);
+
+/* ---- bans.c ---- */
+
+/* Has this coordinator yet to write or lift the ban of an outdated copy? */
+bool bans_are_pending(const struct real_backend *backend);
+void bans_move(struct real_backend *backend, cau_msec now);
+void bans_on_end(struct real_backend *backend); /* of its request, or of that connection */
+cau_msec bans_limit(const struct real_backend *backend);
 
 /* ---- failed_units.c ---- */
 

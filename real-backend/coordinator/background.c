@@ -166,12 +166,17 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
         ask_ended(backend, said);
     } else if (node == backend->ack_node && said->n == backend->ack_n) {
         backend->ack_n = 0;
+    } else if (node == backend->ban_node && said->n == backend->ban_n) {
+        bans_on_end(backend);
     }
 }
 
 void background_broken(struct real_backend *backend, uint32_t node)
 {
     upload_on_broken(backend, node);
+    if (node == backend->ban_node && backend->ban_n != 0) {
+        bans_on_end(backend);
+    }
     backend->ask_n = node == backend->ask_node ? 0 : backend->ask_n;
     backend->ack_n = node == backend->ack_node ? 0 : backend->ack_n;
     for (uint32_t i = 0; i < backend->link_count; i++) { /* perhaps it was not heard: once more */
@@ -186,6 +191,7 @@ void background_move(struct real_backend *backend, cau_msec now)
 {
     send_ask(backend, now);
     repeat_ack(backend);
+    bans_move(backend, now);
     release_stale_holds(backend, now);
     upload_move(backend);
     /* each makes the cluster think anew, which would hold up what the run waits for */
@@ -197,5 +203,5 @@ void background_move(struct real_backend *backend, cau_msec now)
 cau_msec background_limit(const struct real_backend *backend)
 {
     bool asks = atomic_load(&backend->ask) != CAU_REQUEST_NONE && backend->ask_n == 0;
-    return asks ? backend->ask_again : CAU_NEVER;
+    return cau_msec_min(asks ? backend->ask_again : CAU_NEVER, bans_limit(backend));
 }

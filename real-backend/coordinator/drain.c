@@ -10,6 +10,7 @@
 #include "core/util/strv.h"
 #include "real-backend/coordinator/guard_hold.h"
 #include "real-backend/coordinator/marks/marks.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
@@ -357,16 +358,23 @@ static bool waits_for_startup(struct real_backend *backend, struct op *op)
     return true;
 }
 
-static void choose_holds(struct hold_changes *changes, const struct real_backend *backend,
+/* Returns false while the standby may not end, because an outdated copy lacks its ban. */
+static bool choose_holds(struct hold_changes *changes, struct real_backend *backend,
                          const struct op *op, const struct snapshot_node *node)
 {
     CAU_AT_END(guard_clear) struct guard guard;
-    guard_init(&guard, real_view_rules(backend->view), real_view_snapshot(backend->view));
+    real_view_init_guard(backend->view, &guard, backend_now(backend));
     if (op->action.hold == CAU_HOLD_RELEASE) {
         guard_hold_release(changes, &guard, node);
-    } else if (op->action.hold == CAU_HOLD_SET && node->facts.standby == CAU_STANDBY_OURS) {
+    }
+    if (node->facts.standby != CAU_STANDBY_OURS) {
+        return true;
+    }
+    if (op->action.hold == CAU_HOLD_SET) {
         guard_hold_set(changes, &guard, node);
     }
+    guard_require_primaries(changes, &guard, node);
+    return !guard_any_ban_differs(&guard, (uint32_t)(node - guard.snapshot->nodes));
 }
 
 bool drain_resume(struct real_backend *backend, struct op *op)
@@ -377,8 +385,8 @@ bool drain_resume(struct real_backend *backend, struct op *op)
     if (snapshot == NULL || follows_resume(backend, op)) {
         return false;
     }
-    if (node == NULL) {
-        op_finish(op, CAU_RC_FAILED, 0);
+    if (node == NULL || !snapshot->observer.quorate) { /* a minority knows nothing of primaries */
+        op_finish(op, node == NULL ? CAU_RC_FAILED : CAU_RC_NO_QUORUM, 0);
         return true;
     }
     bool ours = node->facts.standby == CAU_STANDBY_OURS;
@@ -388,7 +396,9 @@ bool drain_resume(struct real_backend *backend, struct op *op)
     }
     bool draws = op->action.mode == CAU_FAILBACK_KEEP_PROMOTED;
     CAU_AT_END(hold_changes_clear) struct hold_changes holds = {0};
-    choose_holds(&holds, backend, op, node);
+    if (!choose_holds(&holds, backend, op, node)) {
+        return false;
+    }
     /* Somebody else's standby stays, also if the helper is called to clear failures. */
     if ((node->facts.standby == CAU_STANDBY_OTHER && !op->action.clear_failures) ||
         (!ours && op->action.mode == CAU_FAILBACK_LATER && op->action.hold == CAU_HOLD_RELEASE) ||

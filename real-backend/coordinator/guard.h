@@ -10,6 +10,7 @@
 #include "core/util/text.h"
 #include "real-backend/coordinator/snapshot.h"
 
+struct copy_tracker;
 struct marks;
 struct measurements;
 
@@ -21,7 +22,8 @@ struct guard_rules {
     const char *(*replication)(const void *ctx, const char *node);
     /* See capabilities.h. The function and its result may be NULL. */
     const struct measurements *(*measurements)(const void *ctx, const char *node);
-    const struct marks *marks; /* for the baselines of marked nodes; may be NULL */
+    const struct marks *marks;         /* for the baselines of marked nodes; may be NULL */
+    const struct copy_tracker *copies; /* see services/copies.h; may be NULL */
     const void *ctx;
 };
 

@@ -1,4 +1,4 @@
-/* Chooses the holds (node/cluster/hold.h) to write and to delete [SPEC 9.12]. */
+/* Chooses the holds and bans (node/cluster/hold.h) to write and to delete [SPEC 9.12, 9.24]. */
 #ifndef REAL_GUARD_HOLD_H
 #define REAL_GUARD_HOLD_H
 
@@ -8,8 +8,9 @@
 /* Starts as all zero. It borrows names from the snapshot. */
 struct hold_changes {
     struct wire_hold *holds;
-    uint32_t hold_count;
-    struct strv releases;
+    struct wire_ban *bans;
+    uint32_t hold_count, ban_count;
+    struct strv releases, primaries;
     struct strv texts; /* owns the other strings of `holds` */
 };
 
@@ -21,6 +22,14 @@ void hold_changes_fill(const struct hold_changes *changes, struct wire_request *
 /* Adds the holds that the node's return needs. */
 void guard_hold_set(struct hold_changes *changes, const struct guard *guard,
                     const struct snapshot_node *node);
+
+/* Makes the request depend on the primaries of the node's outdated copies still being members. */
+void guard_require_primaries(struct hold_changes *changes, const struct guard *guard,
+                             const struct snapshot_node *node);
+
+/* Gives the node's copy of the service with this index the ban that it needs, or lifts it. */
+void guard_ban_change(struct hold_changes *changes, const struct guard *guard,
+                      const struct snapshot_node *node, uint32_t index);
 
 /* Releases the node's holds that may end. */
 void guard_hold_release(struct hold_changes *changes, const struct guard *guard,

@@ -33,11 +33,49 @@ static void parse_hold(struct holds *holds, const struct cib *cib,
     }
 }
 
+char *ban_format_id(const char *service, const char *node_id, cau_msec outdated_at)
+{
+    CAU_OWNED char *node = xstrdup(node_id); /* of a remote node, its name */
+    for (char *dot = node; (dot = strchr(dot, '.')) != NULL;) {
+        *dot = '_';
+    }
+    return xasprintf(BAN_PREFIX "%lld.%s.%s", (long long)(outdated_at / 1000), node, service);
+}
+
+static void parse_ban(struct holds *holds, const struct cib_constraint *location)
+{
+    char *rest;
+    uint32_t seconds = (uint32_t)strtoul(location->id + strlen(BAN_PREFIX), &rest, 10);
+    const char *dot = *rest == '.' ? strchr(rest + 1, '.') : NULL;
+    if (dot != NULL) {
+        *ARRAY_APPEND(holds->bans, holds->ban_count) =
+            (struct ban){.id = location->id,
+                         .service = dot + 1,
+                         .node = location->node,
+                         .outdated_at = (cau_msec)seconds * 1000,
+                         .kind = !cib_is_ban(location)    ? CAU_BAN_WAIVED
+                                 : location->role != NULL ? CAU_BAN_PROMOTION
+                                                          : CAU_BAN_INSTANCE};
+    }
+}
+
+const struct ban *holds_find_ban(const struct holds *holds, const char *service, const char *node)
+{
+    for (uint32_t i = 0; i < holds->ban_count; i++) {
+        if (streq(holds->bans[i].service, service) && streq(holds->bans[i].node, node)) {
+            return &holds->bans[i];
+        }
+    }
+    return NULL;
+}
+
 void holds_parse(struct holds *holds, const struct cib *cib)
 {
     CIB_EACH(constraint, cib->constraints)
     {
-        if (starts_with(constraint->id, HOLD_PREFIX)) {
+        if (starts_with(constraint->id, BAN_PREFIX) && constraint->node != NULL) {
+            parse_ban(holds, constraint);
+        } else if (starts_with(constraint->id, HOLD_PREFIX)) {
             parse_hold(holds, cib, constraint);
         }
     }

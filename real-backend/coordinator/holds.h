@@ -1,7 +1,8 @@
-/* The holds that are in a CIB. node/cluster/hold.h describes what a hold is. */
+/* The holds and bans that are in a CIB. node/cluster/hold.h describes what they are. */
 #ifndef REAL_HOLDS_H
 #define REAL_HOLDS_H
 
+#include "core/services/copies.h"
 #include "real-backend/coordinator/services.h"
 
 struct hold {
@@ -13,13 +14,26 @@ struct hold {
     bool has_marker;
 };
 
-struct holds {
-    struct hold *list;
-    uint32_t count;
+struct ban {
+    const char *id, *service, *node;
+    cau_msec outdated_at; /* 0: not known */
+    enum cau_ban kind;
 };
 
-/* Adds the holds of a CIB. They borrow from it; free the list. */
+struct holds {
+    struct hold *list;
+    struct ban *bans;
+    uint32_t count, ban_count;
+};
+
+/* Adds the holds and bans of a CIB. They borrow from it; free both lists. */
 void holds_parse(struct holds *holds, const struct cib *cib);
+
+/* Returns the ban of a service on a node, or NULL. */
+const struct ban *holds_find_ban(const struct holds *holds, const char *service, const char *node);
+
+/* Returns the id for a new ban, malloc'd. */
+char *ban_format_id(const char *service, const char *node_id, cau_msec outdated_at);
 
 /* Can a hold keep this instance in place? A bundle gets none, and the instances of a unique clone,
  * "ID:N", could all be drawn to the held node. */

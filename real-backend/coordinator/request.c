@@ -48,11 +48,11 @@ static bool send_lock_read(struct real_backend *backend, struct op *op)
 }
 
 /* A view may show a node back in service while its helper still clears up behind the resume, which
- * it may only do under the lock. An acknowledgement needs the lock too. */
+ * it may only do under the lock. Acknowledgements and bans need the lock too. */
 static bool clears_up(const struct real_backend *backend, const struct op *unlock)
 {
     cau_msec limit = unlock->action.deadline - CLEAR_UP_LEFT_MS;
-    bool any = backend->ack_n != 0;
+    bool any = backend->ack_n != 0 || bans_are_pending(backend);
     for (const struct op *op = backend->ops; op != NULL; op = op->next) {
         any = any || (op->action.kind == CAU_ACT_RESUME && op->step == OP_SENT);
     }

@@ -65,6 +65,7 @@ struct service {
 
     /* From the configuration; zero in a what-if. */
     bool elects_late;       /* its agent scores a successor only when the primary is gone */
+    bool waits_for_copies;  /* as in cau_service */
     bool stateless;         /* by stateless.def, or by the meta-attribute SERVICE_STATELESS */
     bool follows_attribute; /* a location rule prefers the nodes with some value of an attribute */
     int32_t stickiness;     /* of a plain one; a guest's includes its connection's */

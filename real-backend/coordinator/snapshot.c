@@ -209,6 +209,7 @@ void snapshot_done(struct snapshot *snapshot)
     services_clear(&snapshot->services);
     services_clear(&snapshot->planned);
     free(snapshot->holds.list);
+    free(snapshot->holds.bans);
     cib_clear(&snapshot->cib);
     free(snapshot->nodes);
     free(snapshot->roles);

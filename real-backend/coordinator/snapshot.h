@@ -94,7 +94,7 @@ struct snapshot_node *snapshot_find_node(const struct snapshot *snapshot, const 
 /* Is it a member of a live cluster whose QDevice does not vote for it? */
 bool snapshot_lacks_qdevice(const struct snapshot *snapshot, const struct snapshot_node *node);
 
-/* Does a constraint ban the service from that node by name? */
+/* Does an administrator's constraint ban the service from that node by name? */
 bool snapshot_is_banned(const struct snapshot *snapshot, const struct service *service,
                         const char *node);
 

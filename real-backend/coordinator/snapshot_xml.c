@@ -9,6 +9,7 @@
 #include "real-backend/cib/xml.h"
 #include "real-backend/coordinator/capabilities.h"
 #include "real-backend/coordinator/services/services_parse.h"
+#include "real-backend/node/cluster/hold.h"
 #include "real-backend/node/cluster/store.h"
 
 #include <errno.h>
@@ -392,7 +393,7 @@ bool snapshot_is_banned(const struct snapshot *snapshot, const struct service *s
     CIB_EACH(ban, snapshot->cib.constraints)
     {
         if (cib_is_ban(ban) && ban->role == NULL && streq(ban->node, node) &&
-            service_is_named(service, ban->resource)) {
+            service_is_named(service, ban->resource) && !starts_with(ban->id, BAN_PREFIX)) {
             return true;
         }
     }

@@ -6,6 +6,7 @@
 #include "real-backend/coordinator/capabilities.h"
 #include "real-backend/coordinator/guard_hold.h"
 #include "real-backend/coordinator/marks/marks.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/coordinator/watch/departure.h"
 
@@ -50,6 +51,7 @@ struct real_view {
     const char *const *sites; /* as known beforehand, or NULL */
     struct guard_rules rules;
     struct marks marks;
+    struct copy_tracker copies;
     struct seen *seen;
     struct cau_node_facts *facts, *told, *listed;
     struct cau_view last; /* the view told last */
@@ -94,6 +96,7 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
     view->rules = (struct guard_rules){.replication = replication_at,
                                        .measurements = measurements_at,
                                        .marks = &view->marks,
+                                       .copies = &view->copies,
                                        .ctx = view};
     view->clusterless = clusterless;
     view->speaker = CAU_NO_NODE;
@@ -129,6 +132,7 @@ void real_view_free(struct real_view *view)
         measurements_clear(&view->seen[i].measurements);
     }
     marks_clear(&view->marks);
+    copy_tracker_clear(&view->copies);
     free(view->seen);
     free(view->facts);
     free(view->told);
@@ -511,13 +515,23 @@ static bool is_sbd_lost(const struct real_view *view, const struct seen *seen)
            cau_fact_blocks(cau_fact_if_fresh(fact, seen->node_at, view->observed_at), true);
 }
 
-static void join_facts(struct real_view *view, struct cau_view *fresh)
+void real_view_init_guard(struct real_view *view, struct guard *ret, cau_msec now)
+{
+    guard_init(ret, &view->rules, real_view_snapshot(view));
+    if (!real_view_behind(view)) { /* an older snapshot would show a former primary again */
+        copy_tracker_update(&view->copies, ret, now);
+    }
+}
+
+static void join_facts(struct real_view *view, struct cau_view *fresh, cau_msec now)
 {
     CAU_AT_END(guard_clear) struct guard guard = {0};
     if (real_view_snapshot(view) != NULL) {
         marks_adopt(&view->marks, real_view_snapshot(view));
-        guard_init(&guard, &view->rules, real_view_snapshot(view));
+        real_view_init_guard(view, &guard, now);
         guard_describe_outages(&guard, fresh);
+    } else {
+        copy_tracker_update(&view->copies, &guard, now);
     }
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         struct seen *seen = &view->seen[i];
@@ -567,7 +581,7 @@ bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau
     if (!fresh.whole && real_view_behind(view)) {
         return false;
     }
-    join_facts(view, &fresh);
+    join_facts(view, &fresh, now);
     for (uint32_t i = 0; i < view->names->node_count; i++) {
         if (fresh.whole || memcmp(&view->facts[i], &view->told[i], sizeof *view->told) != 0) {
             view->listed[fresh.node_count++] = view->facts[i];

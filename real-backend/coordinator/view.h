@@ -22,6 +22,10 @@ void real_view_free(struct real_view *view);
  * their options and their run. */
 struct guard_rules *real_view_rules(struct real_view *view);
 
+/* Prepares a guard for the present snapshot, which must exist, and updates the records of copies.
+ */
+void real_view_init_guard(struct real_view *view, struct guard *ret, cau_msec now);
+
 /* What has been measured of a node (capabilities.h). The owner of the view fills it. */
 struct measurements *real_view_measurements(struct real_view *view, uint32_t node);
 

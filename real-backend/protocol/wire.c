@@ -152,6 +152,14 @@ static const struct cau_field hold_rows[] = {
 };
 static const struct cau_fields hold = WIRE_FIELDS(struct wire_hold, "hold", hold_rows);
 
+static const struct cau_field ban_rows[] = {
+    NEEDED(struct wire_ban, id, TEXT),
+    NEEDED(struct wire_ban, clone, TEXT),
+    PLAIN(struct wire_ban, promotion_only, BOOL),
+    PLAIN(struct wire_ban, lift, BOOL),
+};
+static const struct cau_fields ban = WIRE_FIELDS(struct wire_ban, "ban", ban_rows);
+
 static const char *const failbacks[] = {"Forced", "Later", "ByScore"};
 static const struct cau_words words_failback = {"failback", failbacks, ARRAY_SIZE(failbacks)};
 
@@ -186,6 +194,8 @@ static const struct cau_field request_rows[] = {
     ROW(struct wire_request, failback, WORD, .width = 1, .words = &words_failback),
     PARTS(struct wire_request, holds, hold, hold_count),
     COUNTED(struct wire_request, releases, TEXTS, release_count),
+    PARTS(struct wire_request, bans, ban, ban_count),
+    COUNTED(struct wire_request, primaries, TEXTS, primary_count),
     PARTS(struct wire_request, agents, agent, agent_count),
     PLAIN(struct wire_request, limit_s, UINT),
     PLAIN(struct wire_request, bypass, BOOL),

@@ -73,7 +73,7 @@ enum wire_verb {
                          gets the value `text` and the others are deleted */
     WIRE_DEMOTING,    /* limit_s: this node's PostgreSQL primary is being drained; see
                          replication/senders.h */
-    WIRE_RELEASE,     /* key, node, node_id: any node; releases */
+    WIRE_RELEASE,     /* key, node, node_id; releases; holds and bans, which are for that node */
     WIRE_MEASURE,     /* node (its own name), agents, limit_s: notes, see measure.h */
     WIRE_SCHEDULE,    /* arguments: CIBs; for each a note of its name, with crm_simulate's XML */
     WIRE_USES,        /* agents, limit_s: note "packages", those that the agents use; see uses.c */
@@ -139,6 +139,13 @@ struct wire_hold {
     uint32_t unchanged_count;
 };
 
+/* Likewise. It applies to the request's node. */
+struct wire_ban {
+    const char *id, *clone;
+    bool promotion_only;
+    bool lift; /* it is deleted, after the request's holds have been written */
+};
+
 /* A resource or fence device, whose agent is to check it on this node. */
 struct wire_agent {
     const char *id;
@@ -177,6 +184,9 @@ struct wire_request {
     const struct wire_agent *agents;
     const struct wire_hold *holds;
     const char *const *releases; /* ids of holds to delete, before any is written */
+    const struct wire_ban *bans;
+    const char *const *primaries; /* RESUME, RELEASE: ids of nodes that must still be members */
+    uint32_t ban_count, primary_count;
     uint32_t agent_count, hold_count, release_count, suspect_count;
     uint32_t away_count, argument_count, pin_count, update_count;
     uint32_t limit_s; /* RESTART, RESUME: how long it is waited for; 0 = not said */

@@ -5,6 +5,7 @@
  * first; the next turn, or the next second, shows it again below. */
 #include "core/cli/terminal.h"
 #include "core/cli/wrap.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/run/check/duplicates.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
@@ -116,6 +117,35 @@ void run_print_holds(FILE *file, const struct snapshot *snapshot)
     }
 }
 
+/* Prints how to return a node to service. Only a run can guard an outdated copy meanwhile, since
+ * the primary may fail at any time [SPEC 9.24]. */
+static void print_standby(const struct guard *guard, uint32_t index)
+{
+    const struct snapshot_node *node = &guard->snapshot->nodes[index];
+    CAU_TEXT(outdated);
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        const struct cau_copy_record *copy = guard_copy(guard, index, i);
+        if (copy->state == CAU_COPY_OUTDATED &&
+            (copy->ban == CAU_BAN_NONE || guard_ban_differs(guard, index, i))) {
+            cau_text_item(&outdated, ", ", "%s", guard->snapshot->services.list[i].name);
+        }
+    }
+    fprintf(stderr, "Leftover  node %s was taken out of service by a run%s%s; ", node->name,
+            *node->away != '\0' ? "; roles drained: " : "", node->away);
+    if (outdated.size > 0) {
+        fprintf(stderr,
+                "its copy of %s is outdated, and could be promoted if you end the standby by hand; "
+                "the next run returns the node safely\n",
+                outdated.data);
+        return;
+    }
+    fputs("once its packages are intact, run both:\n", stderr);
+    fprintf(cau_unwrapped(stderr),
+            "            crm_attribute --node %s --name caucus-by --update ''\n"
+            "            crm_attribute --node %s --name %s --update off\n",
+            node->name, node->name, node->undrained ? "maintenance" : "standby");
+}
+
 void run_tell_leftovers(const struct run *run)
 {
     RUN_ANSWER answer = {0};
@@ -125,17 +155,15 @@ void run_tell_leftovers(const struct run *run)
         return;
     }
     duplicates_repair(run->request, &run->cluster, &answer);
+    CAU_AT_END(copy_tracker_clear) struct copy_tracker copies = {0};
+    const struct guard_rules rules = {.copies = &copies};
+    CAU_AT_END(guard_clear) struct guard guard;
+    guard_init(&guard, &rules, &answer.snapshot);
+    copy_tracker_update(&copies, &guard, run_now());
     for (uint32_t i = 0; i < answer.snapshot.node_count; i++) {
         const struct snapshot_node *node = &answer.snapshot.nodes[i];
         if (node->facts.standby == CAU_STANDBY_OURS) {
-            fprintf(stderr,
-                    "Leftover  node %s was taken out of service by a run%s%s; once its packages "
-                    "are intact, run both:\n",
-                    node->name, *node->away != '\0' ? "; roles drained: " : "", node->away);
-            fprintf(cau_unwrapped(stderr),
-                    "            crm_attribute --node %s --name caucus-by --update ''\n"
-                    "            crm_attribute --node %s --name %s --update off\n",
-                    node->name, node->name, node->undrained ? "maintenance" : "standby");
+            print_standby(&guard, i);
         }
     }
     run_print_holds(stderr, &answer.snapshot);

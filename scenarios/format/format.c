@@ -237,6 +237,7 @@ static const struct scn_row role_rows[] = {
     KEY(scenario_role, outranks_primary, BOOL, NO),
     KEY(scenario_role, rejoins, BOOL, YES),
     KEY(scenario_role, elects_late, BOOL, NO),
+    KEY(scenario_role, stateless, BOOL, NO),
     KEY(scenario_role, known_to_elect_late, BOOL, NO),
 };
 static const struct scn_table roles = {ROWS("role", role_rows, scenario_role), .ref = SCN_REF_ROLE,

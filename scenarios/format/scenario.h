@@ -172,6 +172,7 @@ struct scenario_role {
     bool rejoins;
     bool probed;
     bool unmeasured;        /* it has its score while it catches up, and is not probed */
+    bool stateless;         /* a replica whose writes may be lost, such as a cache */
     bool starts_alone;      /* only reported as a risk */
     bool outranks_primary;  /* it is promoted as soon as it returns with a score */
     uint32_t min_instances; /* as written; see scenario_service_minimum() */
@@ -213,6 +214,7 @@ struct scenario_service {
     uint32_t guarded_position; /* how many guarded services come before it */
     sim_nsec client_recovery;  /* how long its clients still wait after each outage */
     bool promotable, guarded;
+    bool waits_for_copies; /* by its agent: CAU_AGENT_WAITS_FOR_COPIES */
 };
 
 bool scenario_role_may_run(const struct scenario_role *role, uint32_t node);

@@ -148,8 +148,8 @@ static void check_timeout(struct scn_reader *reader, const struct scn_at *at, co
 void scn_check_role(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     static const char *const replica_keys[] = {
-        "promote",         "demote", "score", "rejoins", "elects_late", "known_to_elect_late",
-        "outranks_primary"};
+        "promote",          "demote",   "score", "rejoins", "elects_late", "known_to_elect_late",
+        "outranks_primary", "stateless"};
     struct scenario_role *role = element;
 
     if (!scenario_role_may_run(role, role->node)) {
@@ -256,6 +256,7 @@ static const char *find_differing_key(const struct scenario_role *a, const struc
 {
     return a->guarded != b->guarded                           ? "guarded"
            : a->promotable != b->promotable                   ? "promotable"
+           : a->stateless != b->stateless                     ? "stateless"
            : a->migration_threshold != b->migration_threshold ? "migration_threshold"
            : a->failure_timeout != b->failure_timeout         ? "failure_timeout"
            : a->client_recovery != b->client_recovery         ? "client_recovery"
@@ -292,6 +293,7 @@ static void describe_service(struct scn_reader *reader, const struct scn_at *at,
     }
     service->id = cau_service_id(service->name);
     service->promotable = first->promotable;
+    service->waits_for_copies = cau_agent_has(first->agent, CAU_AGENT_WAITS_FOR_COPIES);
     service->client_recovery =
         first->client_recovery >= 0
             ? first->client_recovery

@@ -481,7 +481,8 @@ void check_rollback_followed(struct sim_checker *c, const struct sim_outcome *ou
             const struct known_harm *harm = &c->harms[u];
             bool found = harm->node != 0 && harm->failed_start && harm->freed &&
                          cau_guid_equal(harm->run, update->run) &&
-                         update->why == CAU_WHY_SERVICE_FAILED;
+                         update->why == CAU_WHY_SERVICE_FAILED &&
+                         !(update->notes & CAU_NOTE_LAGGING_PROMOTED);
             /* With an on_fail of `fence` the broken node is down, which makes none due [SPEC 10.7].
              */
             found = found && c->nodes[harm->node - 1].lost_at == 0;

@@ -261,24 +261,6 @@ void check_failover_awaited(struct sim_checker *c, const struct cau_record *resu
     }
 }
 
-/* ---- S74: the note about a lagging replica ---- */
-
-static void check_lagging_promotion(struct sim_checker *c, const struct cau_record *result)
-{
-    bool happened = false;
-    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
-        struct sim_role_truth role;
-        sim_world_role(c->judge.world, i, &role);
-        happened |= role.promoted_lagging;
-    }
-    /* While it is out of sight, a replica may catch up before its promotion. */
-    bool saw_all = c->last_loss == LONG_AGO && c->last_cut_change == LONG_AGO;
-    if (c->has_replicas && saw_all &&
-        violates(c, RULE_S74, (result->notes & CAU_NOTE_LAGGING_PROMOTED) && !happened)) {
-        checker_violation(c, c->now, "S74: LaggingPromoted is noted, but did not happen");
-    }
-}
-
 /* ---- S85, S86: failed live migrations ---- */
 
 static bool may_restart(const struct sim_checker *c, uint32_t service)
@@ -395,7 +377,6 @@ void incidents_record(struct sim_checker *c, const struct cau_record *record)
         migration_check_result(c, record);
         check_no_repeat(c, record);
         check_blame_for_failure(c, record);
-        check_lagging_promotion(c, record);
     } else if (record->type == CAU_REC_NODE_STATUS && record->transient &&
                (record->why == CAU_WHY_SERVICE_FAILED ||
                 record->why == CAU_WHY_SERVICE_NOT_RECOVERED)) {

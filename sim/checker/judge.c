@@ -302,6 +302,7 @@ void judge_event(struct sim_checker *c, const struct sim_event *event)
     failover_sample(c, event->at);
     c->judge.happened[event->kind] = true;
     incidents_event(c, event);
+    lost_writes_event(c, event);
     switch (event->kind) {
     case SIM_CRASHED:
     case SIM_HUNG:
@@ -656,6 +657,7 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
         on_node_result(c, record);
     } else if (record->type == CAU_REC_CLUSTER_RESULT) {
         on_cluster_result(c, record);
+        lost_writes_check_result(c, record);
     } else if (record->conditions != 0) {
         c->judged[record->node].run.conditions = record->conditions;
     } else if (record->type == CAU_REC_NODE_STATUS && record->state == CAU_NODE_SCANNING) {

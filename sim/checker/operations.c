@@ -104,8 +104,9 @@ static void check_drain_result(struct sim_checker *c, const struct sim_world *wo
     for (uint32_t i = 0; (forced || options->may_stop_count + options->elects_late_count > 0) &&
                          i < s->service_count;
          i++) {
-        bool refused =
-            op->result->service == s->services[i].id && op->result->why != CAU_WHY_ROLE_FIXED;
+        bool refused = op->result->service == s->services[i].id &&
+                       op->result->why != CAU_WHY_ROLE_FIXED &&
+                       (forced || op->result->why != CAU_WHY_REPLICA_BEHIND);
         bool may_stop =
             forced || scenario_service_is_named(s, i, options->may_stop, options->may_stop_count);
         bool elects =

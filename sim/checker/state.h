@@ -240,6 +240,11 @@ enum judged_fact {
 
 /* A node as the judge knows it. */
 struct judged_node {
+    struct judged_copy {
+        sim_nsec caught_up_at; /* 0: it has never lagged */
+        bool lags, promoted, lost_writes;
+        bool drained; /* by the current run, and it has not caught up since */
+    } copy;           /* its replica */
     struct judged_run {
         sim_nsec crashed_at;  /* first, after the run had changed and returned it; or SIM_NEVER */
         const char *skipped;  /* the check that it has succeeded without, or NULL */
@@ -278,6 +283,9 @@ struct judge_state {
         uint32_t service, node;
     } migration;                  /* the first that the run's options do not allow to fail */
     sim_nsec migration_failed_at; /* the latest of all */
+    sim_nsec primary_left_at;     /* the latest demotion or loss of one */
+    sim_nsec writes_lost_at;      /* by the first promotion of a drained copy that lagged; or 0 */
+    bool promoted_unmeasured;     /* a copy was promoted that may not have been seen to catch up */
     uint32_t failed_monitors;     /* in all runs */
     uint32_t idle_windows;        /* since a node was last worked on or judged */
     uint32_t takeovers;           /* in that time */
@@ -401,6 +409,10 @@ void check_none_observed(struct sim_checker *c, const struct sim_event *event);
 void incidents_event(struct sim_checker *c, const struct sim_event *event);
 void takeover_remark(struct sim_checker *c, const struct cau_record *record);
 void incidents_record(struct sim_checker *c, const struct cau_record *record);
+
+/* lost_writes.c */
+void lost_writes_event(struct sim_checker *c, const struct sim_event *event);
+void lost_writes_check_result(struct sim_checker *c, const struct cau_record *result);
 
 /* limits.c */
 bool checker_is_out(const struct sim_checker *c, uint32_t node, struct cau_guid owner);

@@ -48,6 +48,9 @@ static void leave(struct sim_host *h, bool died)
     h->outcome->ended_at = sim_world_now(play->stage.world);
     h->outcome->exit = cau_verdict_of(&h->outcome->status, sim_ending_of(h->outcome)).exit_code;
     play->outcome.end = h->outcome->ended_at;
+    if (!play->options.quiet) {
+        sim_service_log_bans(&play->event_log.services, play->stage.world, h->index);
+    }
     sim_world_ended(play->stage.world, h->index, died);
     if (!died && cau_auto_rollback_follows(&h->outcome->status)) {
         schedule_rollback(h);

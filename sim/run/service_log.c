@@ -87,6 +87,29 @@ void sim_service_log_canary(struct sim_service_log *log, const struct sim_world 
     }
 }
 
+void sim_service_log_bans(struct sim_service_log *log, const struct sim_world *world,
+                          uint32_t coordinator)
+{
+    const struct scenario *s = sim_world_scenario(world);
+
+    while (log->bans_count <= coordinator) {
+        *ARRAY_APPEND(log->bans, log->bans_count) = (struct cau_standing){0};
+    }
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        struct sim_role_truth role;
+        struct sim_service_truth service;
+
+        sim_world_role(world, i, &role);
+        if (role.banned) {
+            sim_world_service(world, s->roles[i].service, &service);
+            cau_standing_add_ban(
+                &log->bans[coordinator], s->services[s->roles[i].service].name,
+                s->nodes[s->roles[i].node].name, "BAN",
+                role.outdated_at != 0 ? s->start_ms + role.outdated_at / 1000000 : 0, service.up);
+        }
+    }
+}
+
 static bool may_stop(const struct scenario *scenario, uint32_t service)
 {
     const struct cau_options *options = &scenario->options;
@@ -155,6 +178,10 @@ int sim_service_log_write(const struct sim_service_log *log, const struct scenar
 
 void sim_service_log_clear(struct sim_service_log *log)
 {
+    for (uint32_t i = 0; i < log->bans_count; i++) {
+        cau_standing_clear(&log->bans[i]);
+    }
+    free(log->bans);
     free(log->entries);
     free(log->last);
     strv_clear(&log->on_canary);

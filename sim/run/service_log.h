@@ -3,6 +3,7 @@
 #ifndef SIM_SERVICE_LOG_H
 #define SIM_SERVICE_LOG_H
 
+#include "core/driver/report/standing.h"
 #include "core/driver/sink.h"
 #include "core/util/strv.h"
 #include "sim/world/world.h"
@@ -21,6 +22,8 @@ struct sim_service_log {
     struct sim_service_entry *last; /* by service */
     struct strv on_canary;          /* services that a canary ran */
     bool has_canary;
+    struct cau_standing *bans; /* by coordinator: those that it has left */
+    uint32_t bans_count;
 };
 
 /* Notes the state of all services at the start, and then of those that may have changed. */
@@ -32,6 +35,9 @@ void sim_service_log_add(struct sim_service_log *log, const struct sim_world *wo
 /* Notes the services on a canary that has succeeded. */
 void sim_service_log_canary(struct sim_service_log *log, const struct sim_world *world,
                             uint32_t node);
+/* Records the bans of outdated copies when a coordinator ends or dies. */
+void sim_service_log_bans(struct sim_service_log *log, const struct sim_world *world,
+                          uint32_t coordinator);
 
 /* Returns 0, or what the sink returned. */
 int sim_service_log_write(const struct sim_service_log *log, const struct scenario *scenario,

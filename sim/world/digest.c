@@ -390,6 +390,7 @@ static bool rewrite_roles(const struct reader *reader)
         if (role->work != 0) {
             return false;
         }
+        role->outdated_at = 0; /* only reported */
         hide_handle(&role->note);
         hide_handle(&role->timer_policy);
         hide_handle(&role->timer_sync);
@@ -413,6 +414,7 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
     size_t count = w->scenario->node_count;
     if (index != reader->coordinator) {
         *c = (struct coord){.cut = c->cut, .run = c->run};
+        CLEAR(copy_records(copy) + (size_t)index * w->copy_count, w->copy_count);
         CLEAR(flying(copy) + index * count, count);
         CLEAR(known(copy) + index * count, count);
         CLEAR(touched(copy) + index * w->node_words, w->node_words);
@@ -442,6 +444,8 @@ static void clear_unread(struct sim_world *copy)
 {
     const struct scenario *s = copy->scenario;
     CLEAR(list(copy), s->node_count);
+    CLEAR(earlier_records(copy), copy->copy_count);
+    CLEAR(copies(copy), copy->copy_count);
     CLEAR(updates(copy), s->update_count);
     CLEAR(scratch(copy), 6 * s->node_count + s->site_count);
     CLEAR(left(copy), s->node_count);

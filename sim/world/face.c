@@ -116,6 +116,8 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .promoted = (r->counted & COUNTS_PROMOTED) != 0,
                                    .ready = (r->counted & COUNTS_READY) != 0,
                                    .in_sync = r->in_sync,
+                                   .outdated_at = r->outdated_at,
+                                   .banned = cau_ban_is_in_force(r->ban),
                                    .promoted_lagging = r->promoted_lagging,
                                    .demotion = r->demotion};
 }

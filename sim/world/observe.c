@@ -33,6 +33,11 @@ void sim_touch(struct sim_world *w, uint32_t node)
     sim_touch_cluster(w);
 }
 
+void sim_touch_for(struct sim_world *w, uint32_t coordinator, uint32_t node)
+{
+    sim_set_add(set_of(touched(w), w, coordinator), node);
+}
+
 void sim_touch_marks(struct sim_world *w)
 {
     for (uint32_t c = 0; c < w->scenario->coordinator_count; c++) {
@@ -231,6 +236,9 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
         if (!coords(w)[coordinator].is_rival) {
             sim_baseline_facts(w, coordinator, ret);
         }
+        if (coords(w)[coordinator].has_copy_facts) {
+            sim_copies_facts(w, coordinator, ret);
+        }
         if (sim_is_marked(w, node) && !coords(w)[coordinator].is_rival) {
             sim_marks_facts(w, coordinator, ret);
         }
@@ -378,6 +386,7 @@ void sim_observe_look(struct sim_world *w, uint32_t coordinator)
     if (count == 0 || c->looked == 0) {
         sim_set_fill(set_of(touched(w), w, coordinator), w->scenario->node_count);
     }
+    sim_copies_update(w, coordinator, first);
     take_touched(w, coordinator, first);
     if (c->whole_flying) {
         take_marks(w, coordinator);

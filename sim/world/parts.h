@@ -290,11 +290,26 @@ bool sim_promotion_is_due(struct sim_world *w, uint32_t service);
 /* Of a primary that stays: `preferred` if it has one, else the first; or NONE. */
 uint32_t sim_primary_node(struct sim_world *w, uint32_t service, uint32_t preferred);
 uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node);
+/* Whether a replica has anything to catch up with. */
+bool sim_replica_has_source(const struct sim_world *w, uint32_t service);
+
+/* copies.c */
+void sim_copies_init(struct sim_world *w);
+/* Updates the coordinator's records by what `observer` (or NONE) sees. If the coordinator has the
+ * lock, that also writes and lifts bans. */
+void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t observer);
+void sim_copies_note(struct sim_world *w, uint32_t coordinator, uint32_t node); /* at its drain */
+void sim_copies_facts(const struct sim_world *w, uint32_t coordinator,
+                      struct cau_node_facts *facts);
+bool sim_copy_is_outdated(const struct sim_world *w, uint32_t coordinator, uint32_t role);
+void sim_copy_set_ban(struct sim_world *w, uint32_t role, enum cau_ban ban);
 
 /* hold.c */
+uint32_t sim_find_primary(const struct sim_world *w, const struct scenario_service *service);
 void sim_holds_set(struct sim_world *w, const struct op *o);
-void sim_holds_release(struct sim_world *w, uint32_t node);
-bool sim_holds_releasable(const struct sim_world *w, uint32_t node);
+void sim_hold_primary(struct sim_world *w, uint32_t replica);
+void sim_holds_release(struct sim_world *w, uint32_t coordinator, uint32_t node);
+bool sim_holds_releasable(const struct sim_world *w, uint32_t coordinator, uint32_t node);
 bool sim_primary_is_held(const struct sim_world *w, uint32_t primary);
 
 /* capabilities.c */
@@ -337,6 +352,8 @@ void sim_baseline_describe(struct sim_world *w, uint32_t coordinator, uint32_t s
                            struct cau_service *ret);
 /* The node's enum cau_instance of a service that has just been described. */
 uint8_t sim_baseline_instance(const struct sim_world *w, uint32_t service, uint32_t node);
+/* Has the node a note of the coordinator's run? */
+bool sim_baseline_exists(const struct sim_world *w, uint32_t coordinator, uint32_t node);
 /* The node's note on a service in the coordinator's run, or NULL. */
 const struct cau_service_note *sim_baseline_note(const struct sim_world *w, uint32_t coordinator,
                                                  uint32_t service, uint32_t node);
@@ -468,6 +485,7 @@ void sim_ops_of_dead(struct sim_world *w, uint32_t coordinator);
 uint32_t sim_op_find(const struct sim_world *w, uint32_t coordinator, uint64_t id);
 
 /* observe.c */
+void sim_touch_for(struct sim_world *w, uint32_t coordinator, uint32_t node); /* in its next view */
 void sim_touch(struct sim_world *w, uint32_t node); /* a view of this node changes, */
 void sim_touch_all(struct sim_world *w);            /* of every node, */
 void sim_touch_cluster(struct sim_world *w);        /* of none, but of the cluster as a whole; */

@@ -351,6 +351,7 @@ void sim_role_take_off(struct sim_world *w, uint32_t role, enum sim_role_state s
 {
     struct role *r = &roles(w)[role];
 
+    r->lost_as_primary = state == SIM_ROLE_LOST && r->phase == REPLICA_PROMOTED;
     count(w, role, r->node, false);
     sim_happen_node(w, SIM_ROLE_STOPPED, r->node, role);
     if (r->phase != REPLICA_UNPROMOTED) {

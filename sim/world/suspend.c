@@ -97,12 +97,14 @@ static void resume(struct sim_world *w, uint32_t op)
     struct node *n = &nodes(w)[o->node];
 
     if (o->hold == CAU_HOLD_RELEASE) {
-        sim_holds_release(w, o->node);
+        sim_holds_release(w, o->coordinator, o->node);
     }
     if (o->clear_failures && !sim_node_is_unclean(w, o->node)) {
         sim_failures_clean_up(w, o->node);
     }
     if (n->standby == CAU_STANDBY_OURS) {
+        /* A real helper refuses the resume if a primary has left since the coordinator's view. */
+        sim_copies_update(w, o->coordinator, o->contact);
         if (o->hold == CAU_HOLD_SET) {
             sim_holds_set(w, o);
         }

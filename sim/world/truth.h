@@ -15,6 +15,7 @@
 #define SIM_TRUTH_H
 
 #include "core/quorum/majority.h"
+#include "core/services/copies.h"
 #include "core/services/hosts.h"
 #include "core/services/incidents.h"
 #include "sim/world/chance.h"
@@ -168,12 +169,13 @@ struct node {
     uint32_t feature_next;     /* installed: as it will run after the next start */
     uint32_t timer_power, timer_startup, timer_join, timer_resync, timer_flag, timer_fence,
         timer_repair, timer_impaired, timer_stopped;
-    uint32_t holds;      /* its replicas for which a primary is held */
-    uint32_t undone_by;  /* the last rollback that changed it */
-    uint32_t last_run;   /* that installed something on it */
-    uint32_t trial_node; /* cau_action.target of its latest drain */
-    bool as_given;       /* the scenario's mark_state still holds */
-    bool fell_back;      /* its newest kernel has failed to boot */
+    uint32_t banned_copies; /* its replicas with CAU_BAN_INSTANCE */
+    uint32_t holds;         /* its replicas for which a primary is held */
+    uint32_t undone_by;     /* the last rollback that changed it */
+    uint32_t last_run;      /* that installed something on it */
+    uint32_t trial_node;    /* cau_action.target of its latest drain */
+    bool as_given;          /* the scenario's mark_state still holds */
+    bool fell_back;         /* its newest kernel has failed to boot */
     uint32_t draws[SIM_PURPOSES];
     struct sim_answer answers[SIM_QUESTIONS];
     sim_nsec impaired_until[SCENARIO_IMPAIRMENTS];
@@ -221,6 +223,7 @@ struct role {
     bool queued, wakes_next;
     bool taken_over; /* it has ended for its server's start, and fails its next monitor */
     uint64_t work;
+    sim_nsec outdated_at; /* as in sim_role_truth */
     uint32_t node, target;
     uint32_t next;      /* on the same node */
     uint32_t away_from; /* drained from there by us and not yet back */
@@ -242,6 +245,10 @@ struct role {
     uint32_t instance_node; /* and where; both only if its service has a `row` */
     uint32_t held_primary;  /* the role that stays promoted while this replica recovers, */
     bool has_hold;          /* if this is set */
+    uint8_t copy_note;      /* enum cau_copy_note, of its latest drain */
+    bool lost_as_primary;   /* in SIM_ROLE_LOST */
+    bool started_alone;     /* its agent waits for the other copies, since there is no primary */
+    uint8_t ban;            /* enum cau_ban, on the node where it began */
     bool outranks;          /* it has started with a higher score than the primary */
     bool had_no_score;      /* by the mark of its node: see cau_note_lacks_score() */
     bool promoted_lagging;  /* this and the next as in sim_role_truth */
@@ -270,10 +277,11 @@ struct service {
     uint64_t migration_failed_at; /* likewise; 0: no failed migration is on record */
     uint32_t migration_failed_on; /* the node that has the record */
     struct cau_counts now;
-    uint32_t noted;   /* in the baselines of so many nodes */
-    uint32_t row;     /* in noted_counts, or NONE */
-    uint32_t current; /* instances that could really serve, whatever their scores say */
-    uint32_t minimum; /* of instances; with fewer, its clients see an outage */
+    uint32_t noted;      /* in the baselines of so many nodes */
+    uint32_t row;        /* in noted_counts, or NONE */
+    uint32_t first_copy; /* if it is promotable: its place among the copy_records */
+    uint32_t current;    /* instances that could really serve, whatever their scores say */
+    uint32_t minimum;    /* of instances; with fewer, its clients see an outage */
     bool failed;
     bool absent;           /* deleted, or not yet added */
     bool available;        /* it is guarded, and absent or up with its minimum of instances */
@@ -338,6 +346,7 @@ enum { LEFT_OUT, TO_DO, DONE_OK, DONE_FAILED, DONE_CANCELED, OFFERED };
 struct coord {
     uint32_t run;         /* of its latest lock write */
     cau_msec clock_start; /* its clock at the world's moment 0 */
+    uint64_t lock_mark;   /* of the lock as it has last written it */
     uint64_t looked;      /* stamp of the last sample; 0: take all facts anew */
     uint64_t asked_of;    /* the state of the membership that the observers were chosen in, or 0 */
     uint64_t votes_of;    /* the state of the membership that `votes` were taken from, */
@@ -356,9 +365,10 @@ struct coord {
     uint64_t recent_highest;    /* and the highest id of any answered so far: most are higher */
     uint32_t recent_next;
     bool alive, started, known;
-    bool is_rival;     /* what it sends is carried out by no helper of Caucus */
-    bool whole;        /* a whole view was asked for, */
-    bool whole_flying; /* and this is the one on its way */
+    bool has_copy_facts; /* some copy adds to the facts of its node */
+    bool is_rival;       /* what it sends is carried out by no helper of Caucus */
+    bool whole;          /* a whole view was asked for, */
+    bool whole_flying;   /* and this is the one on its way */
 };
 
 struct fault_truth {
@@ -405,13 +415,14 @@ struct sim_world {
         at_updates, at_scratch, at_left, at_ids, at_services, at_promotable, at_affected,
         at_compared, at_stranded, at_supposed, at_noted_services, at_noted_nodes, at_noted_counts,
         at_noted_hosts, at_described, at_hosts, at_instances, at_planned_hosts, at_failures,
-        at_records, at_summary, at_harmful;
+        at_records, at_summary, at_harmful, at_copies, at_earlier_records, at_copy_records;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
     uint32_t op_capacity, ops_used, op_free, hash_size;
     uint32_t fault_nodes;
     uint32_t harmful_count;
+    uint32_t copy_count; /* promotable roles */
     uint32_t timer_settle_soon;
     uint32_t timer_window;
     sim_nsec alerts_until;          /* outside gates say "not now" until then */
@@ -490,14 +501,17 @@ TABLE(compared, uint64_t)   /* set of services that can differ from a baseline *
 TABLE(affected, uint64_t)   /* set of services that the drain in question touches */
 TABLE(stranded, uint64_t)   /* set of guarded services that are down, with an instance nowhere */
 TABLE(supposed, uint32_t)   /* per role: its wish in a what-if; only with a placement */
-TABLE(noted_services, uint64_t)              /* per node, the set of services in its baseline; */
-TABLE(noted_nodes, uint64_t)                 /* the same per service */
-TABLE(noted_counts, struct cau_service_note) /* per (row of a service, node) */
-TABLE(noted_hosts, struct cau_levels)        /* likewise: of all nodes */
-TABLE(described, struct described)           /* per row of a service */
-TABLE(hosts, struct cau_levels)              /* likewise: the levels of all nodes now */
-TABLE(instances, uint8_t)                    /* per (row of a service, node): enum cau_instance */
-TABLE(planned_hosts, struct cau_levels)      /* of all nodes, while a note is written */
+TABLE(noted_services, uint64_t)                /* per node, the set of services in its baseline; */
+TABLE(noted_nodes, uint64_t)                   /* the same per service */
+TABLE(noted_counts, struct cau_service_note)   /* per (row of a service, node) */
+TABLE(noted_hosts, struct cau_levels)          /* likewise: of all nodes */
+TABLE(described, struct described)             /* per row of a service */
+TABLE(hosts, struct cau_levels)                /* likewise: the levels of all nodes now */
+TABLE(instances, uint8_t)                      /* per (row of a service, node): enum cau_instance */
+TABLE(planned_hosts, struct cau_levels)        /* of all nodes, while a note is written */
+TABLE(copies, struct cau_copy)                 /* of one service, while their records are updated */
+TABLE(earlier_records, struct cau_copy_record) /* likewise */
+TABLE(copy_records, struct cau_copy_record)    /* per (coordinator, promotable role) */
 TABLE(failures, uint8_t) /* per (node, service), if starts can fail: START_FAILED, .. */
 TABLE(records, struct service_record) /* likewise */
 TABLE(asked, bool)                    /* per request that waits for a state: it has come */
@@ -624,6 +638,8 @@ static inline bool sim_service_exists(const struct sim_world *w, uint32_t servic
 
 /* Is the service absent, banned from the node, or at its migration threshold there? */
 bool sim_service_is_excluded(const struct sim_world *w, uint32_t service, uint32_t node);
+/* Does a run keep the node's outdated copy of the service stopped [SPEC 9.24]? */
+bool sim_copy_is_banned(const struct sim_world *w, uint32_t service, uint32_t node);
 
 static inline bool sim_role_is_excluded(const struct sim_world *w, uint32_t role, uint32_t node)
 {
@@ -646,7 +662,8 @@ static inline bool sim_role_allowed(const struct sim_world *w, uint32_t role, ui
            (!sim_is_impaired(w, node, IMPAIRED_HOSTING) || roles(w)[role].node == node) &&
            !(nodes(w)[node].has_failures &&
              (sim_failures_of(w, node)[s->service] & START_FAILED)) &&
-           !sim_role_is_excluded(w, role, node);
+           !sim_role_is_excluded(w, role, node) &&
+           !(nodes(w)[node].banned_copies > 0 && sim_copy_is_banned(w, s->service, node));
 }
 
 /* The promotable service whose primary the role goes with, or NONE. */

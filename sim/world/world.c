@@ -35,6 +35,7 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
 
     for (size_t i = 0; i < all; i++) {
         counted += sim_baseline_has_counts(&s->services[i]);
+        w->copy_count += s->services[i].promotable ? s->services[i].role_count : 0;
     }
     w->has_service_events = scenario_has_service_events(s);
     w->starts_can_fail = w->has_service_events || scenario_starts_can_fail(s);
@@ -52,6 +53,10 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_hosts = reserve(size, counted * CAU_LEVELS_COUNT(n), sizeof(struct cau_levels));
     w->at_instances = reserve(size, counted * n, sizeof(uint8_t));
     w->at_planned_hosts = reserve(size, CAU_LEVELS_COUNT(n), sizeof(struct cau_levels));
+    w->at_copies = reserve(size, w->copy_count, sizeof(struct cau_copy));
+    w->at_earlier_records = reserve(size, w->copy_count, sizeof(struct cau_copy_record));
+    w->at_copy_records =
+        reserve(size, (size_t)s->coordinator_count * w->copy_count, sizeof(struct cau_copy_record));
     w->at_failures = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(uint8_t));
     w->at_records = reserve(size, w->starts_can_fail ? n * all : 0, sizeof(struct service_record));
 }
@@ -223,6 +228,7 @@ void sim_world_init(struct sim_world *w, const struct sim_setup *setup)
     sim_failures_init(w);
     sim_roles_init(w);
     sim_promotion_init(w);
+    sim_copies_init(w);
     for (uint32_t n = 0; n < s->node_count; n++) {
         degrade_at_start(w, n);
         sim_impair(w, n, s->nodes[n].impaired, SIM_NEVER);

@@ -246,12 +246,15 @@ enum sim_demotion {
 };
 
 struct sim_role_truth {
+    sim_nsec
+        outdated_at; /* when a replica last began to miss writes; 0: never, or from the start */
     uint32_t node, target; /* or CAU_NO_NODE */
     uint32_t next;         /* role on the same node, or CAU_NO_NODE */
     uint8_t state;         /* enum sim_role_state */
     bool promoted;         /* now */
     bool ready;            /* as counted in sim_service_truth */
     bool in_sync;          /* of a replica */
+    bool banned;           /* by a run, as an outdated copy */
     bool promoted_lagging; /* at some time, while it was not in sync */
     uint8_t demotion;      /* enum sim_demotion, while it is being demoted */
 };

@@ -34,53 +34,16 @@ fi
 . "$real/unpack.sh"
 # shellcheck source=tests/real/databases/cluster.sh
 . "$real/databases/cluster.sh"
+# shellcheck source=tests/real/databases/client.sh
+. "$real/databases/client.sh"
 
 row=$1
 read -ra cases <<<"${CASES:-blocked backlog}"
 on_fault=waits # or may-stop: the agent gives up, which stops the run
 risk= # words of the risk that the run must report; writes may then be lost
-write_limit=4 write_pause=0.5 # in seconds
 last_case=
 runs=0 all_writes=0 all_lost=0
 ready_for_fault() { true; } # NODE
-
-await() { # SECONDS COMMAND...
-    local limit=$((SECONDS + $1))
-    until "${@:2}" >/dev/null 2>&1; do
-        [ $SECONDS -lt $limit ] || return 1
-        sleep 1
-    done
-}
-
-# ---- the client ----
-
-start_writing() {
-    # shellcheck disable=SC2016 # the node's shell expands it
-    outside bash -c 'touch /run/writing
-        for ((id = EPOCHSECONDS * 100; ; id++)); do
-            [ -e /run/writing ] || exit 0
-            eval "timeout $1 $0" >/dev/null 2>&1 && echo "$id $EPOCHREALTIME"
-            sleep "$2"
-        done' "$write" "$write_limit" "$write_pause" >"$work/$name/writes" </dev/null &
-    writer=$!
-    started+=("$writer")
-    await 400 wrote_more_than 0 || fail "$name: the client cannot write"
-}
-wrote_more_than() { [ "$(wc -l <"$work/$name/writes")" -gt "$1" ]; }
-nothing_lost() { # sets lost: the acknowledged writes that some member lacks
-    local node
-    lost=$(for node in "${members[@]}"; do
-        comm -23 <(cut -d ' ' -f 1 "$work/$name/writes" | sort) <(stored "$node" | sort)
-    done | sort -u | wc -l)
-    [ "$lost" = 0 ]
-}
-stop_writing() {
-    await 120 wrote_more_than "$(wc -l <"$work/$name/writes")" || problem="the client cannot write"
-    outside rm /run/writing
-    wait "$writer"
-    if [ -n "$risk" ]; then nothing_lost || true; else await 180 nothing_lost || problem="writes are missing"; fi
-    outside crm_resource --wait --timeout 300s >/dev/null || problem="the cluster does not settle"
-}
 
 # ---- one run ----
 

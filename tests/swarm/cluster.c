@@ -380,6 +380,10 @@ static void put_services(struct draft *d)
                 truth(i == 0 || chance(&d->dice, 85)));
         fprintf(d->file, "\"unmeasured\":%s,\"outranks_primary\":%s,\"min_instances\":%d,",
                 truth(unmeasured), truth(outranks), synchronous ? 2 : 1);
+        /* These depend on an earlier draw, so that the seeds of past findings keep their meaning.
+         */
+        fprintf(d->file, "\"agent\":\"%s\",\"stateless\":%s,",
+                monitor % 8 == 3 && !outranks ? "mariadb" : "", truth(monitor == 20));
         put(d, i == 2 && !all_promoted ? "'score':-1000,|'score':50,|'score':100,|'score':150,"
                                        : "'score':0,|'score':50,|'score':100,|'score':150,");
         put(d, chance(&d->dice, 7) ? "'catch_up':'never'}" : "'catch_up':'<0-300>s'}");

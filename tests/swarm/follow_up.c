@@ -280,6 +280,10 @@ static bool follow_advice(struct follow_up *f, const struct cau_status_run *run,
     bool changed = continued; /* its results include those of its predecessors */
     changed |=
         reports(f, run, CAU_WHY_RESTART_PENDING) && !reports(f, run, CAU_WHY_QUORUM_WOULD_BE_LOST);
+    if (run->why == CAU_WHY_LAGGING_PROMOTED && options->policy.pause != CAU_PAUSE_AUTO) {
+        options->policy.pause = CAU_PAUSE_AUTO; /* it has turned the guard off */
+        changed = true;
+    }
     if (run->why == CAU_WHY_OTHER_KIND_OF_RUN || run->why == CAU_WHY_NOTHING_TO_TAKE_OVER) {
         changed = options->force_recovery = true;
     }
@@ -353,6 +357,10 @@ static const struct sim_outcome_coordinator *make_runs(struct follow_up *f, stru
         if (last->ended && !f->upgraded_by_hand && needs_upgrade_by_hand(f, sim_play_world(play))) {
             continued = f->upgraded_by_hand = true;
             repair_feature_sets(sim_play_world(play));
+            repair_cluster(play);
+        }
+        if (last->ended && repair_accept_lost_writes(sim_play_world(play))) {
+            continued = true;
             repair_cluster(play);
         }
         if (last->ended && reports(f, &last->status, CAU_WHY_SERVICE_NOT_RECOVERED)) {

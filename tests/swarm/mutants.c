@@ -212,7 +212,7 @@ static void step_old_migration(void *state, const struct cau_event *event, struc
 
 static void take_for_behind(struct cau_node_facts *facts)
 {
-    facts->replica_behind = facts->replica_rank != 0;
+    facts->promoted_outdated = facts->roles_promoted;
 }
 
 static void step_all_behind(void *state, const struct cau_event *event, struct cau_actions *ret)

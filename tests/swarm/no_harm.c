@@ -65,6 +65,9 @@ static bool happens_anyway(const struct harm_log *log, enum harm harm,
     struct sim_world *world = sim_play_world(simulation);
     sim_play_on(simulation);
     sim_world_stop_faults(world, sim_world_now(world));
+    if (harm == HARM_LOST_QUORUM) { /* nobody can know sooner that a vote is missing */
+        sim_play_until(simulation, sim_world_now(world) + options.scenario->detection);
+    }
     sim_nsec end = log->first[harm].at + SIM_AFTERMATH;
     /* Moment by moment, so that a successor also ends before it has done anything. */
     for (sim_nsec at = sim_world_now(world); at <= end && !run.log.first[harm].happened;

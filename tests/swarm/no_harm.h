@@ -2,7 +2,8 @@
  *
  * The harm is the promotion of an outdated replica, or a loss of quorum. If a run has one after a
  * fault, its scenario is simulated again. This time all coordinators stop acting at the last fault
- * before the harm, and the cluster goes on by itself. The harm must then happen too. */
+ * before the harm, and the cluster goes on by itself. The harm must then happen too. For quorum,
+ * they stop only once Corosync can have noticed the fault. */
 #ifndef TESTS_SWARM_NO_HARM_H
 #define TESTS_SWARM_NO_HARM_H
 

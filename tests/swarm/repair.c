@@ -133,6 +133,19 @@ void repair_feature_sets(struct sim_world *w)
     }
 }
 
+bool repair_accept_lost_writes(struct sim_world *w)
+{
+    bool accepted = false;
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        if (cau_ban_is_in_force(roles(w)[i].ban) &&
+            !sim_service_up(w, w->scenario->roles[i].service)) {
+            sim_copy_set_ban(w, i, CAU_BAN_WAIVED);
+            accepted = true;
+        }
+    }
+    return accepted;
+}
+
 /* As the report advises: the node is switched off, and its fencing confirmed. */
 static void confirm_fencing(struct sim_world *w, uint32_t node)
 {

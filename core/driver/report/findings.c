@@ -3,6 +3,7 @@
 
 #include "core/driver/report/account.h"
 #include "core/driver/report/json_tree.h"
+#include "core/driver/times.h"
 #include "core/driver/words.h"
 
 static void set_strings(cJSON *result, const char *key, const struct strv *strings)
@@ -37,6 +38,25 @@ static void set_fail_counts(cJSON *result, const struct cau_standing *failures)
         cJSON *item = json_append(list, cJSON_CreateObject());
         json_set_string(item, "Service", failures->fail_counts[i].service);
         json_set_string(item, "Node", failures->fail_counts[i].node);
+    }
+}
+
+static void set_bans(cJSON *result, const struct cau_standing *failures)
+{
+    if (failures == NULL || failures->ban_count == 0) {
+        return;
+    }
+    cJSON *list = json_set(result, "BannedCopies", cJSON_CreateArray());
+    for (size_t i = 0; i < failures->ban_count; i++) {
+        const struct cau_banned_copy *ban = &failures->bans[i];
+        char since[32];
+        cJSON *item = json_append(list, cJSON_CreateObject());
+        json_set_string(item, "Service", ban->service);
+        json_set_string(item, "Node", ban->node);
+        json_set_string(item, "Constraint", ban->constraint);
+        json_set_string(item, "OutdatedSince",
+                        ban->since != 0 ? cau_word_time(ban->since, since) : NULL);
+        json_set(item, "HasPrimary", cJSON_CreateBool(ban->has_primary));
     }
 }
 
@@ -89,6 +109,7 @@ void cau_findings_fold(cJSON *result, const struct cau_findings *findings, const
     set_if_true(result, "NoWitness",
                 findings->status->no_witness && json_get_bool(result, "Observed"));
     set_fail_counts(result, findings->failures);
+    set_bans(result, findings->failures);
     set_strings(result, "StillLockedOut", findings->locked_out);
     if (findings->mark_steps != NULL && findings->mark_steps->count > 0) {
         STRV advice = cau_account_lines(findings->mark_steps, "Next");

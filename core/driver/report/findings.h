@@ -8,6 +8,7 @@
  *     "ServicesWithoutSuccessor": ["db"]  down, and no replica that runs can be promoted
  *     "NoWitness": true                 the closing look saw no vote of the witness
  *     "FailCounts": [{Service, Node}]   those that keep a mark from being cleared
+ *     "BannedCopies": [{Service, Node, Constraint, OutdatedSince, HasPrimary}]
  *     "MarkAdvice": ["..."]             the steps that clear the marks,
  *     "MarkSteps": [{Id, Nodes, ...}]   and the same as items (items.h)
  *     "StillLockedOut": ["n3"]          nodes that an earlier run has left locked out
@@ -40,7 +41,7 @@ struct cau_findings {
     const struct cau_items *mark_steps;
     const struct strv *locked_out;
     const struct strv *replicated;       /* see cau_standing_read_services */
-    const struct cau_standing *failures; /* only its fail counts are used */
+    const struct cau_standing *failures; /* only its fail counts and bans are used */
 };
 
 /* Adds them to a ClusterResult. `services` is the text of services.ndjson, or NULL; its lines after

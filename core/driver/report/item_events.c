@@ -89,7 +89,10 @@ static void add_notes(const struct item_sources *from, const struct cau_report *
                     note->bit == CAU_NOTE_QUORUM_LOST ? CAU_ITEM_QUORUM_LOST : CAU_ITEM_NOTE,
                     .reason = note->id, .detail = note->text,
                     .weight = is_minor ? CAU_MINOR : CAU_MAJOR,
-                    .repeats = note->bit & in_short_form ? CAU_FORM_SHORT : 0u);
+                    .repeats = note->bit == CAU_NOTE_LAGGING_PROMOTED
+                                   ? CAU_FORM_SHORT | CAU_FORM_LONG
+                               : note->bit & in_short_form ? CAU_FORM_SHORT
+                                                           : 0u);
         }
     }
 }
@@ -127,9 +130,20 @@ static void add_report(const struct item_sources *from, const struct cau_report 
     add_remarks(from->items, report);
 }
 
+static void add_lost_writes(struct cau_items *items, const struct cau_report *report)
+{
+    for (size_t i = 0; i < report->note_count; i++) {
+        if (report->notes[i].bit == CAU_NOTE_LAGGING_PROMOTED) {
+            CAU_ADD(items, CAU_ITEM_LOST_WRITES, .detail = report->notes[i].text);
+        }
+    }
+}
+
 void items_add_events(const struct item_sources *from)
 {
     struct cau_items *items = from->items;
+    add_lost_writes(items, from->report); /* before all else [SPEC 9.25] */
+    add_lost_writes(items, from->last);
     items_add_simulated(from, CAU_ITEM_BAD_UPDATE, "BadUpdates", FAULTS_KEPT);
     items_add_simulated(from, CAU_ITEM_FAULT, "Faults", FAULTS_KEPT);
     items_add_simulated(from, CAU_ITEM_OTHER_RUN, "OtherRuns", 0);

@@ -1,5 +1,6 @@
 /* The items for how a cluster stands: now, or at the end of a run. */
 #include "core/driver/report/item_sources.h"
+#include "core/driver/times.h"
 
 #define WITHHELD_LISTED 10u
 #define OMISSIONS_KEPT  3u /* in the short form */
@@ -24,6 +25,13 @@ static void add_mark(struct cau_items *items, const char *node, unsigned repeats
 {
     CAU_ADD(items, mark_facts[cau_context_mark(items->context, node, NULL)], .node = node,
             .repeats = repeats);
+}
+
+static void add_ban(struct cau_items *items, const struct cau_banned_copy *ban)
+{
+    CAU_OWNED char *since = xasprintf("%.19sZ", cau_word_time(ban->since, (char[32]){0}));
+    CAU_ADD(items, ban->has_primary ? CAU_ITEM_BAN_LEFT : CAU_ITEM_COPY_BANNED, .node = ban->node,
+            .service = ban->service, .detail = ban->since != 0 ? since : "it stopped");
 }
 
 void cau_items_add_state(struct cau_items *items, const struct cau_standing *standing)
@@ -53,6 +61,9 @@ void cau_items_add_state(struct cau_items *items, const struct cau_standing *sta
     }
     if (standing->services_without_successor.count > 0) {
         CAU_ADD(items, CAU_ITEM_NO_SUCCESSOR, .services = &standing->services_without_successor);
+    }
+    for (size_t i = 0; i < standing->ban_count; i++) {
+        add_ban(items, &standing->bans[i]);
     }
     if (standing->services_without_spare.count > 0) {
         CAU_ADD(items, CAU_ITEM_NO_SPARE, .services = &standing->services_without_spare);

@@ -34,6 +34,16 @@ void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standi
 {
     advise_on_each_node(items, standing, CAU_CONDITION_UNFENCED, CAU_ADVICE_CONFIRM_FENCING);
     advise_on_each_node(items, standing, CAU_CONDITION_BLOCKED, CAU_ADVICE_UNBLOCK);
+    for (size_t i = 0; i < standing->ban_count; i++) {
+        const struct cau_banned_copy *ban = &standing->bans[i];
+        CAU_OWNED char *xml = xasprintf("<rsc_location id=\"%s\" score=\"0\"/>", ban->constraint);
+        CAU_TEXT(argument);
+        cau_text_word(&argument, xml);
+        if (!ban->has_primary) {
+            CAU_ADD(items, CAU_ADVICE_ACCEPT_LOSS, .node = ban->node, .service = ban->service,
+                    .extra = argument.data);
+        }
+    }
 }
 
 void cau_items_add_repairs(struct cau_items *items, const struct cau_standing *standing)
@@ -258,6 +268,7 @@ void items_add_steps(const struct item_sources *from)
         CAU_ADD(items, CAU_ADVICE_PLAN_AGAIN, 0);
     } else if (!is_complete && !has_mark_steps && !report->changed_nothing &&
                (!streq(report->status, cau_word_status(CAU_STATUS_SUCCEEDED)) ||
+                report->standing.ban_count > 0 ||
                 any_node_has(&report->standing, CAU_CONDITION_SUSPENDED))) {
         CAU_ADD(items, CAU_ADVICE_RUN_AGAIN,
                 .condition = cau_items_have_steps(items)         ? "after that, "

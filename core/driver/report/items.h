@@ -113,7 +113,7 @@ static inline bool cau_item_is_step(enum cau_item_id id)
 /* Adds what is wrong with nodes and services, or that nothing is. */
 void cau_items_add_state(struct cau_items *items, const struct cau_standing *standing);
 
-/* Adds the steps for unfenced and blocked nodes, which cannot wait for a run's end. */
+/* Adds the steps for unfenced and blocked nodes and for bans, which cannot wait for a run's end. */
 void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standing *standing);
 
 /* Adds those and all other repairs that the nodes and services need. */

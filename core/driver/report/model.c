@@ -1,6 +1,7 @@
 /* See model.h. */
 #include "core/driver/report/model.h"
 
+#include "core/driver/times.h"
 #include "core/util/strv.h"
 
 static struct cau_failure_report read_failure(const cJSON *error, const char *node)
@@ -134,6 +135,14 @@ static void read_standing(struct cau_report *report, const cJSON *result)
     JSON_FOR_EACH (failure, json_get_array(result, "FailCounts")) {
         cau_standing_add_fail_count(standing, json_get_string(failure, "Service", ""),
                                     json_get_string(failure, "Node", ""));
+    }
+    JSON_FOR_EACH (ban, json_get_array(result, "BannedCopies")) {
+        cau_msec since = 0;
+        bool dated = cau_parse_time(json_get_string(ban, "OutdatedSince", ""), &since);
+        cau_standing_add_ban(standing, json_get_string(ban, "Service", ""),
+                             json_get_string(ban, "Node", ""),
+                             json_get_string(ban, "Constraint", ""), dated ? since : 0,
+                             json_get_bool(ban, "HasPrimary"));
     }
 }
 

@@ -35,6 +35,13 @@ void cau_standing_add_fail_count(struct cau_standing *standing, const char *serv
         (struct cau_fail_count){xstrdup(service), xstrdup(node)};
 }
 
+void cau_standing_add_ban(struct cau_standing *standing, const char *service, const char *node,
+                          const char *constraint, cau_msec since, bool has_primary)
+{
+    *ARRAY_APPEND(standing->bans, standing->ban_count) = (struct cau_banned_copy){
+        xstrdup(service), xstrdup(node), xstrdup(constraint), since, has_primary};
+}
+
 void cau_standing_read_services(struct cau_standing *standing, const char *log, cau_msec until,
                                 const struct strv *replicated)
 {
@@ -71,6 +78,12 @@ void cau_standing_clear(struct cau_standing *standing)
         free(standing->fail_counts[i].service);
         free(standing->fail_counts[i].node);
     }
+    for (size_t i = 0; i < standing->ban_count; i++) {
+        free(standing->bans[i].service);
+        free(standing->bans[i].node);
+        free(standing->bans[i].constraint);
+    }
+    free(standing->bans);
     free(standing->fail_counts);
     free(standing->nodes);
     strv_clear(&standing->services_down);

@@ -16,11 +16,20 @@ struct cau_fail_count {
     char *service, *node;
 };
 
+/* An outdated copy of a database that a run has banned [SPEC 9.24]. */
+struct cau_banned_copy {
+    char *service, *node;
+    char *constraint; /* its id */
+    cau_msec since;   /* when the copy stopped, or 0 if that is not known */
+    bool has_primary; /* so the ban has outlived its reason */
+};
+
 /* All zero is empty. */
 struct cau_standing {
     struct cau_node_standing *nodes;
     struct cau_fail_count *fail_counts;
-    size_t node_count, fail_count_count;
+    struct cau_banned_copy *bans;
+    size_t node_count, fail_count_count, ban_count;
     struct strv services_down, services_without_spare;
     struct strv services_without_successor; /* down, with replicas of which none can be promoted */
     bool no_quorum;
@@ -35,6 +44,8 @@ struct cau_standing {
 void cau_standing_add_node(struct cau_standing *standing, const char *name, uint32_t conditions);
 void cau_standing_add_fail_count(struct cau_standing *standing, const char *service,
                                  const char *node);
+void cau_standing_add_ban(struct cau_standing *standing, const char *service, const char *node,
+                          const char *constraint, cau_msec since, bool has_primary);
 
 /* Returns the nodes that have any of these conditions. */
 struct strv cau_standing_nodes_with(const struct cau_standing *standing, uint32_t conditions);

@@ -308,6 +308,9 @@ static void fill_row(struct guard *guard, uint32_t index)
         .needs_primary = service->promotable && !service->demoted,
         .may_stop = may_stop(guard, service),
         .elects_late = guard_elects_late(guard, service),
+        .stateless = service->stateless,
+        .waits_for_copies = service->waits_for_copies,
+        .score_proves_sync = cau_agent_evidence(service->agent) == CAU_EVIDENCE_SCORE,
         .scores_one_replica = cau_agent_has(service->agent, CAU_AGENT_SCORES_ONE_REPLICA)};
     fill_minimum(guard, index);
     fill_instances(guard, index);

@@ -3,6 +3,7 @@
 
 #include "core/util/owned.h"
 #include "real-backend/coordinator/capabilities.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/coordinator/services/enqueue.h"
 
 #define LOSSES_MAX 4u /* in one message */
@@ -57,13 +58,14 @@ bool guard_newly_failed(const struct guard *guard, const struct snapshot_node *n
 static bool can_be_given_back(const struct guard *guard, const struct snapshot_node *node)
 {
     return note_of(guard, node)->services != NULL && node->facts.standby == CAU_STANDBY_OURS &&
-           !node->undrained && node->facts.member && guard->snapshot->observer.quorate;
+           !node->undrained && node->facts.member && guard->snapshot->observer.quorate &&
+           !guard_any_ban_differs(guard, index_of(guard, node));
 }
 
 bool guard_wants_what_if(const struct guard *guard, const struct snapshot_node *node)
 {
-    for (uint32_t i = 0; can_be_given_back(guard, node) && i < guard->snapshot->services.count;
-         i++) {
+    bool is_held = can_be_given_back(guard, node);
+    for (uint32_t i = 0; is_held && i < guard->snapshot->services.count; i++) {
         struct cau_service_history history = history_of(guard, node, i);
         if (cau_service_is_stranded(&guard->rows[i], &history)) {
             return true;
@@ -133,6 +135,7 @@ void guard_facts(const struct guard *guard, const struct snapshot_node *node,
             cau_facts_add_stranded(facts, row, &with_node);
         }
     }
+    guard_copies_add_facts(guard, index_of(guard, node), facts);
     guard_migrations_add_facts(guard, index_of(guard, node), facts);
     add_changes(guard, index_of(guard, node), facts);
     if (note_of(guard, node)->services != NULL) {

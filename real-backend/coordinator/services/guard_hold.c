@@ -3,6 +3,7 @@
 
 #include "core/services/agents.h"
 #include "real-backend/coordinator/replication.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/node/cluster/hold.h"
 
@@ -12,6 +13,8 @@ void hold_changes_clear(struct hold_changes *changes)
         free((void *)(uintptr_t)changes->holds[i].unchanged);
     }
     free(changes->holds);
+    free(changes->bans);
+    strv_clear(&changes->primaries);
     strv_clear(&changes->releases);
     strv_clear(&changes->texts);
 }
@@ -22,6 +25,10 @@ void hold_changes_fill(const struct hold_changes *changes, struct wire_request *
     request->hold_count = changes->hold_count;
     request->releases = (const char *const *)changes->releases.list;
     request->release_count = changes->releases.count;
+    request->bans = changes->bans;
+    request->ban_count = changes->ban_count;
+    request->primaries = (const char *const *)changes->primaries.list;
+    request->primary_count = changes->primaries.count;
 }
 
 static const char *copy_text(struct hold_changes *changes, const char *text)
@@ -96,15 +103,24 @@ static const struct service_instance *find_primary(const struct services *servic
     return service != NULL ? service_primary(service) : NULL;
 }
 
-/* Returns the instance to hold, or NULL. During a switchover, that is the next primary. */
-static const struct service_instance *instance_to_hold(const struct guard *guard, uint32_t index,
-                                                       const struct cau_service_note *note)
+static bool is_outdated(const struct guard *guard, const struct snapshot_node *node, uint32_t index)
 {
+    return guard_copy(guard, (uint32_t)(node - guard->snapshot->nodes), index)->state ==
+           CAU_COPY_OUTDATED;
+}
+
+/* Returns the instance to hold, or NULL. During a switchover, that is the next primary. */
+static const struct service_instance *
+instance_to_hold(const struct guard *guard, const struct snapshot_node *node, uint32_t index)
+{
+    const struct guard_noted *noted = guard->notes[node - guard->snapshot->nodes].services;
+    const struct cau_service_note note =
+        noted != NULL ? noted[index].note : (struct cau_service_note){0};
     const struct service *service = &guard->snapshot->services.list[index];
     const struct service_instance *next = find_primary(&guard->snapshot->planned, service->name);
     struct cau_service row = guard->rows[index];
     row.now.promoted = row.planned.promoted;
-    if (next == NULL || !cau_hold_is_needed(&row, note)) {
+    if (next == NULL || !cau_hold_is_needed(&row, &note, is_outdated(guard, node, index))) {
         return NULL;
     }
     const struct service_instance *instance = service_instance_on(service, next->host);
@@ -122,33 +138,75 @@ static struct wire_pair min_score(struct hold_changes *changes, const struct ser
     return (struct wire_pair){copy_text(changes, name), copy_text(changes, value)};
 }
 
+static void add_hold(struct hold_changes *changes, const struct guard *guard,
+                     const struct snapshot_node *node, uint32_t index)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct service *service = &snapshot->services.list[index];
+    const struct service_instance *primary = instance_to_hold(guard, node, index);
+    const struct snapshot_node *host =
+        primary != NULL ? snapshot_find_node(snapshot, primary->node) : NULL;
+    if (host == NULL || host == node) {
+        return;
+    }
+    CAU_OWNED char *id = xasprintf(HOLD_PREFIX "%s-%s-%s", service->name, host->id, node->id);
+    struct wire_hold hold = {.id = copy_text(changes, id),
+                             .clone = service->parent,
+                             .node = host->name,
+                             .node_id = host->id,
+                             .min_score = min_score(changes, service, primary)};
+    set_unchanged(changes, &hold, snapshot, service);
+    *ARRAY_APPEND(changes->holds, changes->hold_count) = hold;
+    CIB_EACH(old, snapshot->cib.constraints)
+    {
+        if (streq(old->id, id)) { /* a write would be merged with the old rule */
+            strv_add_once(&changes->releases, id);
+        }
+    }
+}
+
 void guard_hold_set(struct hold_changes *changes, const struct guard *guard,
                     const struct snapshot_node *node)
 {
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        add_hold(changes, guard, node, i);
+    }
+}
+
+/* ---- bans ---- */
+
+void guard_require_primaries(struct hold_changes *changes, const struct guard *guard,
+                             const struct snapshot_node *node)
+{
     const struct snapshot *snapshot = guard->snapshot;
-    const struct guard_noted *noted = guard->notes[node - snapshot->nodes].services;
-    for (uint32_t i = 0; noted != NULL && i < snapshot->services.count; i++) {
-        const struct service *service = &snapshot->services.list[i];
-        const struct service_instance *primary = instance_to_hold(guard, i, &noted[i].note);
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        const struct service_instance *primary = service_primary(&snapshot->services.list[i]);
         const struct snapshot_node *host =
-            primary != NULL ? snapshot_find_node(snapshot, primary->node) : NULL;
-        if (host == NULL || host == node) {
-            continue;
+            primary != NULL ? snapshot_find_node(snapshot, primary->host) : NULL;
+        if (host != NULL && host->facts.member && host->facts.kind == CAU_KIND_MEMBER &&
+            is_outdated(guard, node, i)) {
+            strv_add_once(&changes->primaries, host->id);
         }
-        CAU_OWNED char *id = xasprintf(HOLD_PREFIX "%s-%s-%s", service->name, host->id, node->id);
-        struct wire_hold hold = {.id = copy_text(changes, id),
-                                 .clone = service->parent,
-                                 .node = host->name,
-                                 .node_id = host->id,
-                                 .min_score = min_score(changes, service, primary)};
-        set_unchanged(changes, &hold, snapshot, service);
-        *ARRAY_APPEND(changes->holds, changes->hold_count) = hold;
-        CIB_EACH(old, snapshot->cib.constraints)
-        {
-            if (streq(old->id, id)) { /* a write would be merged with the old rule */
-                strv_add_once(&changes->releases, id);
-            }
-        }
+    }
+}
+
+void guard_ban_change(struct hold_changes *changes, const struct guard *guard,
+                      const struct snapshot_node *node, uint32_t index)
+{
+    uint32_t position = (uint32_t)(node - guard->snapshot->nodes);
+    const struct service *service = &guard->snapshot->services.list[index];
+    const struct cau_copy_record *record = guard_copy(guard, position, index);
+    const struct ban *old = holds_find_ban(&guard->snapshot->holds, service->name, node->name);
+    CAU_OWNED char *id =
+        ban_format_id(service->name, node->id, guard_copy_outdated_at(guard, position, index));
+    *ARRAY_APPEND(changes->bans, changes->ban_count) =
+        (struct wire_ban){.id = old != NULL ? old->id : copy_text(changes, id),
+                          .clone = service->parent,
+                          .promotion_only = record->ban == CAU_BAN_PROMOTION,
+                          .lift = record->ban == CAU_BAN_NONE};
+    if (record->needs_hold) {
+        add_hold(changes, guard, node, index);
+        guard_require_primaries(changes, guard, node);
     }
 }
 
@@ -161,9 +219,12 @@ void guard_hold_release(struct hold_changes *changes, const struct guard *guard,
     for (uint32_t i = 0; i < snapshot->holds.count; i++) {
         const struct hold *hold = &snapshot->holds.list[i];
         const struct service *service = services_find(&snapshot->services, hold->service);
-        if (service != NULL && streq(hold->replica, node->name) &&
-            cau_hold_may_end(guard_instance(guard, (uint32_t)(node - snapshot->nodes),
-                                            (uint32_t)(service - snapshot->services.list)))) {
+        if (service == NULL || !streq(hold->replica, node->name)) {
+            continue;
+        }
+        uint32_t index = (uint32_t)(service - snapshot->services.list);
+        if (cau_hold_may_end(guard_instance(guard, (uint32_t)(node - snapshot->nodes), index),
+                             is_outdated(guard, node, index))) {
             strv_add(&changes->releases, hold->id);
         }
     }

@@ -15,9 +15,13 @@
  *     %NODE=TIME,...     the latest live migration that each node had on record, in seconds
  *     -NAME/f            it was down. Without /f, as in older releases, its failures were not noted
  *     =NAME              its replication had been measured in this run
+ *     :TIME              of the drain, in seconds; copies.c reads this word and the next two
+ *     ?NAME              the node has a copy of it, which the drain leaves behind
+ *     .NAME              it has a copy, and no other was running
  *     ^KIND:NAME=STATE   the node's baseline: see readings.h and capabilities.h
  *
- * Older releases neither write nor read the words with @, +, *, %, = and ^, nor COUNT and TIME. */
+ * Older releases neither write nor read the words with @, +, *, %, =, :, ?, . and ^, nor COUNT and
+ * TIME. */
 #include "real-backend/coordinator/guard.h"
 
 #include "core/caucus.h"
@@ -26,6 +30,7 @@
 #include "real-backend/coordinator/capabilities.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/replication.h"
+#include "real-backend/coordinator/services/copies.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -191,6 +196,7 @@ char *guard_note_print(const struct guard *guard, const struct snapshot_node *no
     }
     append_digests(&snapshot->services, &text);
     guard_migrations_print(snapshot, &text);
+    guard_copies_append_note(guard, (uint32_t)(node - snapshot->nodes), &text);
     append_baseline(guard, (uint32_t)(node - snapshot->nodes), &text);
     return cau_text_take(&text);
 }

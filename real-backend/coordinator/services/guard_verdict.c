@@ -252,6 +252,14 @@ static void append_lag(const struct trial *trial, const struct service *service,
             guard_is_behind(trial->guard, service, then->instances[i].node, &detail);
         }
     }
+    const struct cau_service *row =
+        &trial->guard->rows[service - trial->guard->snapshot->services.list];
+    if (moves && !promotes && row->planned.running > row->now.running) {
+        cau_text_printf(text,
+                        "a replica of %s is starting, and could be promoted before it is in sync",
+                        service->name);
+        return;
+    }
     if (!moves && detail == NULL &&
         guard_is_behind(trial->guard, service, trial->node->name, &detail)) {
         cau_text_printf(text, "%s may need this standby for its commits: %s", service->name,

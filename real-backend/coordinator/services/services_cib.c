@@ -84,6 +84,9 @@ static void apply_resource(struct service *service, const struct cib *cib,
         service->monitor_ms =
             cau_msec_max(monitor_interval(resource, "Promoted"), monitor_interval(resource, NULL));
         service->elects_late = elects_late(cib, resource, service->agent);
+        service->waits_for_copies = cau_agent_has(service->agent, CAU_AGENT_WAITS_FOR_COPIES) &&
+                                    !(cau_agent_has(service->agent, CAU_AGENT_TWO_NODE_MODE) &&
+                                      cib_is_true(cib_get(resource->parameters, "two_node_mode")));
     }
 }
 

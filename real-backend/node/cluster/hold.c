@@ -2,6 +2,9 @@
 #include "real-backend/node/cluster/hold.h"
 
 #include "core/util/strv.h"
+#include "real-backend/node/cluster/patience.h"
+
+#define QUORUMTOOL_MS 10000
 
 static bool is_hold_id(const char *id)
 {
@@ -14,6 +17,11 @@ bool hold_request_is_valid(const struct wire_request *request)
         const struct wire_hold *hold = &request->holds[i];
         if (!is_hold_id(hold->id) || !cib_name_fits(wire_text(hold->clone)) ||
             !cib_name_fits(wire_text(hold->node_id))) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < request->ban_count; i++) {
+        if (!is_hold_id(request->bans[i].id) || !cib_name_fits(wire_text(request->bans[i].clone))) {
             return false;
         }
     }
@@ -58,13 +66,44 @@ void hold_append_constraint(struct cau_text *xml, const struct wire_request *req
     cau_text_say(xml, "</rule></rsc_location>");
 }
 
+void hold_append_ban(struct cau_text *xml, const struct wire_request *request,
+                     const struct wire_ban *ban, const char *promoted)
+{
+    cau_text_printf(
+        xml, "<rsc_location id=\"%s\" rsc=\"%s\" role=\"%s\" node=\"%s\" score=\"-INFINITY\"/>",
+        ban->id, ban->clone, ban->promotion_only ? promoted : "Started", request->node);
+}
+
+/* Each row of the table of members begins with the node's id, in decimal or as 0x... */
+static bool lists_member(const char *status, const char *id)
+{
+    const char *line;
+    for (size_t size; next_line(&status, &line, &size);) {
+        if (strtoul(line, NULL, 0) == strtoul(id, NULL, 10)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool hold_primaries_are_members(const struct wire_request *request)
+{
+    const char *const argv[] = {"corosync-quorumtool", "-s", NULL};
+    NODE_TOOL tool = {.argv = argv, .limit_ms = patience_ms(QUORUMTOOL_MS)};
+    bool all = request->primary_count == 0 || node_tool_run(&tool) == 0;
+    for (uint32_t i = 0; all && i < request->primary_count; i++) {
+        all = lists_member(tool.output, wire_text(request->primaries[i]));
+    }
+    return all;
+}
+
 /* Markers bypass the attribute manager, whose writes are delayed and cannot be conditional. */
 enum cib_answer hold_write_markers(const char *config, const struct wire_request *request,
                                    char **ret_why)
 {
     CAU_TEXT(xpath);
     CAU_TEXT(xml);
-    if (request->hold_count == 0) {
+    if (request->hold_count + request->primary_count == 0) {
         return CIB_DONE;
     }
     cau_text_printf(&xpath, "%s/../status", config);

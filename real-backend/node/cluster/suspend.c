@@ -7,6 +7,7 @@
  * are there, or will not come, and are void by themselves should nobody be left to remove them.
  * The default failback makes two requests of that: see enum wire_failback. */
 #include "core/util/clock.h"
+#include "core/util/strv.h"
 #include "real-backend/node/cluster/attributes.h"
 #include "real-backend/node/cluster/hold.h"
 #include "real-backend/node/cluster/located.h"
@@ -469,15 +470,61 @@ static enum cib_answer prepare_holds(const struct wire_request *request, char **
     return hold_write_markers(xpath.data, request, ret_why);
 }
 
+/* Ends the job if a primary has left since the coordinator's snapshot [SPEC 9.24]. */
+static bool refuse_without_primary(struct node_job *job)
+{
+    if (hold_primaries_are_members(job->request)) {
+        return false;
+    }
+    node_say_end(job, CAU_RC_FAILED, 0,
+                 "the outdated replica on %s stays stopped, because its primary has just left",
+                 job->request->node);
+    return true;
+}
+
+/* Writes the request's holds and bans, and only then deletes the bans that it lifts. */
+static enum cib_answer change_bans(const struct cau_text *xpath, const struct wire_request *request,
+                                   char **ret_why)
+{
+    CAU_TEXT(xml);
+    STRV lifted = {0};
+    cau_text_say(&xml, "<configuration><constraints>");
+    for (uint32_t i = 0; i < request->hold_count; i++) {
+        hold_append_constraint(&xml, request, &request->holds[i]);
+    }
+    for (uint32_t i = 0; i < request->ban_count; i++) {
+        if (request->bans[i].lift) {
+            strv_add(&lifted, request->bans[i].id);
+        } else {
+            hold_append_ban(&xml, request, &request->bans[i], promoted_role());
+        }
+    }
+    cau_text_say(&xml, "</constraints></configuration>");
+    enum cib_answer answer = cib_modify(xpath, &xml, ret_why);
+    const struct wire_request lifts = {.releases = (const char *const *)lifted.list,
+                                       .release_count = lifted.count};
+    return answer == CIB_DONE ? hold_delete(xpath->data, &lifts) : answer;
+}
+
 void node_release(struct node_job *job)
 {
+    const struct wire_request *request = job->request;
+    CAU_OWNED char *why = NULL;
     CAU_TEXT(xpath);
     if (refused_at_once(job)) {
         return;
     }
-    say_place(&xpath, job->request);
-    if (hold_delete(xpath.data, job->request) == CIB_SILENT) {
-        node_say_end(job, CAU_RC_UNKNOWN, 0, CIB_SILENT_SAID);
+    say_place(&xpath, request);
+    enum cib_answer answer = hold_delete(xpath.data, request);
+    if (answer != CIB_SILENT && request->ban_count > 0) {
+        answer = hold_write_markers(xpath.data, request, &why);
+        if (answer == CIB_DONE && refuse_without_primary(job)) {
+            return;
+        }
+        answer = answer == CIB_DONE ? change_bans(&xpath, request, &why) : answer;
+    }
+    if (answer == CIB_SILENT) {
+        node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", why != NULL ? why : CIB_SILENT_SAID);
     } else if (node_held(job) == CAU_RC_OK) { /* a deletion also succeeds without a match */
         node_say_ok(job);
     } else {
@@ -510,6 +557,9 @@ void node_resume(struct node_job *job)
     bool later = request->failback == WIRE_FAILBACK_LATER;
     bool draws = !later && request->away_count > 0;
     enum cib_answer answer = prepare_holds(request, &why);
+    if (answer == CIB_DONE && refuse_without_primary(job)) {
+        return;
+    }
     if (answer == CIB_DONE) {
         answer = resume(request, !by_score, &why);
     }

@@ -51,6 +51,18 @@ void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *s
     }
 }
 
+void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot)
+{
+    for (uint32_t i = 0; i < snapshot->holds.ban_count; i++) {
+        const struct ban *ban = &snapshot->holds.bans[i];
+        if (cau_ban_is_in_force((uint8_t)ban->kind)) {
+            cau_standing_add_ban(
+                standing, ban->service, ban->node, ban->id, ban->outdated_at,
+                service_count(services_find(&snapshot->planned, ban->service)).promoted > 0);
+        }
+    }
+}
+
 cJSON *run_last_result(const struct snapshot *snapshot, const struct run_told *told)
 {
     cJSON *newest = NULL;
@@ -183,6 +195,7 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     add_nodes(&standing, snapshot, told, running ? NULL : marks, past);
     add_services(&standing, answer, told, &request->options);
     run_add_fail_counts(&standing, snapshot, marks, &request->options);
+    run_add_bans(&standing, snapshot);
     cau_items_add_state(ret, &standing);
     marks_add_items(ret, marks);
     patched_add_items(ret, past);
@@ -205,7 +218,7 @@ void run_items_of_cluster(struct cau_items *ret, const struct run_request *reque
     failing_advise(ret, past, marks);
     STRV owing =
         cau_standing_nodes_with(&standing, CAU_CONDITION_SUSPENDED | CAU_CONDITION_RESTART_NEEDED);
-    if (marks->count == 0 && owing.count > 0) {
+    if (marks->count == 0 && (owing.count > 0 || standing.ban_count > 0)) {
         CAU_ADD(ret, CAU_ADVICE_RUN_AGAIN,
                 .condition = cau_items_have_steps(ret) ? "after that, " : NULL);
     }

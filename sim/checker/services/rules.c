@@ -149,7 +149,7 @@ static bool waits_for(const struct service_checker *c, const struct sim_world *w
             service_has_place(c, world, s->roles[i], CAU_NO_NODE, true)) {
             return false;
         }
-        here |= service_has_place(c, world, s->roles[i], node, false);
+        here |= !actual.banned && service_has_place(c, world, s->roles[i], node, false);
     }
     return here;
 }

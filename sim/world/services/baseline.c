@@ -53,6 +53,11 @@ static bool notes_apply(const struct sim_world *w, uint32_t coordinator)
     return lock->phase != CAU_LOCK_FREE && cau_guid_equal(lock->run, w->noted_run);
 }
 
+bool sim_baseline_exists(const struct sim_world *w, uint32_t coordinator, uint32_t node)
+{
+    return nodes(w)[node].noted_at != 0 && notes_apply(w, coordinator);
+}
+
 /* ---- hosts ---- */
 
 static struct cau_levels *levels_of(const struct sim_world *w, uint32_t service)
@@ -140,11 +145,13 @@ static void describe_clone_settings(const struct sim_world *w, uint32_t coordina
     cau_msec monitor = 0;
 
     describe_settings(w, coordinator, service, ret);
+    ret->score_proves_sync = true;
     for (uint32_t i = 0; i < s->role_count; i++) {
         const struct scenario_role *role = &w->scenario->roles[s->roles[i]];
 
         monitor = cau_msec_max(monitor, (role->monitor + MS(1) - 1) / MS(1));
         ret->managed |= role->managed && w->maintenance == 0;
+        ret->score_proves_sync &= !role->probed && !role->unmeasured;
     }
     ret->monitor_ms = (uint32_t)cau_msec_min(monitor, UINT32_MAX);
     ret->members = s->role_count;
@@ -152,6 +159,8 @@ static void describe_clone_settings(const struct sim_world *w, uint32_t coordina
         w->scenario, service, &w->scenario->coordinators[coordinator].options, &ret->minimum_given);
     ret->promotable = s->promotable;
     ret->needs_primary = s->promoted_count > 0;
+    ret->stateless = w->scenario->roles[s->roles[0]].stateless;
+    ret->waits_for_copies = s->waits_for_copies;
     ret->elects_late = s->promotable && sim_service_elects_late(w, coordinator, service);
 }
 
@@ -442,6 +451,7 @@ void sim_baseline_write(struct sim_world *w, const struct op *o)
         note_service(w, o->coordinator, i, o->node);
     }
     note_failovers(w, o->coordinator);
+    sim_copies_note(w, o->coordinator, o->node);
     if (w->starts_can_fail) {
         note_failures(w, o->coordinator, o->node);
     }
@@ -613,14 +623,14 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     if (w->has_service_events) {
         add_changes(w, coordinator, ret);
     }
-    if (n->noted_at == 0 || !notes_apply(w, coordinator)) {
+    if (!sim_baseline_exists(w, coordinator, ret->node)) {
         add_unnoted_failures(w, coordinator, ret);
         if (n->impaired != 0) {
             sim_capability_unnoted_facts(w, coordinator, ret);
         }
         return;
     }
-    ret->hold_releasable = n->holds > 0 && sim_holds_releasable(w, ret->node);
+    ret->hold_releasable = n->holds > 0 && sim_holds_releasable(w, coordinator, ret->node);
     if (n->impaired != 0 && n->standby != CAU_STANDBY_OURS) {
         sim_capability_facts(w, ret);
     }

@@ -2,7 +2,7 @@
  * [SPEC 9.12]. Each is stored with that replica. */
 #include "sim/world/truth.h"
 
-static uint32_t find_primary(const struct sim_world *w, const struct scenario_service *service)
+uint32_t sim_find_primary(const struct sim_world *w, const struct scenario_service *service)
 {
     for (uint32_t i = 0; i < service->role_count; i++) {
         if (roles(w)[service->roles[i]].counted & COUNTS_PROMOTED) {
@@ -12,25 +12,34 @@ static uint32_t find_primary(const struct sim_world *w, const struct scenario_se
     return NONE;
 }
 
+void sim_hold_primary(struct sim_world *w, uint32_t replica)
+{
+    const struct scenario_role *s = &w->scenario->roles[replica];
+    struct role *r = &roles(w)[replica];
+
+    nodes(w)[s->node].holds += !r->has_hold;
+    r->held_primary = sim_find_primary(w, &w->scenario->services[s->service]);
+    r->has_hold = true;
+}
+
 static void set_hold(struct sim_world *w, const struct op *o, uint32_t role)
 {
     uint32_t service = w->scenario->roles[role].service;
     const struct cau_service_note *note = sim_baseline_note(w, o->coordinator, service, o->node);
-    struct role *r = &roles(w)[role];
     struct cau_service row;
 
     sim_baseline_describe(w, o->coordinator, service, &row);
-    if (note != NULL && cau_hold_is_needed(&row, note)) {
-        nodes(w)[o->node].holds += !r->has_hold;
-        r->held_primary = find_primary(w, &w->scenario->services[service]);
-        r->has_hold = true;
+    if (cau_hold_is_needed(&row, note != NULL ? note : &(struct cau_service_note){0},
+                           sim_copy_is_outdated(w, o->coordinator, role))) {
+        sim_hold_primary(w, role);
     }
 }
 
-static bool may_release(const struct sim_world *w, uint32_t role, uint32_t node)
+static bool may_release(const struct sim_world *w, uint32_t coordinator, uint32_t role,
+                        uint32_t node)
 {
     return roles(w)[role].has_hold && w->scenario->roles[role].node == node &&
-           cau_hold_may_end(roles(w)[role].instance);
+           cau_hold_may_end(roles(w)[role].instance, sim_copy_is_outdated(w, coordinator, role));
 }
 
 void sim_holds_set(struct sim_world *w, const struct op *o)
@@ -42,10 +51,10 @@ void sim_holds_set(struct sim_world *w, const struct op *o)
     }
 }
 
-void sim_holds_release(struct sim_world *w, uint32_t node)
+void sim_holds_release(struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     for (uint32_t i = 0; nodes(w)[node].holds > 0 && i < w->scenario->role_count; i++) {
-        if (may_release(w, i, node)) {
+        if (may_release(w, coordinator, i, node)) {
             roles(w)[i].has_hold = false;
             roles(w)[i].outranks = false; /* its monitor has run by now */
             nodes(w)[node].holds--;
@@ -53,10 +62,10 @@ void sim_holds_release(struct sim_world *w, uint32_t node)
     }
 }
 
-bool sim_holds_releasable(const struct sim_world *w, uint32_t node)
+bool sim_holds_releasable(const struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     for (uint32_t i = 0; nodes(w)[node].holds > 0 && i < w->scenario->role_count; i++) {
-        if (may_release(w, i, node)) {
+        if (may_release(w, coordinator, i, node)) {
             return true;
         }
     }

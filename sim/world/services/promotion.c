@@ -47,6 +47,19 @@ static void keep_timer(struct sim_world *w, uint32_t *timer, bool wanted, sim_ns
     }
 }
 
+/* A late election compares the running replicas, so one that lags loses to any that is in sync. */
+static bool loses_election(const struct sim_world *w, uint32_t role)
+{
+    const struct scenario_service *s = service_at(w, w->scenario->roles[role].service);
+
+    for (uint32_t i = 0; !roles(w)[role].in_sync && i < s->role_count; i++) {
+        if (roles(w)[s->roles[i]].in_sync && roles(w)[s->roles[i]].state == SIM_ROLE_RUNNING) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What its agent would set if it ran now. */
 static bool deserves_score(const struct sim_world *w, uint32_t role)
 {
@@ -59,12 +72,15 @@ static bool deserves_score(const struct sim_world *w, uint32_t role)
     if (r->state != SIM_ROLE_RUNNING || r->phase != REPLICA_UNPROMOTED) {
         return r->state == SIM_ROLE_RUNNING;
     }
+    if (r->started_alone) { /* its agent compares all copies, and chooses the latest */
+        return r->in_sync &&
+               services(w)[s->service].now.running == service_at(w, s->service)->role_count;
+    }
     return (r->in_sync || s->probed || s->unmeasured) &&
-           !(s->elects_late && services(w)[s->service].now.promoted > 0);
+           !(s->elects_late && (services(w)[s->service].now.promoted > 0 || loses_election(w, role)));
 }
 
-/* Whether a replica has anything to catch up with. */
-static bool has_source(const struct sim_world *w, uint32_t service)
+bool sim_replica_has_source(const struct sim_world *w, uint32_t service)
 {
     return services(w)[service].now.promoted > 0 || service_at(w, service)->promoted_count == 0;
 }
@@ -75,9 +91,11 @@ static void renew_replica(struct sim_world *w, uint32_t role)
     const struct scenario_role *s = &w->scenario->roles[role];
     bool running = r->state == SIM_ROLE_RUNNING;
     bool has_primary = services(w)[s->service].now.promoted > 0;
-    bool can_sync = has_source(w, s->service);
+    bool can_sync = sim_replica_has_source(w, s->service);
 
+    r->started_alone &= !can_sync;
     if (can_sync && !running) {
+        r->outdated_at = r->in_sync ? w->now : r->outdated_at;
         r->in_sync = false;
         r->replaced |= r->was_primary;
     }
@@ -99,8 +117,10 @@ void sim_promotion_started(struct sim_world *w, uint32_t role)
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    r->in_sync |= s->catch_up == 0 && has_source(w, s->service);
-    r->scored |= deserves_score(w, role);
+    r->in_sync |= s->catch_up == 0 && sim_replica_has_source(w, s->service);
+    r->started_alone =
+        service_at(w, s->service)->waits_for_copies && !sim_replica_has_source(w, s->service);
+    r->scored = (r->scored && !r->started_alone) || deserves_score(w, role);
     services(w)[s->service].replicas_current = false;
     sim_service_recount(w, role);
 }
@@ -185,7 +205,8 @@ static bool is_candidate(struct sim_world *w, uint32_t role)
     const struct scenario_role *s = &w->scenario->roles[role];
 
     return r->state == SIM_ROLE_RUNNING && r->phase == REPLICA_UNPROMOTED && r->scored &&
-           s->score >= 0 && s->managed && sim_eligible(w, r->node) && !is_leaving(w, role) &&
+           !cau_ban_is_in_force(r->ban) && s->score >= 0 && s->managed &&
+           sim_eligible(w, r->node) && !is_leaving(w, role) &&
            !sim_placement_promotes_none(w, w->place, s->service);
 }
 
@@ -482,12 +503,28 @@ void sim_promotion_run(struct sim_world *w, bool act)
     }
 }
 
+/* Is a replica that has all writes promoted, or about to be? Beside it, no other loses any. */
+static bool has_current_primary(const struct sim_world *w, uint32_t service)
+{
+    const struct scenario_service *s = service_at(w, service);
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        const struct role *r = &roles(w)[s->roles[i]];
+
+        if (r->in_sync && (r->phase == REPLICA_PROMOTED || r->phase == REPLICA_PROMOTING)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sim_promotion_action_ended(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
+    const struct scenario_role *s = &w->scenario->roles[role];
     bool promoted = r->phase == REPLICA_PROMOTING;
 
-    r->promoted_lagging |= promoted && !r->in_sync;
+    r->promoted_lagging |= promoted && !s->stateless && !has_current_primary(w, s->service);
     sim_promotion_set(w, role, promoted ? REPLICA_PROMOTED : REPLICA_UNPROMOTED);
     if (promoted) {
         r->go_home = r->replaced = false;

@@ -73,7 +73,8 @@ static void update_instance(struct sim_world *w, uint32_t role, uint8_t counted)
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
     enum cau_fact in_sync = measure_replica(w, role);
-    bool behind = cau_fact_blocks(in_sync, s->probed);
+    /* Without a primary, there is nothing to compare a replica with. */
+    bool behind = cau_fact_blocks(in_sync, s->probed) && sim_replica_has_source(w, s->service);
     uint8_t instance =
         (uint8_t)((counted & COUNTS_RUNNING ? CAU_INSTANCE_RUNNING : 0) |
                   (counted & COUNTS_PROMOTED ? CAU_INSTANCE_PROMOTED : 0) |

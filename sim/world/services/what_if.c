@@ -58,7 +58,8 @@ static bool would_have_score(const struct sim_world *w, const struct question *q
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    if (s->score < 0 || !s->managed || (r->node != NONE && nodes(w)[r->node].maintenance)) {
+    if (s->score < 0 || cau_ban_is_in_force(r->ban) || !s->managed ||
+        (r->node != NONE && nodes(w)[r->node].maintenance)) {
         return false;
     }
     if (q->patient && (r->in_sync || s->probed || s->unmeasured)) {
@@ -223,7 +224,7 @@ static void judge(struct sim_world *w, uint32_t coordinator, const struct questi
     struct cau_service row;
 
     sim_baseline_describe(w, coordinator, service, &row);
-    if (!sim_service_up(w, service)) {
+    if (!sim_service_up(w, service) || (row.promotable && row.now.running < row.configured)) {
         row.planned = sim_what_if_planned_counts(w, service);
     }
     struct cau_hosts all = sim_baseline_hosts(w, coordinator, service, &row);

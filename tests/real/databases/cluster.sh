@@ -2,10 +2,10 @@
 # cluster.sh - the testbed of databases.sh, its resources and its network faults.
 address=10.77.0.101
 password=kept-out-of-reports
-monitor=11s
+monitor=11s install_time=5s
 
 cluster_up() { # COUNT: that many members, which need updates, and one more node for the client
-    jq --argjson n "$1" '.nodes = $n + 1 | .cluster.detection = "30s" | .updates[0].install = "5s" |
+    jq --argjson n "$1" --arg install "$install_time" '.nodes = $n + 1 | .cluster.detection = "30s" | .updates[0].install = $install |
         .updates[].nodes = [range($n) | "node\(. + 1)"]' \
         "$real/postgres.json" >"$work/scenario.json"
     bed_up "$work/scenario.json" --suite bookworm

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with databases.sh
 # mariadb.sh - MariaDB under the agents mysql (asynchronous), mariadb (semi-synchronous) and galera.
-ports=(3306)
+ports=(3306) galera_members=3
 write="mariadb --connect-timeout=2 -h $address -u app -e \"insert into app.commits values (\$id)\""
 sql() { outside mariadb --connect-timeout=2 -N -h "$1" -u app app -e "$2"; } # HOST SQL
 stored() { sql "$1" 'select id from commits'; }
@@ -32,19 +32,20 @@ END
 }
 
 set_up_galera() {
-    local group=gcomm://node1,node2,node3
+    local group
+    group=gcomm://$(seq -s , -f node%g "$galera_members")
     ports=(4444 4567 4568) on_fault=may-stop
     read -ra cases <<<"${CASES:-healthy backlog blocked}"
-    create_servers 3 wsrep_on=ON wsrep_provider=/usr/lib/galera/libgalera_smm.so wsrep_provider_options=gcache.size=64M \
-        wsrep_cluster_address=$group innodb_autoinc_lock_mode=2
-    add_clone galera "promotable=true promoted-max=3 ordered=true" wsrep_cluster_address=$group
+    create_servers "$galera_members" wsrep_on=ON wsrep_provider=/usr/lib/galera/libgalera_smm.so wsrep_provider_options=gcache.size=64M \
+        "wsrep_cluster_address=$group" innodb_autoinc_lock_mode=2
+    add_clone galera "promotable=true promoted-max=$galera_members ordered=true" "wsrep_cluster_address=$group"
     add_address Optional
 }
 
 set_up() {
     local node parameters=(replication_user=repl "replication_passwd=$password" test_user=repl "test_passwd=$password")
     [ "$row" != galera ] || { set_up_galera; return; }
-    create_servers 2 log_bin=bin relay_log=relay read_only
+    create_servers 2 log_bin=bin sync_binlog=1 relay_log=relay read_only
     if [ "$row" = mariadb ]; then
         parameters+=("node_list=${members[*]}")
         for node in "${members[@]}"; do # this agent elects nobody until there is a GTID

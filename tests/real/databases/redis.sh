@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with databases.sh
 # redis.sh - Redis with a password, on two nodes.
-ports=(6379)
+ports=(6379) redis_parameters=(wait_last_known_master=true) redis_settings=
 redis="env REDISCLI_AUTH=$password redis-cli -e"
 write="$redis -h $address sadd commits \$id"
 stored() { outside sh -c "timeout 10 $redis -h $1 smembers commits"; }
@@ -25,8 +25,9 @@ dir /var/lib/redis
 logfile /var/lib/redis/log
 requirepass $password
 masterauth $password
+$redis_settings
 END
     done
-    add_clone redis "promotable=true notify=true interleave=true" wait_last_known_master=true
+    add_clone redis "promotable=true notify=true interleave=true" "${redis_parameters[@]}"
     add_address Mandatory
 }

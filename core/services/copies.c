@@ -1,0 +1,153 @@
+/* See copies.h. */
+#include "core/services/copies.h"
+
+#include <string.h>
+
+/* The numbers of promoted copies. Each includes the next. */
+struct primaries {
+    uint32_t listed;
+    uint32_t online;
+    uint32_t staying;   /* they are not about to be demoted */
+    uint32_t stranding; /* any other copy that could be promoted would replace them */
+};
+
+static struct primaries count_primaries(const struct cau_copy *copies, uint32_t count)
+{
+    struct primaries primaries = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        if (copies[i].instance & CAU_INSTANCE_PROMOTED) {
+            primaries.listed++;
+            primaries.online += copies[i].online;
+            bool stays = copies[i].online && !copies[i].drained && !copies[i].will_be_demoted;
+            primaries.staying += stays;
+            primaries.stranding += stays && copies[i].strands_follower;
+        }
+    }
+    return primaries;
+}
+
+/* Returns the state of a copy whose past the coordinator has not seen. */
+static enum cau_copy_state infer_state(const struct cau_copy *copy,
+                                       const struct cau_service *service)
+{
+    bool was_awaited = copy->noted && (copy->has_hold || copy->ban == CAU_BAN_WAIVED);
+    if (was_awaited || cau_ban_is_in_force(copy->ban)) {
+        return CAU_COPY_OUTDATED;
+    }
+    if (!(copy->instance & CAU_INSTANCE_RUNNING)) {
+        bool left_behind =
+            copy->suspended && copy->note == CAU_COPY_LEFT_BEHIND && service->needs_primary;
+        return left_behind ? CAU_COPY_OUTDATED : CAU_COPY_UNKNOWN;
+    }
+    if (copy->instance & CAU_INSTANCE_UNANSWERED) {
+        return CAU_COPY_UNKNOWN;
+    }
+    return copy->instance & CAU_INSTANCE_BEHIND ? CAU_COPY_OUTDATED : CAU_COPY_CURRENT;
+}
+
+/* A running copy does not become outdated by a measurement, because every replica looks
+ * disconnected while its primary stops. */
+static void update_state(struct cau_copy_record *record, const struct cau_copy *copy,
+                         const struct cau_service *service, const struct primaries *primaries)
+{
+    if (record->state == CAU_COPY_UNKNOWN) {
+        record->state = (uint8_t)infer_state(copy, service);
+    }
+    if (copy->instance & CAU_INSTANCE_PROMOTED) {
+        /* Beside another primary, as with Galera, the promotion is how a copy catches up. */
+        record->promoted_outdated |= record->state == CAU_COPY_OUTDATED && primaries->listed == 1 &&
+                                     !service->score_proves_sync;
+        record->state = CAU_COPY_CURRENT;
+    } else if (copy->instance & CAU_INSTANCE_RUNNING) {
+        if (primaries->online > 0 && copy->online && !(copy->instance & CAU_INSTANCE_BEHIND)) {
+            record->state = CAU_COPY_CURRENT;
+        }
+    } else if (copy->in_service && service->now.running >= service->configured) {
+        record->state = CAU_COPY_UNKNOWN; /* a spare node, which has no copy to miss anything */
+    } else if (record->state == CAU_COPY_CURRENT || copy->note != CAU_COPY_ABSENT) {
+        /* After a drain, a successor may be promoted and lost between two views. */
+        bool misses_writes = (copy->suspended ? primaries->listed : primaries->online) > 0;
+        record->state = misses_writes ? CAU_COPY_OUTDATED : record->state;
+    }
+}
+
+/* Returns the ban that an outdated copy needs. The run answers for a node that it returns, and for
+ * any copy that starts while it has drained the latest one. */
+static enum cau_ban choose_ban(const struct cau_copy *copy, const struct cau_service *service,
+                               const struct primaries *primaries, bool in_switchover)
+{
+    if (primaries->staying > primaries->stranding) {
+        return CAU_BAN_NONE;
+    }
+    if (copy->ban == CAU_BAN_WAIVED) {
+        return CAU_BAN_WAIVED;
+    }
+    if (primaries->staying > 0) {
+        return copy->suspended || copy->ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+    }
+    if (service->waits_for_copies) {
+        return CAU_BAN_NONE;
+    }
+    bool is_stopped = !(copy->instance & CAU_INSTANCE_RUNNING);
+    return is_stopped && (copy->suspended || in_switchover) ? CAU_BAN_INSTANCE
+                                                            : (enum cau_ban)copy->ban;
+}
+
+void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
+                       uint32_t count, const struct cau_service *service)
+{
+    if (!service->serves || service->configured < 2 || service->stateless) {
+        memset(records, 0, count * sizeof *records);
+        return;
+    }
+    const struct primaries primaries = count_primaries(copies, count);
+    bool in_switchover = false;
+    for (uint32_t i = 0; i < count; i++) {
+        update_state(&records[i], &copies[i], service, &primaries);
+        in_switchover |= copies[i].drained && records[i].state == CAU_COPY_CURRENT;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        bool outdated = records[i].state == CAU_COPY_OUTDATED;
+        records[i].ban = outdated
+                             ? (uint8_t)choose_ban(&copies[i], service, &primaries, in_switchover)
+                             : CAU_BAN_NONE;
+        records[i].awaits_primary = outdated && primaries.staying == 0;
+        records[i].needs_hold =
+            outdated && primaries.staying > 0 && copies[i].online && copies[i].ban != CAU_BAN_NONE;
+        records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
+    }
+}
+
+void cau_copy_lose_sight(struct cau_copy_record *record)
+{
+    if (record->state == CAU_COPY_CURRENT) {
+        record->state = CAU_COPY_UNKNOWN;
+    }
+}
+
+enum cau_copy_note cau_copy_note_of(const struct cau_copy_record *record,
+                                    const struct cau_service *service, uint8_t instance)
+{
+    uint32_t own = (instance & CAU_INSTANCE_RUNNING) != 0;
+    if (record->state == CAU_COPY_UNKNOWN && own == 0) {
+        return CAU_COPY_ABSENT;
+    }
+    return record->state != CAU_COPY_OUTDATED && service->now.running <= own ? CAU_COPY_ALONE
+                                                                             : CAU_COPY_LEFT_BEHIND;
+}
+
+void cau_facts_add_copy(struct cau_node_facts *facts, uint32_t service,
+                        const struct cau_copy_record *record)
+{
+    if (record->awaits_primary && facts->awaits_primary == 0) {
+        facts->awaits_primary = service;
+    }
+    if (record->promoted_outdated && facts->promoted_outdated == 0) {
+        facts->promoted_outdated = service;
+    }
+    /* The node's note lacks a copy that an earlier run or a failure has stopped. */
+    if (record->is_held && facts->service_monitored == 0) {
+        facts->service_monitored = service;
+        facts->still_behind |= record->state == CAU_COPY_OUTDATED;
+    }
+}

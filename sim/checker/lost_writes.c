@@ -1,0 +1,91 @@
+/* Checks that the warning about lost writes is neither false (S74) nor missing (S94). */
+#include "sim/checker/state.h"
+
+/* Returns whether one coordinator could watch the replicas all the time. */
+static bool was_always_watched(const struct sim_checker *c)
+{
+    return c->run.lockings <= 1 && c->last_cut_change == LONG_AGO && !c->refused &&
+           !c->judge.happened[SIM_COORDINATOR_DIED] && !c->judge.happened[SIM_QUORUM_LOST];
+}
+
+static void on_replica_changed(struct sim_checker *c, const struct sim_event *event, uint32_t index)
+{
+    struct judged_copy *copy = &c->judged[event->node].copy;
+    struct sim_role_truth role;
+    sim_world_role(c->judge.world, index, &role);
+    if (role.node != event->node) {
+        return;
+    }
+    if (role.promoted && !copy->promoted) {
+        /* Replication can be measured only until the primary goes. */
+        c->judge.promoted_unmeasured |=
+            copy->caught_up_at != 0 &&
+            (copy->caught_up_at >= c->judge.primary_left_at - checker_slack(c) ||
+             c->has_impairments);
+        if (!copy->lost_writes && copy->drained && c->scenario->roles[index].probed &&
+            role.promoted_lagging && c->judge.writes_lost_at == 0 &&
+            c->judge.locked_at != SIM_NEVER) {
+            c->judge.writes_lost_at = event->at;
+        }
+    } else if (!role.promoted && copy->promoted) {
+        c->judge.primary_left_at = event->at;
+        if (c->judge.writes_lost_at == event->at) { /* no view can show so brief a promotion */
+            c->judge.writes_lost_at = 0;
+        }
+    }
+    if (copy->lags && role.in_sync) {
+        copy->caught_up_at = event->at;
+        copy->drained = false;
+    }
+    copy->lags = !role.in_sync;
+    copy->promoted = role.promoted;
+    copy->lost_writes = role.promoted_lagging;
+}
+
+/* Returns whether a drained copy was promoted with writes missing, long enough before `at`. */
+static bool is_loss_known(const struct sim_checker *c, sim_nsec at)
+{
+    return c->judge.writes_lost_at != 0 && c->judge.writes_lost_at < at - checker_slack(c);
+}
+
+void lost_writes_event(struct sim_checker *c, const struct sim_event *event)
+{
+    if (event->kind == SIM_SERVICE_CHANGED && c->scenario->services[event->value].promotable) {
+        const struct scenario_service *service = &c->scenario->services[event->value];
+        for (uint32_t i = 0; i < service->role_count; i++) {
+            on_replica_changed(c, event, service->roles[i]);
+        }
+    } else if (event->kind == SIM_SUSPENDED) {
+        c->judged[event->node].copy.drained = true;
+        if (was_always_watched(c) && violates(c, RULE_S94, is_loss_known(c, event->sent_at))) {
+            checker_violation(c, event->at, "S94: %s is drained although writes were lost",
+                              node_name(c, event->node));
+        }
+    }
+}
+
+void lost_writes_check_result(struct sim_checker *c, const struct cau_record *result)
+{
+    bool is_noted = (result->notes & CAU_NOTE_LAGGING_PROMOTED) != 0;
+    bool may_be_true =
+        sim_world_stale_promotion(c->judge.world) != CAU_NO_NODE || c->judge.promoted_unmeasured;
+    enum sim_exemption unseen = exempt_if(!was_always_watched(c), EXEMPT_RECENT_FAULT);
+    if (violates_unless(c, RULE_S74, is_noted && !may_be_true, unseen)) {
+        checker_violation(c, c->now, "S74: LaggingPromoted is noted, but did not happen");
+    }
+    /* A hold is what tells a successor that a replica was still catching up. */
+    const struct cau_policy *policy = &run_options(c)->policy;
+    bool has_holds = policy->recover_limit_ms > 0 && policy->pause != CAU_PAUSE_NO_DRAIN;
+    if (violates_unless(c, RULE_S94, !is_noted && is_loss_known(c, c->now), has_holds ? EXEMPT_NONE : unseen)) {
+        checker_violation(c, c->now, "S94: writes were lost, but LaggingPromoted is not noted");
+    }
+    if (violates(c, RULE_S94,
+                 is_noted && result->status == CAU_STATUS_SUCCEEDED &&
+                     !(result->notes & CAU_NOTE_RECOVERED))) {
+        checker_violation(c, c->now, "S94: the run succeeds although writes may be lost");
+    }
+    c->judge.writes_lost_at = 0;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        c->judged[n].copy.drained = false;
+    }
+}

@@ -1,0 +1,164 @@
+#!/bin/sh
+# An outdated copy is not promoted unless a person asks for that, and its promotion is reported [SPEC 9.24, 9.25].
+. tests/cli/paper.sh
+. tests/cli/advice.sh
+mask_wording 's/^[0-9:]{8} +//; s/[0-9-]{10}T[0-9:]{8}Z/TIME/; s/ban\.[0-9]+/ban.SECONDS/'
+
+caucus() { "$CAUCUS" "$@" --force --no-forecast; }
+keep_score() { crm_attribute --node "$1" --name master-db --update "$2" && converge; } # it survives a crash, as PAF's does
+
+# pair AGENT [META=VALUE]: the primary and its address are on n2, and so is web. An installation lasts until $tmp/go exists,
+# and the replica on n1 then lags while $tmp/lag exists.
+pair() {
+    cluster 2 "$(clone db "$@" promotable=true)$(primitive address)$(primitive web)" "$(location web n2 1000)
+        <rsc_colocation id='with' rsc='address' with-rsc='db-clone' with-rsc-role='Promoted' score='INFINITY'/>"
+    rm -f "$tmp/lag" "$tmp/go" "$tmp/notices"
+    for node in n1 n2; do
+        mkdir -p "$paper/$node/etc/caucus/replica-probes"
+        printf '#!/bin/sh\n[ ! -e "%s/lag" ]\n' "$tmp" >"$paper/$node/etc/caucus/replica-probes/db"
+        chmod 755 "$paper/$node/etc/caucus/replica-probes/db"
+    done
+    keep_score n2 100
+    keep_score n1 1
+    echo "touch '$tmp/lag'; until [ -e '$tmp/go' ]; do sleep 0.1; done" >"$paper/installer"
+}
+install_on_replica() { # OPTION...
+    start --nodes n1 "$@"
+    await test -e "$tmp/lag"
+}
+kill_coordinator() {
+    kill -KILL "$coordinator"
+    wait "$coordinator" || :
+}
+primary_returns() {
+    echo n2 >>"$paper/members"
+    converge --node-up n2
+}
+runs() { placement | grep -qF " $1 "; }
+report_is() { want "the report must satisfy $1: $(cat "$tmp/log")" jq -se "last.ClusterResult | $1" "$tmp"/runs/*/report.json; }
+
+echo "the copy waits for the primary, and the node's other services do not"
+pair Stateful
+install_on_replica
+dies n2
+touch "$tmp/go"
+await recorded n1 NoPrimary
+is_placed web@n1
+never ' db\*n1'
+primary_returns
+await runs db@n1
+keep_score n1 3600 # a hold has replaced the ban
+never ' db\*n1'
+keep_score n1 1
+rm "$tmp/lag"
+wait "$coordinator" || :
+is_placed 'db*n2'
+cib_lacks caucus-hold-
+report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
+
+echo "without the primary, the summary, the notice and status give the command that accepts the loss"
+pair Stateful
+printf '#!/bin/sh\ncat >>"%s/notices"\n' "$tmp" >"$tmp/notify"
+chmod 755 "$tmp/notify"
+install_on_replica --recover-limit 3s --notify "command=$tmp/notify"
+dies n2
+touch "$tmp/go"
+exits 1
+never ' db\*n1'
+report_is '.BannedCopies | map([.Service, .Node, .OutdatedSince != null]) == [["db", "n1", true]]'
+report_is 'any(.Items[]; .Id == "Unchecked") and all(.Items[]; .Id != "MarkedSuspect")'
+expect_log_wording '^Now .* db on n1'
+expect_log_wording '^Next .*cibadmin'
+expect_match "$tmp/notices" 'db on n1 .* since 20.*cibadmin --modify'
+cp "$paper/cib" "$tmp/banned"
+ends 0 status root@n1
+want "the advice must work" follow ACCEPT_LOSS "$tmp/out" 0
+is_placed 'db*n1' address@n1
+
+echo "a ban that outlives its run is reported, and the next run lifts it"
+cp "$tmp/banned" "$paper/cib"
+primary_returns
+is_placed 'db*n2'
+ends 0 status root@n1
+expect_wording "$tmp/out" '^Now .* db .* on n1'
+"$CAUCUS" check root@n1 >"$tmp/log" 2>&1 || :
+expect_log_wording ' db on n1.*\[holds]'
+rm "$tmp/lag" "$paper/installer"
+start
+exits 0
+cib_lacks caucus-hold-
+
+echo "a successor knows that the copy is outdated, and stops when a person has it promoted"
+pair Stateful
+install_on_replica
+kill_coordinator
+dies n2
+touch "$tmp/go"
+start --nodes n1 --take-over
+await recorded n1 NoPrimary
+never ' db\*n1'
+ends 0 status root@n1
+expect_match "$tmp/out" 'db on n1 .* since 20'
+want "the advice must work" follow ACCEPT_LOSS "$tmp/out" 0
+exits 1
+expect_log_wording '^Cause'
+cib_lacks caucus-hold-
+
+echo "recover bans the copy before it says how to end the standby"
+pair Stateful
+install_on_replica
+kill_coordinator
+dies n2
+touch "$tmp/go"
+"$CAUCUS" recover root@n1 --force 2>"$tmp/log"
+grep '^ *crm_attribute' "$tmp/log" | sh -e
+converge
+is_placed web@n1
+never ' db\*n1'
+
+echo "a crash during the catch-up loses writes, so no further node is drained"
+pair Stateful
+start
+touch "$tmp/go"
+await recorded n1 ReplicaBehind
+dies n2
+await recorded n2 LaggingPromoted
+primary_returns
+exits 1
+updated n1
+report_is '.Items[0].Id == "LostWrites"'
+
+echo "a primary that cannot have its address is replaced only when the copy has caught up"
+pair Stateful
+install_on_replica
+crm_resource --quiet --ban --resource address --node n2
+converge
+touch "$tmp/go"
+await recorded n1 ReplicaBehind
+always ' db\*n2'
+rm "$tmp/lag"
+await runs address@n1
+wait "$coordinator" || :
+report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
+
+echo "a drained primary that nobody has replaced returns without a ban"
+pair Stateful
+echo '--op-fail=db_promote_0@n1=1' >"$paper/broken"
+start --nodes n2
+exits 1
+is_placed 'db*n2'
+expect_no_match "$tmp/log" 'db on n2 is outdated'
+
+for exception in galera 'Stateful caucus-stateless=true'; do
+    echo "no ban for $exception"
+    # shellcheck disable=SC2086 # an agent and its attribute
+    pair $exception
+    install_on_replica --recover-limit 3s
+    dies n2
+    touch "$tmp/go"
+    wait "$coordinator" || :
+    is_placed 'db*n1'
+    report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
+done
+
+finish "outdated copies are banned, and their promotion is reported"

@@ -1,0 +1,39 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with the tests
+# client.sh - a client that writes to a database, and counts the acknowledged writes that are missing.
+write_limit=4 write_pause=0.5 # in seconds
+
+await() { # SECONDS COMMAND...
+    local limit=$((SECONDS + $1))
+    until "${@:2}" >/dev/null 2>&1; do
+        [ $SECONDS -lt $limit ] || return 1
+        sleep 1
+    done
+}
+
+start_writing() {
+    # shellcheck disable=SC2016 # the node's shell expands it
+    outside bash -c 'touch /run/writing
+        for ((id = EPOCHSECONDS * 100; ; id++)); do
+            [ -e /run/writing ] || exit 0
+            eval "timeout $1 $0" >/dev/null 2>&1 && echo "$id $EPOCHREALTIME"
+            sleep "$2"
+        done' "$write" "$write_limit" "$write_pause" >"$work/$name/writes" </dev/null &
+    writer=$!
+    started+=("$writer")
+    await 400 wrote_more_than 0 || fail "$name: the client cannot write"
+}
+wrote_more_than() { [ "$(wc -l <"$work/$name/writes")" -gt "$1" ]; }
+nothing_lost() { # sets lost: the acknowledged writes that some member lacks
+    local node
+    lost=$(for node in "${members[@]}"; do
+        comm -23 <(cut -d ' ' -f 1 "$work/$name/writes" | sort) <(stored "$node" | sort)
+    done | sort -u | wc -l)
+    [ "$lost" = 0 ]
+}
+stop_writing() {
+    await 120 wrote_more_than "$(wc -l <"$work/$name/writes")" || problem="the client cannot write"
+    outside rm /run/writing
+    wait "$writer"
+    if [ -n "$risk" ]; then nothing_lost || true; else await 180 nothing_lost || problem="writes are missing"; fi
+    outside crm_resource --wait --timeout 300s >/dev/null || problem="the cluster does not settle"
+}
