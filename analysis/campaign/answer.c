@@ -291,6 +291,11 @@ void report_append_findings(struct cau_text *text, const struct report *report)
                            "later harm is missing and fast policies may look too safe. Repeat the "
                            "campaign's command for complete figures.\n");
     }
+    if (report->without_writes) {
+        cau_text_say(text,
+                     "An earlier version did not count lost writes in these runs, so a policy that "
+                     "loses them may look safe. Repeat the campaign's command to count them.\n");
+    }
     append_conditions(text, report);
     append_runs(text, report);
     append_effects(text, report);

@@ -28,6 +28,7 @@ void report_measure(struct report *report, struct report_cell *cell,
     }
     report->without_aftermath |=
         results->rows[0].result.of[RESULT_FIRST_WITH_AFTERMATH] == RESULT_NONE;
+    report->without_writes |= isnan(cell->summary.events[SUMMARY_WRITES_LOST].value);
     struct choice_row *row = &cell->row;
     row->runs = results->count;
     row->strata = results->strata;

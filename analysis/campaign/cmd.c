@@ -81,9 +81,9 @@ int campaign_cmd_report(char **args)
     static const struct cau_flag flags[] = {
         CAU_OPERAND("DIR", "directory", request, dir),
         {"--risk", "EVENT",
-         "the event to avoid above all, which the risk chart shows: quorum_lost (the default), "
-         "failed, partially_failed, canceled, refused, node_failed, left_suspended, not_ended or "
-         "not_through (the run is aborted)",
+         "the event that the risk chart shows: quorum_lost (the default), or one to avoid above "
+         "all: writes_lost, failed, partially_failed, canceled, refused, node_failed, "
+         "left_suspended, not_ended or not_through (the run is aborted)",
          CAU_FLAG_CALL, .take = take_risk},
         {"--plot", "MEASURE",
          "what the figure `sweep` shows: a column of summary.csv that has an interval, such as "

@@ -169,6 +169,11 @@ int report_read(struct report *report, const char *dir, enum summary_event risk,
     if (rc != 0) {
         return rc;
     }
+    if (risk == SUMMARY_WRITES_LOST && report->without_writes) {
+        *reterr_why = xasprintf(
+            "%s: an earlier version did not count lost writes; repeat the campaign's command", dir);
+        return -EINVAL;
+    }
     read_plan(report);
     report_check_plan(report);
     report_choose(report);

@@ -73,6 +73,7 @@ struct report {
     bool has_bad_updates;   /* the first cell gives them a rate */
     bool weighted;          /* runs were added for them where that was needed */
     bool is_checked;        /* `caucus campaign check` has accepted the plan */
+    bool without_writes;    /* an earlier version made some runs, and did not count lost writes */
     bool without_aftermath; /* see RESULT_FIRST_WITH_AFTERMATH */
     bool has_strength;
     struct choice_strength strengths[SIM_RATE_SCALES];
@@ -122,6 +123,8 @@ void report_print_interval(FILE *to, const struct stats_interval *interval, cons
 
 /* What follows the name of a column's mean in a CSV; see RESULT_SUFFIX. */
 const char *report_mean_suffix(const struct report *report, int column);
+/* Returns the name of an event's column, with that suffix if it needs one. */
+const char *report_event_column(const struct report *report, int event);
 
 /* The files; 0, or < 0 with a message. report_figures may also return PLOT_NO_GNUPLOT. */
 int report_tables(const struct report *report, char **reterr_why);

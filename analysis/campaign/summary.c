@@ -51,6 +51,16 @@ static uint64_t run_that_took(const struct result_cell *cell, double minutes)
     return (uint64_t)cell->rows[0].run;
 }
 
+/* Marks the probability of lost writes as unknown if an earlier version made any of the runs. */
+static void clear_unmeasured_events(const struct result_cell *cell, struct stats_interval *events)
+{
+    for (size_t i = 0; i < cell->count; i++) {
+        if (cell->rows[i].result.of[RESULT_WRITES_LOST] == RESULT_NONE) {
+            events[CAMPAIGN_WRITES_LOST] = (struct stats_interval){NAN, NAN, NAN};
+        }
+    }
+}
+
 static void count(const struct result_cell *cell, struct summary *ret)
 {
     const struct stats_strata *strata = cell->strata;
@@ -115,6 +125,7 @@ void summary_make(const struct result_cell *cell, struct summary *ret)
     size_t plain = cell->count - cell->added;
     *ret = (struct summary){.cell = cell->cell, .runs = plain, .added = cell->added};
     count(cell, ret);
+    clear_unmeasured_events(cell, ret->events);
     for (size_t m = 0; m < RESULT_COLUMNS; m++) {
         for (size_t i = 0; i < cell->count; i++) {
             values[i] = number_of(&cell->rows[i], NULL, m);
@@ -208,6 +219,8 @@ void comparison_make(const struct result_cell *cell, const struct result_cell *o
     for (int e = 0; e < SUMMARY_EVENTS; e++) {
         ret->events[e] = event_of(pairs, ret->pairs, strata, e);
     }
+    clear_unmeasured_events(cell, ret->events);
+    clear_unmeasured_events(other, ret->events);
     for (size_t m = 0; m < RESULT_COLUMNS; m++) {
         for (size_t i = 0; i < ret->pairs; i++) {
             values[i] = number_of(pairs[i].a, pairs[i].b, m);

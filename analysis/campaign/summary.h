@@ -12,6 +12,7 @@
 /* What may happen in a run (enum campaign_event), and one thing more. */
 enum summary_event {
     SUMMARY_QUORUM_LOST = CAMPAIGN_QUORUM_LOST,
+    SUMMARY_WRITES_LOST = CAMPAIGN_WRITES_LOST,
     SUMMARY_NOT_THROUGH = CAMPAIGN_EVENTS, /* the run is aborted */
     SUMMARY_EVENTS
 };

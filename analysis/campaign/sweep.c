@@ -20,7 +20,7 @@ static const char *column_of(const struct report *report, int measure)
 {
     if (measure < FIRST_MEAN) {
         return measure < FIRST_EVENT ? summary_quantile_words[measure]
-                                     : summary_event_words[measure - FIRST_EVENT];
+                                     : report_event_column(report, measure - FIRST_EVENT);
     }
     const char *mean = result_columns[measure - FIRST_MEAN].mean;
     return mean == NULL ? NULL

@@ -28,14 +28,27 @@ static void say_names(FILE *to, const char *name, const char *suffix)
     fprintf(to, ",%s%s,%s%s_low,%s%s_high", name, suffix, name, suffix, name, suffix);
 }
 
-const char *report_mean_suffix(const struct report *report, int column)
+static const char *suffix_if_factor(const struct report *report, const char *name)
 {
-    for (size_t f = 0; column > RESULT_SERVICES_LOST && f < report->factor_count; f++) {
-        if (strcmp(report->factors[f], result_columns[column].mean) == 0) {
+    for (size_t f = 0; f < report->factor_count; f++) {
+        if (strcmp(report->factors[f], name) == 0) {
             return RESULT_SUFFIX;
         }
     }
     return "";
+}
+
+const char *report_mean_suffix(const struct report *report, int column)
+{
+    return column > RESULT_SERVICES_LOST ? suffix_if_factor(report, result_columns[column].mean)
+                                         : "";
+}
+
+const char *report_event_column(const struct report *report, int event)
+{
+    const char *name = summary_event_words[event];
+    return run_memory_textf(report->memory, "%s%s", name,
+                            event == SUMMARY_WRITES_LOST ? suffix_if_factor(report, name) : "");
 }
 
 static void say_key(FILE *to, const struct report *report, const struct report_cell *cell)
@@ -57,7 +70,8 @@ static void say_key_names(FILE *to, const struct report *report)
 }
 
 /* The means of the columns `from` to `to` - 1. Those that came later are at the end of a row, so
- * that no column has ever changed its position. */
+ * that no column has ever changed its position. The event of lost writes is among them for that
+ * reason. */
 #define LATER RESULT_WORST_DOWN
 
 static void print_mean_names(FILE *file, const struct report *report, int from, int to)
@@ -65,15 +79,20 @@ static void print_mean_names(FILE *file, const struct report *report, int from, 
     for (int c = from; c < to; c++) {
         if (result_columns[c].mean != NULL) {
             say_names(file, result_columns[c].mean, report_mean_suffix(report, c));
+        } else if (c == RESULT_WRITES_LOST) {
+            say_names(file, report_event_column(report, SUMMARY_WRITES_LOST), "");
         }
     }
 }
 
-static void print_means(FILE *file, const struct stats_interval *means, int from, int to)
+static void print_means(FILE *file, const struct stats_interval *events,
+                        const struct stats_interval *means, int from, int to)
 {
     for (int c = from; c < to; c++) {
         if (result_columns[c].mean != NULL) {
             report_print_interval(file, &means[c], "");
+        } else if (c == RESULT_WRITES_LOST) {
+            report_print_interval(file, &events[SUMMARY_WRITES_LOST], "");
         }
     }
 }
@@ -82,7 +101,9 @@ static void print_means(FILE *file, const struct stats_interval *means, int from
 static void say_shared_names(FILE *to, const struct report *report)
 {
     for (int e = 0; e < SUMMARY_EVENTS; e++) {
-        say_names(to, summary_event_words[e], "");
+        if (e != SUMMARY_WRITES_LOST) {
+            say_names(to, summary_event_words[e], "");
+        }
     }
     print_mean_names(to, report, 0, LATER);
 }
@@ -91,9 +112,11 @@ static void say_shared(FILE *to, const struct stats_interval *events,
                        const struct stats_interval *means)
 {
     for (int e = 0; e < SUMMARY_EVENTS; e++) {
-        report_print_interval(to, &events[e], "");
+        if (e != SUMMARY_WRITES_LOST) {
+            report_print_interval(to, &events[e], "");
+        }
     }
-    print_means(to, means, 0, LATER);
+    print_means(to, events, means, 0, LATER);
 }
 
 static void write_summary(FILE *to, const struct report *report)
@@ -122,7 +145,7 @@ static void write_summary(FILE *to, const struct report *report)
         }
         say_shared(to, s->events, s->means);
         fprintf(to, ",%" PRIu64 ",%" PRIu64, s->median_run, s->worst_run);
-        print_means(to, s->means, LATER, RESULT_COLUMNS);
+        print_means(to, s->events, s->means, LATER, RESULT_COLUMNS);
         fputc('\n', to);
     }
 }
@@ -146,7 +169,7 @@ static void write_comparison(FILE *to, const struct report *report)
         fprintf(to, ",%" PRIu64 ",%" PRIu64, c->pairs, c->through);
         report_print_interval(to, &c->length, "");
         say_shared(to, c->events, c->means);
-        print_means(to, c->means, LATER, RESULT_COLUMNS);
+        print_means(to, c->events, c->means, LATER, RESULT_COLUMNS);
         fputc('\n', to);
     }
 }

@@ -44,14 +44,16 @@ enum campaign_event {
     CAMPAIGN_QUORUM_LOST,      /* for a moment no partition was quorate */
     CAMPAIGN_LEFT_SUSPENDED,   /* a node was left out of service by the run */
     CAMPAIGN_NOT_ENDED,        /* no coordinator brought it to an end */
+    CAMPAIGN_WRITES_LOST,      /* an outdated replica was promoted */
     CAMPAIGN_EVENTS
 };
 #define CAMPAIGN_EVENT_WORDS                                                                       \
     "failed", "partially_failed", "canceled", "refused", "node_failed", "quorum_lost",             \
-        "left_suspended", "not_ended"
+        "left_suspended", "not_ended", "writes_lost"
 #define CAMPAIGN_EVENT_PHRASES                                                                     \
     "the run fails", "the run partially fails", "the run is canceled", "the run is refused",       \
-        "a node fails", "quorum is lost", "a node is left out of service", "the run never ends"
+        "a node fails", "quorum is lost", "a node is left out of service", "the run never ends",   \
+        "writes are lost"
 extern const struct cau_words campaign_event_words; /* "failed", ... */
 
 /* A number, or a duration: what a range and a distribution are made of. */

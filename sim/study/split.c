@@ -20,6 +20,7 @@ enum sim_ladder sim_ladder_to(const struct sim_requirement *what)
         [CAMPAIGN_QUORUM_LOST] = SIM_LADDER_VOTES,
         [CAMPAIGN_LEFT_SUSPENDED] = SIM_LADDER_FAILURES,
         [CAMPAIGN_NOT_ENDED] = SIM_LADDER_VOTES,
+        [CAMPAIGN_WRITES_LOST] = SIM_LADDER_VOTES,
         [CAMPAIGN_EVENTS] = SIM_LADDER_FAILURES, /* longer than a limit */
     };
     return (enum sim_ladder)to[what->event];

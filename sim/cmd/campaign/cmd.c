@@ -239,13 +239,17 @@ static int set_other_runs_aside(const struct request *request)
     if (stored == NULL || (*stored != '\0' && !streq(stored, "1/1"))) {
         return code; /* open_out() refuses a damaged store, and a part */
     }
-    code = campaign_compare_sample(&c, &difference);
+    char *why = NULL;
+    int lacks_writes = store_lacks_column(c.store, RESULT_WRITES_LOST, &why);
+    code = lacks_writes < 0 ? campaign_fail(why) : campaign_compare_sample(&c, &difference);
+    if (lacks_writes > 0) {
+        cau_replace(&difference, xstrdup("an earlier version did not count lost writes"));
+    }
     if (code != 0 || difference == NULL) {
         return code;
     }
     store_close(c.store);
     c.store = NULL;
-    char *why = NULL;
     if (folder_set_aside(request->out, c.campaign, &why) != 0) {
         return campaign_fail(why);
     }

@@ -364,12 +364,14 @@ static const char *const risks[CAMPAIGN_EVENTS] = {
     [CAMPAIGN_QUORUM_LOST] = "quorum is lost",
     [CAMPAIGN_LEFT_SUSPENDED] = "a node stays out of service",
     [CAMPAIGN_NOT_ENDED] = "the run does not end",
+    [CAMPAIGN_WRITES_LOST] = "writes are lost, because an outdated replica is promoted",
 };
 
-/* Durations alone can fail a node. What happens in every run has a line of its own. */
+/* Durations alone can fail a node. What happens in every run has a line of its own, except for lost
+ * writes. */
 static bool has_seen_risks(const struct sim_estimate *estimate)
 {
-    bool any = false;
+    bool any = estimate->events[CAMPAIGN_WRITES_LOST].hits > 0;
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         any |= estimate->events[i].hits > 0 && estimate->events[i].hits < estimate->runs;
     }

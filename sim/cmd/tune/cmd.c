@@ -341,6 +341,7 @@ static const struct cau_command command = {
         "meet.\n\n" QUESTION_SUBJECT_HELP,
     .background =
         "A policy is recommended only if all of the following are true:\n\n"
+        "writes\tAn outdated replica is promoted no more often.\n"
         "quorum\tQuorum is lost no more often. The time without a spare vote does not grow by "
         "significantly more than 20 %.\n"
         "services\tServices are down at most 10 % longer, and are not still down at the end "
@@ -353,10 +354,10 @@ static const struct cau_command command = {
         "bad updates\tAn update that fails, breaks a service, does not boot or crashes its node "
         "later harms no more nodes, and the last kind costs quorum no more often. A faster policy "
         "that fails this is tried again with a canary.\n"
-        "faults\tNo single fault of `caucus verify`, with the same seed, causes a loss of quorum "
-        "or of a service that it does not cause now. An outage of up to two minutes more than a "
-        "failover is not counted, nor is a temporary one that only shifts to another node or to a "
-        "service from the same node. With more than eight nodes, a sample of the faults is "
+        "faults\tNo single fault of `caucus verify`, with the same seed, causes a loss of writes, "
+        "quorum or a service that it does not cause now. An outage of up to two minutes more than "
+        "a failover is not counted, nor is a temporary one that only shifts to another node or to "
+        "a service from the same node. With more than eight nodes, a sample of the faults is "
         "tried.\n\nA requirement on EVENT replaces its default limit; 'P(EVENT)<=own' means no "
         "more often than now. If the current policy fails a requirement, a slower one may be "
         "recommended.\n\n" QUESTION_CLUSTER_HELP

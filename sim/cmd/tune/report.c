@@ -307,7 +307,7 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
     }
     add_strength(out, tune);
     output_field(out, "Faults",
-                 "no single fault that was tried causes a new loss of quorum or of a "
+                 "no single fault that was tried causes a new loss of writes, quorum or a "
                  "service; %" PRIu64 " of the %" PRIu64
                  " cases of `caucus verify --faults 1` were tried, with the timing of this seed",
                  tune->tried, tune->placements);

@@ -179,8 +179,7 @@ static struct sim_evidence evidence_of(const struct sim_estimate_options *option
         .hides_failure = estimate->hides_failure,
         .needs_rates = true,
         .about_quorum = requirement->event == CAMPAIGN_QUORUM_LOST,
-        .about_outcome =
-            requirement->event < CAMPAIGN_EVENTS && requirement->event != CAMPAIGN_QUORUM_LOST,
+        .about_outcome = result_is_outcome_event(requirement->event),
         .needs_fencing = requirement->event == SIM_EVENT_DOWN,
         .guessed_placements =
             estimate->unasked_out > 0 &&
@@ -271,7 +270,8 @@ static struct sim_judgement judge_count(const struct sim_estimate_options *optio
     if (complete && verdict == SIM_PASS && !sim_has_failures(options->scenario)) {
         cau_text_say(&detail, "; no faults were simulated");
     } else if (complete && verdict == SIM_PASS &&
-               options->requirements[index].event == CAMPAIGN_QUORUM_LOST &&
+               (options->requirements[index].event == CAMPAIGN_QUORUM_LOST ||
+                options->requirements[index].event == CAMPAIGN_WRITES_LOST) &&
                !sim_can_lose_votes(options->scenario)) {
         cau_text_say(&detail, "; no node, link or witness fails at random in this scenario");
     }

@@ -98,6 +98,19 @@ static void track_quorum(struct sim_meter *meter, const struct sim_event *event)
     }
 }
 
+/* Counts the replicas that have so far been promoted while they were outdated. */
+static uint32_t count_outdated_promotions(const struct sim_meter *meter,
+                                          const struct sim_world *world)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < meter->scenario->role_count; i++) {
+        struct sim_role_truth role;
+        sim_world_role(world, i, &role);
+        count += role.promoted_lagging;
+    }
+    return count;
+}
+
 void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
                      const struct sim_event *event)
 {
@@ -116,7 +129,10 @@ void sim_meter_event(struct sim_meter *meter, const struct sim_world *world,
         }
         return;
     }
-    meter->inherited &= !begins_fault[event->kind] && !disturbs[event->kind];
+    if (meter->inherited && (begins_fault[event->kind] || disturbs[event->kind])) {
+        meter->inherited = false;
+        meter->inherited_promotions = count_outdated_promotions(meter, world);
+    }
     if (event->kind == SIM_SERVICE_CHANGED) {
         service_meter_poll(&meter->services[event->value], world, event->value, meter->inherited);
     }
@@ -152,6 +168,8 @@ void sim_meter_run_over(struct sim_meter *meter, const struct sim_world *world)
 void sim_meter_end(struct sim_meter *meter, const struct sim_world *world, sim_nsec end)
 {
     meter->stale_service = sim_world_stale_promotion(world);
+    meter->writes_lost = meter->stale_service != CAU_NO_NODE && !meter->inherited &&
+                         count_outdated_promotions(meter, world) > meter->inherited_promotions;
     meter->fencing_failed = sim_world_fencing_has_failed(world);
     meter->end = end;
     node_meter_end(&meter->nodes, world);
@@ -213,6 +231,7 @@ void sim_meter_read(struct sim_meter *meter, const struct sim_outcome *outcome, 
     node_meter_read(&meter->nodes, scenario,
                     ret->of[RESULT_OUTCOME] == RESULT_FAILED && !sim_is_limit_exceeded(why), ret);
     service_meter_read(meter->services, scenario->service_count, ret);
+    ret->of[RESULT_WRITES_LOST] = meter->writes_lost;
     ret->of[RESULT_QUORUM_LOSSES] = quorum->losses;
     ret->of[RESULT_NO_QUORUM] =
         (quorum->total + (quorum->since != SIM_NEVER ? meter->end - quorum->since : 0)) / MSEC;

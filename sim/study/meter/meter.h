@@ -32,6 +32,8 @@ struct sim_meter {
     bool guessed;                      /* a placement, because the scenario does not know it */
     uint32_t stale_service; /* this and the next after sim_meter_end: sim_world_stale_promotion() */
     bool fencing_failed;
+    bool writes_lost; /* after sim_meter_end: an outdated promotion that is not inherited */
+    uint32_t inherited_promotions; /* of outdated replicas */
     bool begun, run_is_over;
     sim_nsec started_at; /* of the first coordinator, if that began the measurement; or SIM_NEVER */
     bool inherited;      /* harm that strikes now would be */

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #define CONFIDENCE        0.99 /* two-sided, of one comparison: a table has dozens */
-/* Lost quorum and lost services are rare, so a few runs are all the evidence there is. To overlook
- * them costs more than to choose a slower policy in vain. */
+/* Losses of writes, quorum and services are rare, so a few runs are all the evidence there is. To
+ * overlook them costs more than to choose a slower policy in vain. */
 #define OUTAGE_CONFIDENCE 0.9
 
 /* ---- criteria ---- */
@@ -118,8 +118,8 @@ void choice_show_columns(struct choice *choice, const struct choice_row *row)
     for (size_t c = 0; c < CHOICE_RISK; c++) {
         choice->errors[c] = fmax(choice->errors[c], row->errors[c]);
         double figure = row->figures[c];
-        bool hide_zero =
-            c == CHOICE_VIOLATIONS || c == MEASURE_SERVICE_LOST || c == MEASURE_NO_SPARE_COPY;
+        bool hide_zero = c == CHOICE_VIOLATIONS || c == MEASURE_WRITES_LOST ||
+                         c == MEASURE_SERVICE_LOST || c == MEASURE_NO_SPARE_COPY;
         bool repeats = c == MEASURE_TOTAL_DOWNTIME && figure == row->figures[MEASURE_DOWNTIME];
         /* Otherwise the days only repeat the duration, or the number of unpatched nodes. */
         repeats |= c == MEASURE_DAYS && isnan(row->figures[MEASURE_HARMED]) &&
@@ -261,7 +261,7 @@ bool choice_is_worse(const struct choice *choice, const struct choice_row *a,
     if (criterion == CHOICE_VIOLATIONS) {
         return a->means[criterion] > 0 && b->means[criterion] == 0;
     }
-    bool outage = criterion == MEASURE_QUORUM_LOST || criterion == MEASURE_SERVICE_LOST;
+    bool outage = criterion <= MEASURE_SERVICE_LOST;
     struct stats_interval more =
         choice_difference(a, b, criterion, outage ? OUTAGE_CONFIDENCE : CONFIDENCE);
     return more.low > 0 && measure_matters(measure_for(criterion), more.value, b->means[criterion]);

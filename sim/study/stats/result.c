@@ -27,6 +27,7 @@ uint32_t result_events(const struct result *r)
     return by_outcome[r->of[RESULT_OUTCOME]] |
            (uint32_t)(r->of[RESULT_NODES_FAILED] > 0) << CAMPAIGN_NODE_FAILED |
            (uint32_t)(r->of[RESULT_QUORUM_LOSSES] > 0) << CAMPAIGN_QUORUM_LOST |
+           (uint32_t)(r->of[RESULT_WRITES_LOST] > 0) << CAMPAIGN_WRITES_LOST |
            (uint32_t)(r->of[RESULT_LEFT_SUSPENDED] > 0) << CAMPAIGN_LEFT_SUSPENDED;
 }
 

@@ -81,7 +81,9 @@
     X(DOWN_BEFORE, "nodes_down_before", "nodes", NUMBER, NULL, 1,                                  \
       "nodes that a fault had taken down before the run began")                                    \
     X(NO_QUORUM_BEFORE, "no_quorum_before", "", NUMBER, NULL, 1,                                   \
-      "1 if such faults alone cost quorum; that loss and its outages count in no other column")
+      "1 if such faults alone cost quorum; that loss and its outages count in no other column")    \
+    X(WRITES_LOST, "writes_lost", "", NUMBER, NULL, 1,                                             \
+      "1 if an outdated replica was promoted, which loses the writes that it has missed")
 /* clang-format on */
 
 #define RESULT_ID(id, name, unit, type, mean, per, what) RESULT_##id,
@@ -136,6 +138,14 @@ struct result {
 
 /* What happened in it, as bits: 1 << enum campaign_event. */
 uint32_t result_events(const struct result *result);
+
+/* Returns whether an event describes how the run or its nodes ended, rather than harm to the
+ * cluster or a time limit. */
+static inline bool result_is_outcome_event(uint32_t event)
+{
+    return event < CAMPAIGN_EVENTS && event != CAMPAIGN_QUORUM_LOST &&
+           event != CAMPAIGN_WRITES_LOST;
+}
 
 /* Its length, ms; INFINITY: it did not end. Of `through` also where not all nodes had their turn:
  * who gives up is soon done, and nothing is. */

@@ -17,6 +17,7 @@ static const struct {
     enum measure measure;
     enum tune_effect if_worse;
 } rows[] = {
+    {"writes are lost in ", " of the runs", MEASURE_WRITES_LOST, TUNE_LESS_SAFE},
     {"quorum is lost in ", " of the runs", MEASURE_QUORUM_LOST, TUNE_LESS_SAFE},
     {"a service stays down after ", " of the runs", MEASURE_SERVICE_LOST, TUNE_LESS_SAFE},
     {"a run loses ", " nodes", MEASURE_NODES_LOST, TUNE_LESS_SAFE},

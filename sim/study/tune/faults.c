@@ -184,6 +184,28 @@ static bool is_known_elsewhere(struct tune_faults *faults, struct sim_timing tim
     return false;
 }
 
+/* Does the policy have this risk already? A promotion depends on which node has the primary, which
+ * any change of the order shuffles, so the same kind of fault on another target counts too. */
+static bool has_risk(struct tune_faults *faults, const struct verify_fault *fault,
+                     enum tune_risk risk)
+{
+    uint32_t what = faults->present.scenario->service_count + risk;
+    /* The last timings have few moments, and are made to show a loss of quorum. */
+    for (uint32_t i = 0, count = faults->present.count; i < count; i++) {
+        uint32_t pass = risk == TUNE_QUORUM ? count - 1 - i : i;
+        if (is_known_in(faults, pass, fault, what, FOR_A_WHILE)) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; risk == TUNE_WRITES && i < faults->index.count; i++) {
+        const struct verify_fault *other = &faults->index.list[i].fault;
+        if (other->kind == fault->kind && is_known_in(faults, 0, other, what, FOR_A_WHILE)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static char *check_placement(struct tune_faults *faults, struct verify_space *space,
                              const struct verify_placement *placement)
 {
@@ -195,6 +217,9 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
         faults->defect = true;
         cau_text_say(&text, "`caucus verify` finds a bug in Caucus");
     }
+    bool loses_writes = text.size == 0 && losses[scenario->service_count + TUNE_WRITES] > NO_LOSS &&
+                        !has_risk(faults, placement->faults, TUNE_WRITES);
+    cau_text_say(&text, loses_writes ? "writes are lost" : "");
     for (uint32_t what = quorum + 1; text.size == 0 && what-- > 0;) {
         if (losses[what] > NO_LOSS &&
             !is_known(faults, space->base.timing, placement->faults, what, losses[what]) &&
@@ -211,7 +236,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     if (text.size == 0) {
         return NULL;
     }
-    faults->about_quorum = losses[quorum] > NO_LOSS && !faults->defect;
+    faults->about_quorum = losses[quorum] > NO_LOSS && !loses_writes && !faults->defect;
     cau_text_say(&text, " if ");
     verify_describe_faults(
         &text, scenario,
@@ -298,28 +323,6 @@ char *tune_faults_check(struct tune_faults *faults, const struct scenario *candi
 }
 
 /* ---- two policies side by side ---- */
-
-/* Does the policy have this risk already? A promotion depends on which node has the primary, which
- * any change of the order shuffles, so the same kind of fault on another target counts too. */
-static bool has_risk(struct tune_faults *faults, const struct verify_fault *fault,
-                     enum tune_risk risk)
-{
-    uint32_t what = faults->present.scenario->service_count + risk;
-    /* The last timings have few moments, and are made to show a loss of quorum. */
-    for (uint32_t i = 0, count = faults->present.count; i < count; i++) {
-        uint32_t pass = risk == TUNE_QUORUM ? count - 1 - i : i;
-        if (is_known_in(faults, pass, fault, what, FOR_A_WHILE)) {
-            return true;
-        }
-    }
-    for (uint32_t i = 0; risk == TUNE_WRITES && i < faults->index.count; i++) {
-        const struct verify_fault *other = &faults->index.list[i].fault;
-        if (other->kind == fault->kind && is_known_in(faults, 0, other, what, FOR_A_WHILE)) {
-            return true;
-        }
-    }
-    return false;
-}
 
 struct new_risks {
     struct tune_faults *faults, *other;

@@ -1,5 +1,5 @@
 /* The rule that sampling cannot check: under the search of `verify`, no single fault may cost
- * quorum or a service that it does not cost with the present policy.
+ * writes, quorum or a service that it does not cost with the present policy.
  *
  * A fault costs a service if it adds the downtime of a failover and more than two minutes. Losing
  * something for good is worse than losing it for a while. */

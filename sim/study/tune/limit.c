@@ -9,8 +9,9 @@
 
 static void add_event(struct tune_limits *limits, struct sim_requirement requirement)
 {
-    bool is_grave =
-        requirement.event == CAMPAIGN_QUORUM_LOST || requirement.event == SIM_EVENT_DOWN;
+    bool is_grave = requirement.event == CAMPAIGN_WRITES_LOST ||
+                    requirement.event == CAMPAIGN_QUORUM_LOST ||
+                    requirement.event == SIM_EVENT_DOWN;
     enum tune_rule own = is_grave ? TUNE_NOT_MORE : TUNE_WITHIN_MARGIN;
     limits->list[limits->count++] =
         (struct tune_limit){requirement, MEASURES, requirement.own ? own : TUNE_BELOW, false};
@@ -46,7 +47,7 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
     static const char *const defaults[CAMPAIGN_EVENTS] = {
         "P(failed)<=own",         "P(partially_failed)<=own", "P(canceled)<=own",
         "P(refused)<=own",        "P(node_failed)<=own",      "P(quorum_lost)<=own",
-        "P(left_suspended)<=own", "P(not_ended)<=own"};
+        "P(left_suspended)<=own", "P(not_ended)<=own",        "P(writes_lost)<=own"};
     uint32_t covered = 0; /* a bit for each event */
     bool may_risk_quorum = false, may_fail_more = false;
     *ret = (struct tune_limits){.given = given, .given_count = count};
@@ -54,8 +55,7 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
         add_event(ret, given[i]);
         covered |= 1u << given[i].event;
         may_risk_quorum |= given[i].event == CAMPAIGN_QUORUM_LOST && !given[i].own;
-        may_fail_more |= given[i].event < CAMPAIGN_EVENTS &&
-                         given[i].event != CAMPAIGN_QUORUM_LOST && !given[i].own;
+        may_fail_more |= result_is_outcome_event(given[i].event) && !given[i].own;
     }
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         struct sim_requirement requirement = {.text = defaults[i]};

@@ -104,7 +104,8 @@ static uint32_t pick(const struct tune *tune, const struct shortlist *shortlist)
 static bool is_about_outages(const struct tune_limit *limit)
 {
     return limit->measure == MEASURES
-               ? limit->requirement.event == CAMPAIGN_QUORUM_LOST
+               ? limit->requirement.event == CAMPAIGN_QUORUM_LOST ||
+                     limit->requirement.event == CAMPAIGN_WRITES_LOST
                : limit->measure == MEASURE_SERVICE_LOST ||
                      limit->measure == MEASURE_NO_SPARE_VOTE ||
                      limit->measure == MEASURE_DOWNTIME || limit->measure == MEASURE_TOTAL_DOWNTIME;
