@@ -6,6 +6,7 @@
 #include "core/driver/journal.h"
 #include "core/util/owned.h"
 #include "sim/run/play.h"
+#include "sim/run/rival_notes.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -76,6 +77,10 @@ static void on_action(void *ctx, const struct cau_action *action)
     }
     if (watch != NULL && watch->record != NULL) {
         watch->record(watch->ctx, h->index, &action->record);
+    }
+    if (action->record.type == CAU_REC_CLUSTER_RESULT && h->play->outcome.by_rival &&
+        !h->play->options.quiet) {
+        h->outcome->missing_notes = sim_rival_notes_find(h) & ~action->record.notes;
     }
     if (action->record.canary && action->record.status == CAU_STATUS_SUCCEEDED &&
         !h->play->options.quiet) {

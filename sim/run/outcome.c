@@ -1,8 +1,10 @@
 /* What has come of a run: its texts are made from recordings and event log when somebody asks. */
 #include "core/util/alloc.h"
 #include "sim/run/play.h"
+#include "sim/run/rival_notes.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 static int tell(const struct sim_outcome *outcome, uint32_t coordinator, enum sim_text what,
                 struct cau_sink *sink)
@@ -40,6 +42,10 @@ char *sim_outcome_text(const struct sim_outcome *outcome, uint32_t coordinator, 
     }
     if (rc < 0) {
         abort();
+    }
+    if (what == SIM_TEXT_RECORDS && outcome->coordinators[coordinator].missing_notes != 0) {
+        sim_rival_notes_insert(&sink.data, outcome->coordinators[coordinator].missing_notes);
+        sink.size = strlen(sink.data);
     }
     if (ret_size != NULL) {
         *ret_size = sink.size;

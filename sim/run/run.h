@@ -68,6 +68,8 @@ struct sim_outcome_coordinator {
     uint64_t turns;
     uint64_t digest; /* of its decider as it stood last; 0: it never started */
     int exit;        /* enum cau_exit; CAU_EXIT_INTERNAL after an error, or if it never ended */
+    /* Of another tool: the notes that its result lacks; see rival_notes.h. */
+    uint32_t missing_notes;
     bool started, ended, died;
     char *error; /* why it could not start or go on, a sentence, or NULL */
 };
