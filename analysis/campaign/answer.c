@@ -223,7 +223,8 @@ static void append_effects(struct cau_text *text, const struct report *report)
     }
 }
 
-static void append_violations(struct cau_text *text, const struct choice_row *candidate)
+static void append_violations(struct cau_text *text, const struct report *report,
+                              const struct choice_row *candidate)
 {
     const struct summary *first = NULL;
     uint64_t broken = 0, runs = 0;
@@ -236,8 +237,10 @@ static void append_violations(struct cau_text *text, const struct choice_row *ca
     if (first != NULL) {
         cau_text_printf(text,
                         "%s has a safety violation in %" PRIu64 " of %" PRIu64
-                        " runs, first in run %" PRIu64 " of cell %" PRIu64 ".\n",
+                        " runs, first in run %" PRIu64 " of cell %" PRIu64,
                         candidate->name, broken, runs, first->broken_run, first->cell);
+        const char *violation = report_find_violation(report, first);
+        cau_text_printf(text, violation != NULL ? " (%s).\n" : ".\n", violation);
     }
 }
 
@@ -300,6 +303,6 @@ void report_append_findings(struct cau_text *text, const struct report *report)
     append_runs(text, report);
     append_effects(text, report);
     for (size_t i = 0; i < report->candidate_count; i++) {
-        append_violations(text, &report->candidates[i]);
+        append_violations(text, report, &report->candidates[i]);
     }
 }

@@ -1,5 +1,6 @@
 /* The parts of the report that need the plan, which only `caucus campaign` can interpret: its notes
- * on the plan, and timelines of a typical run and of the longest one. */
+ * on the plan, the rule that a run has violated, and timelines of a typical run and of the longest
+ * one. */
 #include "analysis/campaign/report.h"
 
 #include "analysis/tables.h"
@@ -42,6 +43,24 @@ void report_check_plan(struct report *report)
     report->notes = memcpy(run_memory_get(report->memory, size), text.data, size);
     report->assumed = assumed != NULL ? run_memory_text(report->memory, assumed) : NULL;
     report->current_cell = cJSON_IsNumber(current) ? current->valueint : -1;
+}
+
+const char *report_find_violation(const struct report *report, const struct summary *cell)
+{
+    CAU_OWNED char *out = xasprintf("%s/.violation-%ld", report->dir, (long)getpid());
+    CAU_OWNED char *number = xasprintf("%" PRIu64, cell->cell);
+    CAU_OWNED char *run = xasprintf("%" PRIu64, cell->broken_run);
+    CAU_OWNED char *output = NULL;
+    static const char marker[] = " violated an invariant: ";
+    const char *const argv[] = {"caucus", "campaign", "repeat", report->dir,   number,
+                                run,      "--out",    out,      "--no-charts", NULL};
+    process_capture(
+        &(struct process){.argv = argv, .sibling = true, .err = PROCESS_TO(STDOUT_FILENO)},
+        SIZE_MAX / 2, &output);
+    cau_remove_tree(out, false);
+    char *found = output != NULL ? strstr(output, marker) : NULL;
+    return found != NULL ? run_memory_text(report->memory, strsep(&found, "\n") + strlen(marker))
+                         : NULL;
 }
 
 /* ---- timelines ---- */

@@ -142,5 +142,8 @@ void report_add_timelines(struct output *out, const struct report *report);
 /* plan.c: these need the plan, and do nothing without it. */
 void report_draw_timelines(const struct report *report, const char *gnuplot);
 void report_check_plan(struct report *report); /* sets `notes`, `assumed` and `current_cell` */
+/* Simulates the cell's first run with a safety violation again, and returns a description of that
+ * violation, or NULL if it does not recur. */
+const char *report_find_violation(const struct report *report, const struct summary *cell);
 
 #endif

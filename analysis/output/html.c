@@ -10,6 +10,10 @@ static const char style[] =
     "dl{grid-template-columns:minmax(6.5em,max-content) 1fr}dt{grid-column:1}dd{grid-column:2}\n"
     ".outcome{font-weight:600}.scroll{margin:.5rem 0}a{white-space:nowrap}\n"
     "tbody th,td{max-width:32rem}thead th{white-space:normal}td.n,th.n{padding-right:.8rem}\n"
+    /* A comparison of many measures must fit a laptop's screen. */
+    "table:has(th:nth-child(12)){font-size:.8rem}"
+    "table:has(th:nth-child(12)) .n{padding-right:.5rem}"
+    "table:has(th:nth-child(12)) th.n{font-weight:400}\n"
     "tr.choice{background:var(--stripe);font-weight:600}\n"
     ".bar{height:4px;margin:2px 0 0 auto;background:#5b8bc9}\n"
     ".swatch{display:inline-block;width:.9em;height:.9em;margin-right:.4em}\n"

@@ -53,6 +53,9 @@ static void choose_panels(struct chart *chart)
     const struct choice *choice = chart->choice;
     struct choice_reason reasons[CHOICE_REASONS_MAX];
     size_t count = choice_find_reasons(choice, reasons);
+    if (rows_differ(choice, CHOICE_VIOLATIONS)) {
+        add_panel(chart, CHOICE_VIOLATIONS);
+    }
     for (size_t i = 0; i < count; i++) {
         add_panel(chart, reasons[i].criterion);
         chart->mean_duration |=

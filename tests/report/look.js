@@ -53,6 +53,13 @@ async function checkFirstScreen(page, name) {
     await page.screenshot({ path: `${name}-screen.png` });
 }
 
+// No column of a comparison is cut off in a small window.
+async function checkTableFits(page, name) {
+    await page.setViewportSize({ width: 1100, height: 900 });
+    if (await page.locator('.scroll[aria-label="Results"]').evaluate((box) => box.scrollWidth > box.clientWidth))
+        complain(name, '1100 wide: the results are cut off');
+}
+
 async function look(browser, name, file) {
     const page = await browser.newPage();
     page.on('request', (request) => {
@@ -64,6 +71,8 @@ async function look(browser, name, file) {
     await page.evaluate(axe);
     if (name.startsWith('readme-'))
         await checkFirstScreen(page, name);
+    if (name === 'comparison')
+        await checkTableFits(page, name);
     const rules = await check(page, name, 1200);
     await check(page, name, 420);
     const tables = await tab(page, name);

@@ -53,6 +53,20 @@ static size_t find_step(const struct choice *choice, const struct choice_row *be
     return step;
 }
 
+/* Returns the step of the first kind of harm that `worse` clearly does more of, or STEPS. For a row
+ * with safety violations, only that is worth adding as a reason. */
+static size_t find_harm_step(const struct choice *choice, const struct choice_row *better,
+                             const struct choice_row *worse)
+{
+    for (size_t step = 0; step < CHOICE_CRITERIA; step++) {
+        size_t c = choice_criterion_at(step);
+        if (choice_is_harm(c) && choice_beats(choice, better, worse, c, false)) {
+            return step;
+        }
+    }
+    return STEPS;
+}
+
 size_t choice_find_reasons(const struct choice *choice,
                            struct choice_reason ret[CHOICE_REASONS_MAX])
 {
@@ -60,8 +74,10 @@ size_t choice_find_reasons(const struct choice *choice,
     size_t count = 0;
     for (size_t i = 0; i < choice->count; i++) {
         const struct choice_row *row = choice->rows[i];
-        if (row->beaten_in != CHOICE_CRITERIA && row->beaten_in != CHOICE_VIOLATIONS) {
-            size_t step = find_step(choice, chosen, row), c = choice_criterion_at(step);
+        if (row->beaten_in != CHOICE_CRITERIA) {
+            size_t step = row->beaten_in == CHOICE_VIOLATIONS ? find_harm_step(choice, chosen, row)
+                                                              : find_step(choice, chosen, row);
+            size_t c = choice_criterion_at(step);
             bool closer = closest[step] == NULL || row->means[c] < closest[step]->means[c];
             closest[step] = closer ? row : closest[step];
         }

@@ -150,7 +150,8 @@ static void test_findings(void)
 {
     write_example();
     answers(
-        "Choose slow. Safety violations rule out 1 of the 2 rows.\n\n"
+        "Choose slow: quorum is lost less often than with fast (0 % against 10 %). Safety "
+        "violations rule out 1 of the 2 rows.\n\n"
         "  Policy  Duration 90th pct  Run finishes  Total downtime  Quorum lost  No spare vote  "
         "Safety violation\n"
         "* slow                3h34m          99 %              2s          0 %             1m     "
@@ -162,6 +163,8 @@ static void test_findings(void)
         "- An earlier version measured these runs only until each one ended, so later harm is "
         "missing and fast policies may look too safe. Repeat the campaign's command for complete "
         "figures.\n"
+        "- An earlier version did not count lost writes in these runs, so a policy that loses them "
+        "may look safe. Repeat the campaign's command to count them.\n"
         "- The plan tries 2 cases and does not say how likely each is, so a share of the cases, "
         "or an average over them, is not a probability.\n"
         "- Runs: 400, in 4 cells of 100. Aborted: 2; they count as never finishing.\n"
