@@ -48,7 +48,7 @@ old_columns new >expected.csv
 campaign report new
 want "the summary has the factor" [ "$(column new/summary.csv nodes_lost)" = '[1][2]' ]
 want "and the mean of the column" [ "$(column new/summary.csv nodes_lost.result)" = "$(
-    awk -F, 'NR > 1 { sum[$1] += $(NF - 6) } END { printf "[%.6g][%.6g]", sum[0] / 70, sum[1] / 70 }' new/results.csv
+    awk -F, 'NR > 1 { sum[$1] += $(NF - 7) } END { printf "[%.6g][%.6g]", sum[0] / 70, sum[1] / 70 }' new/results.csv
 )" ]
 
 cp -r new old
@@ -64,7 +64,7 @@ warning=$(grep '^- [^0-9]*$' out) || :
 campaign report new
 echo "$warning" | grep -vxF -f out >only-earlier || :
 expect_wording only-earlier .
-need 2 "warnings, about uncounted nodes and later harm," "$(wc -l <only-earlier)"
+need 3 "warnings, about uncounted nodes, later harm and lost writes," "$(wc -l <only-earlier)"
 
 cp -r new resumed
 downgrade resumed 'run >= 30'

@@ -29,6 +29,7 @@
     X(finished_runs)                                                                               \
     X(aborted_runs)                                                                                \
     X(failed_runs)                                                                                 \
+    X(writes_lost)                                                                                 \
     X(quorum_lost)                                                                                 \
     X(left_down)                                                                                   \
     X(long_outage)                                                                                 \
@@ -238,6 +239,7 @@ static void add_run(struct sums *sums, const struct scenario *scenario, uint64_t
     }
     add_services(sums, &observer, wait_for_harm(play, observer.ended));
     add_nodes(sums, &observer, sim_play_world(play));
+    sums->writes_lost += sim_world_stale_promotion(sim_play_world(play)) != CAU_NO_NODE;
 
     struct sim_outcome outcome;
     sim_play_end(play, &outcome);

@@ -35,8 +35,8 @@ VARIANTS = 3
 BY_NAME = {measure.name: measure for measure in reference.MEASURES}
 # The figures of safety under each condition.
 FIGURES = {
-    "own rates": [BY_NAME[name] for name in ("quorum_lost", "left_down", "lost", "no_spare_vote", "no_spare_copy",
-                                             "downtime", "total_downtime")] + [Measure("aborted_runs", "runs", 0.25, 0)],
+    "own rates": [BY_NAME[name] for name in ("writes_lost", "quorum_lost", "left_down", "lost", "no_spare_vote",
+                                             "no_spare_copy", "downtime", "total_downtime")] + [Measure("aborted_runs", "runs", 0.25, 0)],
     "fails": [BY_NAME["harmed"]],
     "breaks": [BY_NAME["harmed"]],
     "kills": [BY_NAME["harmed"]],

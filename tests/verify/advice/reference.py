@@ -15,6 +15,7 @@ Estimate = namedtuple("Estimate", "value low high")
 # The clusters have no windows, so FitsWindow is missing.
 Measure = namedtuple("Measure", "name runs amount share")
 MEASURES = (
+    Measure("writes_lost", "runs", 0.0005, 0.1),
     Measure("quorum_lost", "runs", 0.0005, 0.1),
     Measure("left_down", "runs", 0.0005, 0.1),
     Measure("lost", "runs", 0.25, 0.25),
@@ -29,7 +30,7 @@ MEASURES = (
     Measure("duration", "finished_runs", 60, 0.02),
 )
 # The harm that each additional abort must prevent.
-HARM_PER_ABORT = {"quorum_lost": 0.5, "left_down": 0.5, "lost": 1, "harmed": 1}
+HARM_PER_ABORT = {"writes_lost": 0.5, "quorum_lost": 0.5, "left_down": 0.5, "lost": 1, "harmed": 1}
 
 
 def total(batches, name):

@@ -272,6 +272,8 @@ static void test_aborts_save_no_downtime(void)
 
 static void test_quorum_and_downtime_have_none(void)
 {
+    CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_WRITES_LOST, 1, 1, 0), SIM_INCONCLUSIVE);
+    CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_WRITES_LOST, 1, 10, 0), SIM_FAIL);
     CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_QUORUM_LOSSES, 1, 1, 1), SIM_PASS);
     CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_QUORUM_LOSSES, 1, 1, 0), SIM_INCONCLUSIVE);
     CU_ASSERT_EQUAL(verdict_of(NULL, RESULT_WORST_DOWN, 1000, 109, 100), SIM_PASS);
@@ -310,6 +312,19 @@ static char *new_loss(const char *text, const char *present, const char *candida
     scenario_free(before);
     scenario_free(after);
     return why;
+}
+
+static void test_a_fault_may_not_cost_writes(void)
+{
+#define REPLICA                                                                                    \
+    "\"service\": \"db\", \"promotable\": true, \"probed\": true, \"catch_up\": \"20m\"}"
+    static const char database[] =
+        CLUSTER "\"nodes\": 5, \"policy\": {\"force_pause_and_drain\": true}, \"roles\": ["
+                "{\"name\": \"a\", \"node\": \"node1\", \"promoted\": true, " REPLICA ", "
+                "{\"name\": \"b\", \"node\": \"node2\", " REPLICA "], " UPDATE;
+    const char *no_wait = "policy.recover_limit=0s";
+    CU_ASSERT_TRUE(is_message(new_loss(database, NULL, no_wait), "writes are lost"));
+    CU_ASSERT_PTR_NULL(new_loss(database, no_wait, no_wait));
 }
 
 static void test_a_fault_may_not_cost_quorum(void)
@@ -418,6 +433,7 @@ int main(void)
         {"aborts save no downtime", test_aborts_save_no_downtime},
         {"quorum and downtime have none", test_quorum_and_downtime_have_none},
         {"aborted runs never finish", test_aborted_runs_never_finish},
+        {"a fault may not cost writes", test_a_fault_may_not_cost_writes},
         {"a fault may not cost quorum", test_a_fault_may_not_cost_quorum},
         {"a fault may not cost a service", test_a_fault_may_not_cost_a_service},
         {"search", test_search},
