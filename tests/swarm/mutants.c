@@ -238,6 +238,7 @@ BLIND_TO(role_fixed)
 BLIND_TO(lacks)
 BLIND_TO(daemons)
 BLIND_TO(monitor_failed)
+BLIND_TO(promoted_outdated)
 BLIND_TO(migration_failed)
 BLIND_TO(sbd_lost)
 BLIND_TO(services)
@@ -548,6 +549,8 @@ const struct mutant mutants[] = {
     {"does not wait for a failover", "S73", init, step_no_outages, false},
     {"withholds more than the suspects", "S75", init, step_withholds_all, false},
     {"takes every replica for lagging", "S74", init, step_all_behind, false},
+    {"holds no primary after a fault", "S93", init, step_no_hold, false},
+    {"blind to lost writes", "S94", init, step_no_promoted_outdated, false},
     {"blind to failed monitors", "S77", init, step_no_monitor_failed, false},
     {"expects no failure at a takeover", "S92", init, step_reports_takeover, false},
     {"stops for one failed monitor", "S78", init, step_blames_monitor, false},

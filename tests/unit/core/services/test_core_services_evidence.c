@@ -74,12 +74,13 @@ static void test_holds(void)
         {"being stopped", {DB(1), .stopped = true}, {{2, 1, 2}, GOOD}, false},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
-        CHECK_ROW(cau_hold_is_needed(&rows[i].service, &rows[i].note) == rows[i].needed);
+        CHECK_ROW(cau_hold_is_needed(&rows[i].service, &rows[i].note, false) == rows[i].needed);
     }
-    CU_ASSERT_FALSE(cau_hold_may_end(LAGGING));
-    CU_ASSERT_TRUE(cau_hold_may_end(GOOD));
-    CU_ASSERT_TRUE(cau_hold_may_end(0));
-    CU_ASSERT_TRUE(cau_hold_may_end(PRIMARY | LAGGING));
+    CU_ASSERT_FALSE(cau_hold_may_end(LAGGING, false));
+    CU_ASSERT_TRUE(cau_hold_may_end(GOOD, false));
+    CU_ASSERT_TRUE(cau_hold_may_end(0, false));
+    CU_ASSERT_FALSE(cau_hold_may_end(0, true));
+    CU_ASSERT_TRUE(cau_hold_may_end(PRIMARY | LAGGING, false));
     CU_ASSERT_TRUE(cau_hold_is_obsolete(GOOD, CAU_FACT_GOOD, true));
     CU_ASSERT_TRUE(cau_hold_is_obsolete(GOOD, CAU_FACT_UNKNOWN, false));
     CU_ASSERT_FALSE(cau_hold_is_obsolete(GOOD, CAU_FACT_UNKNOWN, true));

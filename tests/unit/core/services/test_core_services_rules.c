@@ -69,6 +69,7 @@ static void test_objections(void)
         const char *name;
         struct cau_service service;
         uint8_t promoted, other; /* instances that remain after the drain, or 0 */
+        uint8_t own;
         bool electing, fixed, unasked;
         enum cau_reason why;
     } rows[] = {
@@ -84,6 +85,8 @@ static void test_objections(void)
         {"follows an election", {WEB(1)}, .electing = true, .why = ALLOWED},
         {"switchover", {DB(3, 1, 2)}, GOOD, LAGGING, .why = ALLOWED},
         {"lagging successor", {DB(3, 1, 2)}, LAGGING, GOOD, .why = BEHIND},
+        {"also if it may stop", {DB(2, 1, 1), .may_stop = true}, LAGGING, .why = BEHIND},
+        {"a copy starts", {DB(2, 1, 2), .planned.running = 3}, GOOD, .own = PRIMARY, .why = BEHIND},
         {"the primary stays", {DB(2, 1, 2)}, PRIMARY | LAGGING, .why = ALLOWED},
         {"no score", {DB(2, 1, 1)}, 0, UNSCORED, .why = NO_REPLICA},
         {"promotion planned", {DB(2, 0, 1), .planned.promoted = 1}, 0, UNSCORED, .why = NO_REPLICA},
@@ -96,7 +99,7 @@ static void test_objections(void)
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
         struct cau_drain drain = {
-            .fixed = rows[i].fixed, .predicted = !rows[i].unasked, .electing = rows[i].electing};
+            .budget.own = rows[i].own, .fixed = rows[i].fixed, .predicted = !rows[i].unasked, .electing = rows[i].electing};
         if (rows[i].promoted != 0) {
             cau_drain_add_instance(&drain, rows[i].promoted, true);
         }

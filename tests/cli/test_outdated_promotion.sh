@@ -1,0 +1,69 @@
+#!/bin/sh
+# Simulated faults in which a run could have an outdated replica promoted [SPEC 3.2, 9.2, 9.24, 9.25].
+. tests/lib/checks.sh
+
+database() { # NODES AGENT
+    "$CAUCUS" scenario new --nodes "$1" --database postgresql | sed "s/pgsqlms/$2/" >"$tmp/s.json"
+}
+simulate() { # OPTION...
+    rm -rf "$tmp/run"
+    code=0
+    "$CAUCUS" simulate "$tmp/s.json" --engine heap --no-charts --out "$tmp/run" "$@" >"$tmp/summary" 2>&1 || code=$?
+    want "the simulation must work: $(cat "$tmp/summary")" [ $code -le 3 ]
+}
+report_is() { want "$1 is wanted: $(cat "$tmp/summary")" jq -e ".ClusterResult | $1" "$tmp/run/report.json"; }
+keeps_writes() {
+    want "no write may be lost: $(cat "$tmp/summary")" jq -e '.result.writes_lost == 0' "$tmp/run/manifest.json"
+    report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
+}
+recovers() {
+    keeps_writes
+    report_is '.ServicesDown == null and .BannedCopies == null'
+}
+
+for agent in redis mysql pgsqlms pgsql mariadb; do
+    echo "$agent: the primary is reset while the other node installs, and while it restarts"
+    database 2 $agent
+    simulate --fault crash:node=node2,when=node1:Installing,after=2m,lasts=30s
+    recovers
+    simulate --fault crash:node=node2,when=node1:Restarting,after=30s,lasts=1s
+    recovers
+done
+
+echo "the primary stays off"
+database 2 redis
+simulate --fault crash:node=node2,when=node1:Installing,after=2m
+keeps_writes
+report_is '.BannedCopies[0].Node == "node1" and any(.Items[]; .Id == "AcceptLoss")'
+report_is 'all(.Items[]; .Id != "MarkedSuspect" or .Nodes == ["node2"])'
+
+echo "the successor crashes before its promotion, so the drained primary has missed nothing"
+simulate --fault crash:node=node2,when=node1:Suspending,after=1s
+recovers
+
+echo "the address cannot start on the successor, and draws the primary back only when that is in sync"
+simulate --fault failed_start:node=node2,service=db-address,when=node1:Suspending
+recovers
+
+echo "of three copies, the one that lags is promoted"
+database 3 mysql
+simulate --fault crash:node=node1,when=node2:Resuming,after=25s,lasts=30s
+report_is '.ExitCode == 1 and .Items[0].Id == "LostWrites"'
+want "no drain may follow" jq -se '.[(map(.Event) | index("crash")):] | all(.Event != "suspended")' "$tmp/run/world.ndjson"
+
+echo "a copy rejoins just before, or during, the drain of the primary"
+jq -n '{caucus: 1, cluster: {name: "c"}, nodes: [{name: "db%", count: 3}, {name: "web%", count: 2}],
+    roles: [range(1; 4) | {name: "pg\(.)", service: "db", node: "db\(.)", promotable: true, probed: true, catch_up: "1m", promoted: (. == 1)}],
+    updates: [{id: "kernel", install: "90s", restart: true}], policy: {node_order: ["web1", "db2", "db3", "db1", "web2"]}}' >"$tmp/s.json"
+for seconds in $(seq 20 30); do
+    simulate --fault "crash:node=db1,when=web1:Restarting,after=10s,lasts=${seconds}s"
+    recovers
+done
+
+echo "the observer is cut off for a moment, and calls the node that installs unclean"
+for length in 2201ms 2400ms; do
+    simulate --fault isolate:node=db1,when=web1:Installing,after=1m,lasts=$length
+    expect_no_match "$tmp/run/records.ndjson" '"web1".*NodeLost'
+done
+
+finish "no run has an outdated replica promoted unnoticed"

@@ -1,0 +1,132 @@
+/* Which copies are outdated, and which bans they need [SPEC 9.24, 9.25]. */
+#include "core/services/copies.h"
+#include "tests/lib/unit.h"
+
+enum {
+    REPLICA = CAU_INSTANCE_RUNNING,
+    LAGGING = REPLICA | CAU_INSTANCE_BEHIND,
+    PRIMARY = REPLICA | CAU_INSTANCE_PROMOTED,
+};
+
+#define COPY(...) ((struct cau_copy){__VA_ARGS__})
+#define UP(...)   COPY(.online = true, .in_service = true, .instance = __VA_ARGS__)
+#define OUT(...)  COPY(.online = true, .suspended = true, .drained = true, .noted = true, .note = __VA_ARGS__)
+#define DRAINED   OUT(CAU_COPY_LEFT_BEHIND)
+#define DOWN      COPY(.online = false)
+
+static struct cau_service service;
+static struct cau_copy_record records[2]; /* the tests are about the first */
+
+static void start_coordinator(void)
+{
+    service = (struct cau_service){.serves = true, .promotable = true, .needs_primary = true, .configured = 2};
+    records[0] = records[1] = (struct cau_copy_record){0};
+}
+
+/* Returns the ban that the first copy needs after this view. */
+static uint8_t see(struct cau_copy own, struct cau_copy peer)
+{
+    service.now.running = (own.instance != 0) + (uint32_t)(peer.instance != 0);
+    cau_copies_update(records, (struct cau_copy[]){own, peer}, 2, &service);
+    return records[0].ban;
+}
+
+static void drain_replica(void)
+{
+    start_coordinator();
+    see(UP(REPLICA), UP(PRIMARY));
+    CU_ASSERT_EQUAL(see(DRAINED, UP(PRIMARY)), CAU_BAN_NONE);
+}
+
+static void ban_lasts_until_a_primary_stays(void)
+{
+    drain_replica();
+    CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
+    const struct cau_copy banned = UP(0, .ban = CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(banned, UP(REPLICA)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(banned, UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(banned, UP(PRIMARY, .strands_follower = true)), CAU_BAN_PROMOTION);
+    CU_ASSERT_EQUAL(see(banned, UP(PRIMARY)), CAU_BAN_NONE);
+    CU_ASSERT_TRUE(records[0].needs_hold);
+}
+
+static void exceptions_have_no_ban(void)
+{
+    drain_replica();
+    CU_ASSERT_EQUAL(see(OUT(CAU_COPY_LEFT_BEHIND, .ban = CAU_BAN_WAIVED), DOWN), CAU_BAN_WAIVED);
+    service.waits_for_copies = true;
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_TRUE(records[0].awaits_primary);
+    drain_replica();
+    service.stateless = true;
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_FALSE(records[0].awaits_primary);
+}
+
+static void drained_primary_is_current_while_watched(void)
+{
+    start_coordinator();
+    see(UP(PRIMARY), UP(REPLICA));
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
+    cau_copy_lose_sight(&records[0]);
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
+
+    start_coordinator();
+    see(UP(PRIMARY), UP(REPLICA));
+    CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
+}
+
+static void successor_uses_the_note(void)
+{
+    start_coordinator();
+    CU_ASSERT_EQUAL(see(OUT(CAU_COPY_ALONE), DOWN), CAU_BAN_NONE);
+    see(OUT(CAU_COPY_ABSENT), UP(PRIMARY));
+    CU_ASSERT_FALSE(records[0].is_held);
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
+}
+
+static void absent_copy_is_banned_only_in_a_switchover(void)
+{
+    start_coordinator();
+    see(UP(REPLICA), UP(PRIMARY));
+    see(DOWN, UP(PRIMARY));
+    CU_ASSERT_EQUAL(see(DOWN, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DOWN, DRAINED), CAU_BAN_INSTANCE);
+}
+
+static void promotion_counts_until_measured(void)
+{
+    drain_replica();
+    see(UP(LAGGING), UP(PRIMARY));
+    see(UP(REPLICA), DOWN); /* nothing is measured without a primary */
+    see(UP(PRIMARY), DOWN);
+    CU_ASSERT_TRUE(records[0].promoted_outdated);
+
+    drain_replica();
+    see(UP(REPLICA), UP(PRIMARY));
+    see(UP(LAGGING), UP(PRIMARY)); /* the primary is stopping */
+    see(UP(PRIMARY), DOWN);
+    CU_ASSERT_FALSE(records[0].promoted_outdated);
+
+    drain_replica();
+    see(UP(PRIMARY), UP(PRIMARY));
+    CU_ASSERT_FALSE(records[0].promoted_outdated);
+
+    start_coordinator();
+    see(UP(PRIMARY, .noted = true, .has_hold = true), DOWN);
+    CU_ASSERT_TRUE(records[0].promoted_outdated);
+}
+
+static const struct unit_test tests[] = {
+    {"a ban lasts until a primary stays", ban_lasts_until_a_primary_stays},
+    {"exceptions have no ban", exceptions_have_no_ban},
+    {"a drained primary is current while it is watched", drained_primary_is_current_while_watched},
+    {"a successor uses the note", successor_uses_the_note},
+    {"an absent copy is banned only in a switchover", absent_copy_is_banned_only_in_a_switchover},
+    {"a promotion counts until the copy is measured", promotion_counts_until_measured},
+};
+
+int main(void)
+{
+    return UNIT_MAIN("core: outdated copies", tests);
+}
