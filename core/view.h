@@ -91,7 +91,8 @@ struct cau_node_facts {
     bool failed_at_start;    /* without a note: monitor_failed has failed its start instead */
     bool fencing_failed;     /* it is not clean, and the latest attempt to fence it has failed */
     bool blocked;            /* a service has failed on it, and Pacemaker waits for a cleanup */
-    uint8_t zero[3];         /* in place of padding: facts are compared as bytes */
+    bool promotion_waits;    /* a service is down until its replica has caught up [SPEC 9.24] */
+    uint8_t zero[2];         /* in place of padding: facts are compared as bytes */
 };
 
 /* Returns a service's bit in cau_node_facts.services, by its position among the guarded services.

@@ -138,6 +138,7 @@ static const struct cau_field list_facts[] = {
     PLAIN(struct cau_node_facts, failed_at_start, BOOL),
     PLAIN(struct cau_node_facts, mark_deleted, BOOL),
     PLAIN(struct cau_node_facts, fix_installed, BOOL),
+    PLAIN(struct cau_node_facts, promotion_waits, BOOL),
     PLAIN(struct cau_node_facts, awaits_primary, UINT),
     PLAIN(struct cau_node_facts, promoted_outdated, UINT),
     PLAIN(struct cau_node_facts, suspects, UINT),

@@ -57,12 +57,23 @@ static bool has_unclean_roles(const struct cau_core *core)
     return false;
 }
 
+static bool any_promotion_waits(const struct cau_core *core)
+{
+    for (uint32_t i = 0; core->service_down && i < core->plan.node_count; i++) {
+        if (cau_node_at(core, i)->facts.promotion_waits) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_failover_under_way(const struct cau_core *core)
 {
     if (!cau_lock_held(core) || view_defect(core) != CAU_WHY_NONE || core->cluster_maintenance) {
         return false;
     }
-    return core->electing || (!core->idle && (core->service_down || has_unclean_roles(core)));
+    return core->electing || any_promotion_waits(core) ||
+           (!core->idle && (core->service_down || has_unclean_roles(core)));
 }
 
 cau_msec cau_closing_deadline(const struct cau_core *core)

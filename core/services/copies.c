@@ -114,6 +114,8 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].awaits_primary = outdated && primaries.staying == 0;
         records[i].needs_hold =
             outdated && primaries.staying > 0 && copies[i].online && copies[i].ban != CAU_BAN_NONE;
+        records[i].promotion_waits =
+            copies[i].ban == CAU_BAN_PROMOTION && copies[i].in_service && primaries.staying > 0;
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
     }
 }
@@ -145,6 +147,7 @@ void cau_facts_add_copy(struct cau_node_facts *facts, uint32_t service,
     if (record->promoted_outdated && facts->promoted_outdated == 0) {
         facts->promoted_outdated = service;
     }
+    facts->promotion_waits |= record->promotion_waits;
     /* The node's note lacks a copy that an earlier run or a failure has stopped. */
     if (record->is_held && facts->service_monitored == 0) {
         facts->service_monitored = service;

@@ -54,6 +54,7 @@ struct cau_copy_record {
     uint8_t ban;         /* enum cau_ban: what it needs. No standby may end while it has another. */
     bool needs_hold;     /* before its present ban is eased to that */
     bool awaits_primary; /* it is outdated, and has nothing to catch up with */
+    bool promotion_waits;   /* it can catch up, and is banned from promotion until then */
     bool promoted_outdated; /* at some time */
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
 };

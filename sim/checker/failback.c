@@ -83,7 +83,8 @@ void checker_note_role_stop(struct sim_checker *c, const struct sim_world *world
     bool own_drain = c->turns[event->node].worked && !c->turns[event->node].succeeded;
     struct sim_service_truth service;
     sim_world_service(world, role->service, &service);
-    bool evicted = service.absent || service.failed || sim_world_is_banned(world, role->service, event->node) ||
+    bool evicted = service.absent || service.failed ||
+                   sim_world_is_banned(world, role->service, event->node) ||
                    sim_world_fail_count(world, role->service, event->node) > 0;
     /* A ban may be lifted before the stop that it caused is over. */
     sim_nsec incident_at = c->nodes[event->node].incident_at;

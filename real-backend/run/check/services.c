@@ -348,7 +348,7 @@ void check_holds(struct check *check)
     for (uint32_t i = 0; i < holds->ban_count; i++) {
         const struct ban *ban = &holds->bans[i];
         if (cau_ban_is_in_force((uint8_t)ban->kind)) {
-            check_find(check, NULL, NULL,
+            check_find(check, NULL, "",
                        "the outdated copy of %s on %s is banned; a run lifts the ban once there is "
                        "a primary",
                        ban->service, ban->node);

@@ -137,8 +137,8 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
         if (memcmp(&records[i], &before[i], sizeof *before) != 0) {
             sim_touch_for(w, coordinator, w->scenario->roles[s->roles[i]].node);
         }
-        c->has_copy_facts |=
-            records[i].awaits_primary || records[i].promoted_outdated || records[i].is_held;
+        c->has_copy_facts |= records[i].awaits_primary || records[i].promoted_outdated ||
+                             records[i].promotion_waits || records[i].is_held;
     }
 }
 

@@ -77,7 +77,8 @@ static bool deserves_score(const struct sim_world *w, uint32_t role)
                services(w)[s->service].now.running == service_at(w, s->service)->role_count;
     }
     return (r->in_sync || s->probed || s->unmeasured) &&
-           !(s->elects_late && (services(w)[s->service].now.promoted > 0 || loses_election(w, role)));
+           !(s->elects_late &&
+             (services(w)[s->service].now.promoted > 0 || loses_election(w, role)));
 }
 
 bool sim_replica_has_source(const struct sim_world *w, uint32_t service)

@@ -94,7 +94,7 @@ install_on_replica
 kill_coordinator
 dies n2
 touch "$tmp/go"
-start --nodes n1 --take-over
+start --take-over
 await recorded n1 NoPrimary
 never ' db\*n1'
 ends 0 status root@n1

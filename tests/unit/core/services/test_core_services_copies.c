@@ -10,16 +10,18 @@ enum {
 
 #define COPY(...) ((struct cau_copy){__VA_ARGS__})
 #define UP(...)   COPY(.online = true, .in_service = true, .instance = __VA_ARGS__)
-#define OUT(...)  COPY(.online = true, .suspended = true, .drained = true, .noted = true, .note = __VA_ARGS__)
-#define DRAINED   OUT(CAU_COPY_LEFT_BEHIND)
-#define DOWN      COPY(.online = false)
+#define OUT(...)                                                                                   \
+    COPY(.online = true, .suspended = true, .drained = true, .noted = true, .note = __VA_ARGS__)
+#define DRAINED OUT(CAU_COPY_LEFT_BEHIND)
+#define DOWN    COPY(.online = false)
 
 static struct cau_service service;
 static struct cau_copy_record records[2]; /* the tests are about the first */
 
 static void start_coordinator(void)
 {
-    service = (struct cau_service){.serves = true, .promotable = true, .needs_primary = true, .configured = 2};
+    service = (struct cau_service){
+        .serves = true, .promotable = true, .needs_primary = true, .configured = 2};
     records[0] = records[1] = (struct cau_copy_record){0};
 }
 

@@ -98,8 +98,10 @@ static void test_objections(void)
         {"lagging candidate", {DB(2, 1, 1)}, 0, LAGGING, .electing = true, .why = BEHIND},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {
-        struct cau_drain drain = {
-            .budget.own = rows[i].own, .fixed = rows[i].fixed, .predicted = !rows[i].unasked, .electing = rows[i].electing};
+        struct cau_drain drain = {.budget.own = rows[i].own,
+                                  .fixed = rows[i].fixed,
+                                  .predicted = !rows[i].unasked,
+                                  .electing = rows[i].electing};
         if (rows[i].promoted != 0) {
             cau_drain_add_instance(&drain, rows[i].promoted, true);
         }
