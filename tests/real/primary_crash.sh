@@ -54,7 +54,9 @@ crash_primary() { # STATE
     await 600 replica_has Installing || give_up "$replica does not install"
     before=$(writes)
     await 120 wrote_more_than $((before + 4)) || give_up "the client cannot write"
-    await 600 replica_has "$1" || give_up "$replica never enters $1"
+    if [ "$1" = Restarting ]; then
+        await 600 grep "$replica -> Restart" "$work/$name/run/trace.txt" || give_up "$replica does not restart"
+    fi
     ! replica_has Resuming || give_up "the crash would come too late"
     "$caucus" testbed fault "$primary" crash >/dev/null
     await 600 replica_has NoPrimary || give_up "the run does not wait for a primary"

@@ -19,7 +19,7 @@ pair() {
         chmod 755 "$paper/$node/etc/caucus/replica-probes/db"
     done
     keep_score n2 100
-    keep_score n1 1
+    keep_score n1 50
     echo "touch '$tmp/lag'; until [ -e '$tmp/go' ]; do sleep 0.1; done" >"$paper/installer"
 }
 install_on_replica() { # OPTION...
@@ -49,7 +49,7 @@ primary_returns
 await runs db@n1
 keep_score n1 3600 # a hold has replaced the ban
 never ' db\*n1'
-keep_score n1 1
+keep_score n1 50
 rm "$tmp/lag"
 wait "$coordinator" || :
 is_placed 'db*n2'
@@ -110,7 +110,7 @@ install_on_replica
 kill_coordinator
 dies n2
 touch "$tmp/go"
-"$CAUCUS" recover root@n1 --force 2>"$tmp/log"
+"$CAUCUS" recover root@n1 --force >"$tmp/log" 2>&1
 grep '^ *crm_attribute' "$tmp/log" | sh -e
 converge
 is_placed web@n1
