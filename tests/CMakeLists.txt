@@ -194,7 +194,7 @@ add_dependencies(tests_sanitized tests_unit tests_model tests_conformance tests_
 include(fuzz/targets.cmake)
 include(long.cmake)
 
-# Tests that take more than about 20 seconds, each with its expected seconds. .ci/run runs them (test preset minutes),
+# Tests that take more than about 20 seconds, each with its expected seconds. .ci/run runs them,
 # the longest first so that none keeps a lone processor busy at the end.
 foreach(entry IN ITEMS
         cli.archetypes_short=10 cli.plan_drift_short=20 cli.reach_verdicts_short=10 real.crowded_short=20
@@ -226,7 +226,7 @@ set_property(TEST bench.smoke APPEND PROPERTY LABELS needs:simpy)
 # The longest of the other tests start first too; a fresh build directory has no times to go by.
 set_tests_properties(released.answers golden.replay manual.examples cli.forecast_services cli.notices golden.scenarios
                      unit.tune cli.outputs cli.role cli.forecast_vary cli.capture cli.serve verify.command bench.smoke
-                     cli.hold PROPERTIES COST 20)
+                     cli.hold cli.rollback_nodes cli.study_screens swarm.swarm PROPERTIES COST 20)
 # A real cluster runs alone, because a node that answers late is fenced.
 set_tests_properties(real.cluster real.ordinary PROPERTIES RUN_SERIAL ON)
 
@@ -271,3 +271,17 @@ if(NOT CAUCUS_SANITIZE AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     caucus_test_properties(tidy.scripts tidy)
     caucus_test_properties(tidy.scripts.bad tidy)
 endif()
+
+# What tests/run.sh runs: the quick tests of these folders, and one test for each main command. Together they should take
+# at most twice the CPU time of building the programs.
+get_property(tests DIRECTORY PROPERTY TESTS)
+foreach(test IN LISTS tests)
+    get_property(labels TEST ${test} PROPERTY LABELS)
+    if(labels MATCHES "^(unit|conformance|engine|options|golden|tidy)$")
+        set_property(TEST ${test} APPEND PROPERTY LABELS basic)
+    endif()
+endforeach()
+set_property(TEST cli.calibrate cli.campaign_sweep cli.capture cli.check_fencing cli.compare cli.examples cli.forecast
+                  cli.help cli.history cli.outputs cli.plan cli.policy cli.policy_check cli.report_page cli.role
+                  cli.rollback_nodes cli.run cli.run_local cli.run_lock cli.scenario_start cli.serve cli.study_screens
+                  manual.generated verify.command APPEND PROPERTY LABELS basic)

@@ -5,6 +5,7 @@
 #
 #     scenarios/quickstart.sh        as root
 #     tests/run.sh                   as a user who has sudo
+#     the other quick tests          as that user
 #
 # or, when given, COMMAND instead (as root, in the copy). Needs root, mmdebstrap, a Debian mirror, and
 # 3 GB under $CAUCUS_CLEANROOM (default /var/tmp); the room is removed at the end. The mirror and the
@@ -80,12 +81,12 @@ begin=$SECONDS
 in_room root scenarios/quickstart.sh
 echo "quickstart.sh as root: $((SECONDS - begin)) s"
 
-# The second command meets what the first left, but as another user, in a copy of his own.
+# The second command meets what the first left, but as another user.
 in_room root env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install sudo >/dev/null 2>&1
 chroot "$room" useradd --no-create-home --home-dir /home/ada --shell /bin/sh ada
 echo 'ada ALL=(ALL) NOPASSWD: ALL' >"$room/etc/sudoers.d/ada"
-rm -rf "$room$inside/build"
 chroot "$room" chown -R ada: /home/ada
 begin=$SECONDS
 in_room ada tests/run.sh
 echo "tests/run.sh with sudo: $((SECONDS - begin)) s"
+in_room ada ctest --test-dir build -LE '^(basic|minutes|long)$' -j $((2 * $(nproc))) --output-on-failure

@@ -1,12 +1,13 @@
 #!/bin/sh
-# run.sh                - installs what is missing, builds with warnings as errors, runs the tests.
+# run.sh                - installs what is missing, adds the tests to the build of quickstart.sh, runs the basic ones.
+# run.sh --werror       - the same in build-ci, where warnings are errors.
 # run.sh --sanitizers   - those that need no cluster, under AddressSanitizer and UndefinedBehaviorSanitizer.
 #                         With --build-only, it does not run them.
 # run.sh --packaged     - only builds, with the packages' optimization, under which the compiler finds more warnings.
 #                         With --since COMMIT, it compiles only the files that changed.sh prints, and links nothing.
 # run.sh --long LABEL   - builds, and runs the tests of one label, including the long ones. See also release.sh.
 #
-# One line a phase; its output is in build-ci/NAME.log (or build-debug, build-packaged), and shown if it fails.
+# One line a phase; its output is in build/NAME.log (or build-ci, build-debug, build-packaged), and shown if it fails.
 # The last lines are the ten slowest tests, after ctest's summary.
 set -eu
 top=$(cd "$(dirname "$0")/.." && pwd)
@@ -23,19 +24,21 @@ compile_changed() {
 
 jobs=$(nproc) since=
 case $#:${1-}:${2-} in
-0::) preset=ci target=all jobs=$((2 * jobs)) && set -- --preset ci ;; # many of these tests mostly wait
+0::) preset=release target=all jobs=$((2 * jobs)) && set -- --preset basic ;; # many of these tests mostly wait
+1:--werror:) preset=ci target=all jobs=$((2 * jobs)) && set -- --preset ci -L '^basic$' ;;
 1:--sanitizers:) preset=debug target=tests_sanitized && set -- --preset debug ;;
 2:--sanitizers:--build-only) preset=debug target=tests_sanitized && set -- ;;
 1:--packaged:) preset=packaged target=all && set -- ;;
 3:--packaged:--since) preset=packaged since=$3 && set -- ;;
 2:--long:*) preset=ci target=all jobs=1 && set -- --preset long -L "^$2\$" ;;
 *)
-    echo "usage: tests/run.sh [--sanitizers [--build-only] | --packaged [--since COMMIT] | --long LABEL]" >&2
+    echo "usage: tests/run.sh [--werror | --sanitizers [--build-only] | --packaged [--since COMMIT] | --long LABEL]" >&2
     exit 64
     ;;
 esac
 
 logs=build-$preset
+[ "$preset" != release ] || logs=build
 phase install sh tests/install.sh test
 phase configure cmake --preset "$preset"
 if [ -n "$since" ]; then

@@ -46,7 +46,7 @@ class Case:
 
 
 def everyday_tests(build, pattern):
-    """The tests of tests/run.sh whose names match, as ctest describes them."""
+    """The tests of the preset ci whose names match, as ctest describes them."""
     with open("CMakePresets.json", encoding="utf-8") as file:
         preset = next(p for p in json.load(file)["testPresets"] if p["name"] == "ci")
     listing = subprocess.run(["ctest", "--show-only=json-v1", "-LE", preset["filter"]["exclude"]["label"]],
