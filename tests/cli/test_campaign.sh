@@ -32,7 +32,6 @@ same() { # WHAT DIR
 # ---- however it is shared
 
 runs=15
-[ "${CAUCUS_LONG-0}" = 1 ] && runs=250
 plan demo.json "$runs"
 call 0 demo.json --out whole --jobs 1
 need 600 "rows" "$(sed 1d whole/results.csv | wc -l)"

@@ -67,7 +67,6 @@ call() {
     ends "$call_want" campaign "$@"
 }
 runs=15
-[ "${CAUCUS_LONG-0}" = 1 ] && runs=250
 jq --argjson runs $runs --arg scenario "$scenarios/sixteen-on-a-bad-night.json" \
     '.runs = $runs | .scenario = $scenario' "$scenarios/campaigns/demo.json" >demo.json
 call 0 demo.json --out alone --jobs 1

@@ -7,12 +7,6 @@ scenario_path() {
     find scenarios -maxdepth 2 -name "$1.json" ! -path '*/campaigns/*'
 }
 
-# Prints the files of the examples, or of all scenarios in the long form of a test.
-list_scenarios() {
-    ls scenarios/*.json
-    [ "${CAUCUS_LONG-}" != 1 ] || ls scenarios/testbed/*.json scenarios/cases/*.json
-}
-
 # Sets `plain` to a copy of the program that has no caucus-report beside it: it makes whole run
 # directories, but for the pictures, which take most of the time.
 without_pictures() {

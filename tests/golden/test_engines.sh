@@ -38,9 +38,7 @@ compare() {
     rm -rf "$tmp/runs"
     mkdir "$tmp/runs"
     run "$tmp/runs/simgrid" "$1" --seed "$2" --engine simgrid || fail "$what on SimGrid"
-    others=$factories
-    [ "$1" != scenarios/cases/thousand-nodes.json ] || others= # the engines are enough for 70 MB of journal
-    for factory in $others; do
+    for factory in $factories; do
         run "$tmp/runs/$factory" "$1" --seed "$2" --engine simgrid --context-factory "$factory" ||
             fail "$what under $factory"
         same "$what under $factory" "$tmp/runs/simgrid" "$tmp/runs/$factory"
@@ -58,7 +56,7 @@ compare() {
 }
 
 shared=scenarios/cases/eight-nodes-one-uplink.json
-for scenario in $({ list_scenarios && echo "$shared"; } | sort -u); do
+for scenario in scenarios/*.json "$shared"; do
     compare "$scenario" 1
 done
 need 20 "scenarios on both engines" "$uncontended"

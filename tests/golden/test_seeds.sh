@@ -36,8 +36,7 @@ engines=heap
 count=0
 program=$plain
 for engine in $engines; do
-    for scenario in $(list_scenarios) tests/golden/weather.json; do
-        [ "$scenario" != scenarios/cases/thousand-nodes.json ] || [ "$engine" = heap ] || continue
+    for scenario in scenarios/*.json tests/golden/weather.json; do
         twice "$scenario" --engine "$engine"
         count=$((count + 1))
     done

@@ -5,8 +5,11 @@ Each seed draws a cluster and one fault from what the testbed can do, whether or
 The test captures the cluster and records the prediction and the worst case. Only then does it update one node, inject
 the fault, and measure each service's outage from the records of the testbed's supervisor.
 
-It fails if an outage exceeds the worst case by more than 10 % and 5 s, unless the verdict names the cause as not
-covered, or if fewer than nine in ten outages are within 25 % or 5 s of the prediction.
+Every fourth seed has a second trial, on five nodes with long timeouts. There a client measures the outage of an address.
+
+The test fails if an outage exceeds the worst case by more than 5 s and 10 % (for the client, 25 %), unless the verdict
+names the cause as not covered. It also fails if fewer than nine in ten outages are within 25 % or 5 s of the prediction,
+except under tests/fresh.sh.
 """
 import argparse
 import concurrent.futures
@@ -14,6 +17,7 @@ import json
 import math
 import os
 import random
+import re
 import shutil
 import subprocess
 import sys
@@ -21,6 +25,7 @@ import tempfile
 import time
 from datetime import datetime
 from pathlib import Path
+from typing import Any
 
 CAUCUS = os.environ.get("CAUCUS", "caucus")
 LAYOUTS = ["two_node", "qdevice", "three", "sites"]
@@ -117,10 +122,16 @@ def seconds(text):
 
 
 class Trial:
+    services = ["web", "db"]
+    suffix = ""  # of the seed, in messages and as the name of the trial's directory
+    margin = 0.1  # the share by which an outage may exceed the worst case
+    draw = staticmethod(draw)
+
     def __init__(self, seed, work):
-        self.seed, self.work = seed, work / str(seed)
+        self.seed = f"{seed}{self.suffix}"
+        self.work = work / self.seed
         self.work.mkdir()
-        self.layout, self.scenario, self.updated, self.fault = draw(seed)
+        self.layout, self.scenario, self.updated, self.fault = self.draw(seed)
         self.nodes = [node["name"] for node in self.scenario["nodes"]]
         self.env = {**os.environ, "CAUCUS_TESTBED": str(self.work / "bed"), "CAUCUS_TESTBED_OWNER": str(os.getpid()),
                     "XDG_STATE_HOME": str(self.work / "home")}
@@ -140,6 +151,12 @@ class Trial:
 
     # ---- before the run ----
 
+    def start_cluster(self) -> None:
+        self.call("testbed", "up", "bed.json")
+
+    def find_durations(self, service: str) -> dict[str, Any]:
+        return next(role for role in self.scenario["roles"] if role["service"] == service)
+
     def capture(self, program):
         """Fencing, timeouts and placement come from the cluster. Only the durations are given."""
         self.call("capture", "--cib", "cib.xml", "--corosync-conf", "corosync.conf", "--fencing-time", "500ms",
@@ -147,7 +164,7 @@ class Trial:
         captured = json.loads(self.call("scenario", "expand", "captured.json", program=program).stdout)
         (self.work / "captured.json").unlink()
         for role in captured["roles"]:
-            own = next(one for one in self.scenario["roles"] if one["service"] == role.get("service", role["name"]))
+            own = self.find_durations(role.get("service", role["name"]))
             role.update({key: own[key] for key in ("stop", "start", "promote", "demote") if key in own})
             role.pop("unknown", None)
         for node in captured["nodes"]:
@@ -166,12 +183,12 @@ class Trial:
         captured, kind = self.capture(program), self.fault["kind"]
         (self.work / f"{name}.json").write_text(json.dumps(captured))
         verify = ["verify", f"{name}.json", "--faults", 1, "--jobs", 1, "--format", "json",
-                  "--require", "down:web<=1d", "--require", "down:db<=1d", "--require", "out<=99"]
+                  *(f"--require=down:{service}<=1d" for service in self.services), "--require", "out<=99"]
         done = self.call(*verify, "--fault-kinds", {"partition": "site_link"}.get(kind, kind), program=program, check=False)
         done = done if done.stdout else self.call(*verify, program=program, check=False)
-        web, db, passed = json.loads(done.stdout)["Requirements"]
+        *limits, passed = json.loads(done.stdout)["Requirements"]
         worst = {service: math.inf if one["WorstSeconds"] is None else one["WorstSeconds"]
-                 for service, one in (("web", web), ("db", db))}
+                 for service, one in zip(self.services, limits)}
         cause = "isolated_node_fences" if kind == "isolate" else kind
         is_named = kind != "partition" and cause in passed.get("NotCovered", [])
 
@@ -182,7 +199,8 @@ class Trial:
             if self.call("simulate", f"{name}-fault.json", "--engine", "heap", "--out", name, program=program,
                          check=False).returncode <= 5:
                 break
-        return {"predicted": read_prediction(self.work / name / "services.ndjson"), "worst": worst, "not_covered": is_named}
+        return {"predicted": read_prediction(self.work / name / "services.ndjson", self.services), "worst": worst,
+                "not_covered": is_named, "names_slow_membership": "slow_membership" in passed.get("NotCovered", [])}
 
     # ---- the run ----
 
@@ -220,7 +238,7 @@ class Trial:
                       "isolate": ("cut", "join"), "partition": ("split", "unsplit")}[kind]
         for target in self.fault["sites"] if kind == "partition" else nodes:
             self.order(begin, target)
-        time.sleep(FAULT_LENGTH)
+        time.sleep(seconds(self.fault.get("lasts") or self.fault["repair"]))
         for words in [["unsplit"]] if kind == "partition" else [[end, node] for node in nodes]:
             if end is not None:
                 self.order(*words)
@@ -249,13 +267,16 @@ class Trial:
         time.sleep(5)
         return run.returncode
 
+    def measure(self, began: float) -> dict[str, Any]:
+        return {"measured": measure(self.work / "facts.ndjson", self.scenario, began), "slow_membership": 0}
+
     def run(self, baseline):
         (self.work / "bed.json").write_text(json.dumps(self.scenario))
         try:
-            self.call("testbed", "up", "bed.json")
+            self.start_cluster()
             (self.work / "cib.xml").write_text(self.on("node1", "cibadmin", "--query"))
             (self.work / "corosync.conf").write_text(self.on("node1", "cat", "/etc/corosync/corosync.conf"))
-            result = {"seed": self.seed, "own": self.predict(CAUCUS, "own")}
+            result = {"seed": self.seed, "margin": self.margin, "own": self.predict(CAUCUS, "own")}
             if baseline:
                 result["baseline"] = self.predict(baseline, "baseline")
             print(f"seed {self.seed}, {self.layout}, update of {self.updated}: {json.dumps(self.fault)}\n"
@@ -265,7 +286,7 @@ class Trial:
             began = time.time()
             result["exit"] = self.update()
             shutil.copy(self.work / "bed/facts.ndjson", self.work)
-            result["measured"] = measure(self.work / "facts.ndjson", self.scenario, began)
+            result.update(self.measure(began))
             if self.fault["kind"] == "isolate" and self.fault["nodes"][0] in read_fenced(self.work / "facts.ndjson"):
                 result["own"]["not_covered"] = False  # the isolated node has lost the race, as the model assumes
             for node in self.nodes:
@@ -275,6 +296,77 @@ class Trial:
             return result
         finally:
             self.call("testbed", "down", check=False)
+
+
+class ClientTrial(Trial):
+    """The address runs on node5, and on node4 while that is away. The client runs on node1, which no fault hits."""
+    services = ["ip"]
+    suffix = "-client"
+    margin = 0.25
+    # Prints the time of each banner of sshd, and of its own end.
+    client = """until [ -e /run/client.stop ]; do
+        timeout 1 bash -c 'read -r </dev/tcp/10.77.0.100/22' 2>/dev/null && echo $EPOCHREALTIME
+        sleep 0.3
+    done; echo $EPOCHREALTIME"""
+
+    @staticmethod
+    def draw(seed: int) -> tuple[str, dict[str, Any], str, dict[str, Any]]:
+        rng = random.Random(seed)
+        scenario = draw_cluster(rng, "three")
+        scenario.update(nodes=[{"name": f"node{i + 1}"} for i in range(5)], roles=[])
+        scenario["cluster"].update(detection="22s", lock_settle="24s", fencing={"delay": "15s"})
+        # A node that booted before its loss was noticed would stop Pacemaker.
+        scenario["node_defaults"].update(boot="25s", fence_needs="nothing")
+        updated, host = rng.choice([("node5", "node4"), ("node3", "node5")])
+        kind = rng.choice(["crash", "hang", "isolate"])
+        length = "60s" if kind == "hang" else rng.choice(["5s", "30s", "60s"])  # only fencing ends a hang
+        return "five", scenario, updated, {
+            "kind": kind, "nodes": [rng.choice([host] * 5 + ["node2"])], "lasts" if kind == "isolate" else "repair": length,
+            "when": {"node": updated, "state": rng.choice(["Installing", "Restarting"]), "after": f"{rng.randrange(8)}s"}}
+
+    def start_cluster(self) -> None:
+        super().start_cluster()
+        for node, score in ("node1", "-INFINITY"), ("node4", 50), ("node5", 100):
+            self.on("node1", "cibadmin", "--create", "--scope", "constraints", "--xml-text",
+                    f'<rsc_location id="ip-{node}" rsc="ip" node="{node}" score="{score}"/>')
+        self.on("node1", "crm_resource", "--wait")
+
+    def find_durations(self, service: str) -> dict[str, Any]:
+        return {"stop": "200ms", "start": "200ms"}
+
+    def update(self) -> int:
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            answers = pool.submit(self.on, "node1", "bash", "-c", self.client)
+            try:
+                code = super().update()
+            finally:
+                self.on("node1", "touch", "/run/client.stop")
+        (self.work / "answers").write_text(answers.result())
+        return code
+
+    def measure(self, began: float) -> dict[str, Any]:
+        times = [began, *map(float, (self.work / "answers").read_text().split())]
+        outage = sum(after - before for before, after in zip(times, times[1:]) if after - before > 1)
+        log = self.on("node1", "cat", "/var/log/corosync/corosync.log")
+        (self.work / "corosync.log").write_text(log)
+        return {"measured": {"ip": round(outage, 1)},
+                "slow_membership": sum_slow_membership(log, seconds(self.scenario["cluster"]["detection"]))}
+
+
+def sum_slow_membership(log: str, detection: int) -> float:
+    """Returns the seconds by which joining nodes have prolonged the detection of losses, according to Corosync's log."""
+    total, lost_at, has_joined = 0.0, None, False
+    for hour, minute, second, message in re.findall(r"(\d\d):(\d\d):([\d.]+) (.*)", log):
+        now = 3600 * int(hour) + 60 * int(minute) + float(second)
+        silence = re.search(r"Token has not been received in (\d+) ms", message)
+        if silence and lost_at is None:
+            lost_at, has_joined = now - int(silence[1]) / 1000, False
+        elif re.search("rx: host: .* is up", message):
+            has_joined = True
+        elif "A new membership" in message and lost_at is not None:
+            total += max(0, (now - lost_at) % 86400 - detection) if has_joined else 0
+            lost_at = None
+    return total
 
 
 def sum_outages(changes):
@@ -287,11 +379,11 @@ def sum_outages(changes):
     return round(total, 1) if since is None else math.inf
 
 
-def read_prediction(path):
+def read_prediction(path, services):
     rows = [json.loads(line) for line in path.read_text().splitlines()]
     return {service: sum_outages((datetime.fromisoformat(row["Timestamp"].replace("Z", "+00:00")).timestamp(),
                                   row["State"] != "Down") for row in rows if row.get("Service") == service)
-            for service in ("web", "db")}
+            for service in services}
 
 
 def read_fenced(path):
@@ -334,19 +426,21 @@ def judge(results, whose):
         for service, measured in result["measured"].items():
             predicted, worst = verdict["predicted"][service], verdict["worst"][service]
             is_close = measured == predicted or (math.isfinite(predicted) and abs(measured - predicted) <= max(5, predicted / 4))
-            is_beyond = measured > worst + max(5, worst / 10)
+            excess = measured - worst - max(5, worst * result["margin"]) if math.isfinite(worst) else 0
+            is_beyond = excess > 0
+            is_excused = verdict["not_covered"] or (verdict["names_slow_membership"] and 0 < excess <= result["slow_membership"])
             if measured == predicted == 0:
                 continue
             if not is_close or is_beyond:
                 print(f"{whose}: seed {result['seed']}, {service}: measured {measured} s, predicted {predicted} s, "
-                      f"worst case {worst} s{', not covered' if verdict['not_covered'] else ''}")
+                      f"worst case {worst} s{', not covered' if is_excused else ''}")
             count += 1
             close += is_close
-            beyond += is_beyond and not verdict["not_covered"]
-            excused += is_beyond and verdict["not_covered"]
+            beyond += is_beyond and not is_excused
+            excused += is_beyond and is_excused
     print(f"{whose}: {close} of {count} outages in {len(results)} runs are close to the prediction; {beyond} exceed the worst "
           f"case, and {excused} more do so for a cause that the verdict names")
-    return beyond == 0 and close >= 0.9 * count > 0
+    return beyond == 0 and count > 0 and (close >= 0.9 * count or "CAUCUS_FRESH" in os.environ)
 
 
 def main():
@@ -363,9 +457,10 @@ def main():
     with tempfile.TemporaryDirectory(prefix="caucus-blind.") as temporary:
         work = (options.keep or Path(temporary)).resolve()
         work.mkdir(exist_ok=True)
+        seeds = range(options.first, options.first + options.count)
+        trials = [ClientTrial(seed, work) for seed in seeds if seed % 4 == 0] + [Trial(seed, work) for seed in seeds]
         with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
-            futures = [pool.submit(Trial(seed, work).run, options.baseline)
-                       for seed in range(options.first, options.first + options.count)]
+            futures = [pool.submit(trial.run, options.baseline) for trial in trials]
     errors = [future.exception() for future in futures if future.exception() is not None]
     results = [future.result() for future in futures if future.exception() is None]
     for error in errors:

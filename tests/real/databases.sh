@@ -17,7 +17,7 @@
 # The run must then stop before the next node.
 #
 # CASES is "blocked backlog" by default, whose later nodes show the healthy case. Galera, which may not get that far, also
-# has healthy, and RabbitMQ has only that.
+# has healthy, and RabbitMQ has only that. The row postgres has further runs; see databases/switchover.sh.
 #
 # A file in databases/ defines `ports`, `write` (a command that writes $id), set_up, stored HOST and write_ballast MB.
 # shellcheck disable=SC2154 # those files set the variables
@@ -44,6 +44,8 @@ risk= # words of the risk that the run must report; writes may then be lost
 last_case=
 runs=0 all_writes=0 all_lost=0
 ready_for_fault() { true; } # NODE
+before_run() { true; }      # CASE
+after_run() { true; }       # CASE
 
 # ---- one run ----
 
@@ -113,6 +115,7 @@ run_case() { # CASE NUMBER
         for node in "${members[@]}"; do on "$node" dpkg --purge kernel >/dev/null 2>&1; done
     fi
     start_writing
+    before_run "$1"
     began=$SECONDS
     run_again "$name" --out "$work/$name/run"
     case $1 in backlog | blocked) inject "$1" ;; esac
@@ -120,6 +123,7 @@ run_case() { # CASE NUMBER
     seconds=$((SECONDS - began))
     repair
     judge_result "$1"
+    [ -n "$problem" ] || after_run "$1"
     stop_writing
     gap=$(awk 'NR > 1 && $2 - last > max { max = $2 - last } { last = $2 } END { printf "%.0f", max }' "$work/$name/writes")
     say "$name: exit code $code after $seconds s, $(installing | wc -l) of ${#members[@]} updated," \
@@ -138,6 +142,8 @@ postgres | postgres-sync) software=postgres ;;
 esac
 # shellcheck source=/dev/null
 . "$real/databases/$software.sh"
+# shellcheck source=tests/real/databases/switchover.sh
+[ "$row" != postgres ] || . "$real/databases/switchover.sh"
 set_up
 remember_packages
 name=$row-set-up problem=

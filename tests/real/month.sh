@@ -10,24 +10,6 @@ set -euo pipefail
 export CAUCUS_RUNS=$work/runs
 unrelated=(app{1..14} tool{1..14}) # the culprit is in the middle of the alphabet
 
-# Debian's repositories have only the newest version. A rollback of dnf or zypper needs the old one there.
-release() { # NAME VERSION
-    rm -f "$work/repo/$1"_*.deb
-    build_package "$@"
-}
-
-# The daemon is a copy of sshd that loads libwrap under another name, so that the nodes' own sshd stays as it is.
-release_daemon() { # VERSION
-    on node1 cat /usr/sbin/sshd | sed 's/libwrap\.so\.0/libshop.so.0/g' >"$work/shop"
-    grep -q libshop "$work/shop" || skip "the nodes' sshd does not load libwrap"
-    payload=/usr/sbin/shopd release shop "$1"
-}
-
-release_library() { # VERSION [SED-SCRIPT that damages it]
-    on node1 sh -c 'cat /usr/lib/*/libwrap.so.0' | sed "${2-}" >"$work/libshop"
-    payload=/usr/lib/libshop.so.0 release libshop "$1"
-}
-
 unrelated_are() { # VERSION
     local node found
     for node in "${nodes[@]}"; do
@@ -53,15 +35,17 @@ night() { # EXIT-CODE SHOP LIBSHOP UNRELATED: the versions that all nodes have a
 }
 
 shop_bed_up "$1"
-release_daemon 1
-release_library 1
-for package in "${unrelated[@]}"; do release "$package" 1; done
+build_daemon 1
+build_library 1
+for package in "${unrelated[@]}"; do build_package "$package" 1; done
 publish_packages
 server=/usr/sbin/shopd start_shop
 
-release_daemon 2
-release_library 2 's/hosts_access/hosts_accesX/g'
-for package in "${unrelated[@]}"; do release "$package" 2; done
+# Debian's repositories have only the newest version. A rollback of dnf or zypper needs the old one there.
+rm -f "$work"/repo/*.deb
+build_daemon 2
+build_library 2 "$missing_symbol"
+for package in "${unrelated[@]}"; do build_package "$package" 2; done
 publish_packages
 night 1 1 1 1
 check_json "$work/status" '.Marks | length == 1 and (.[0].Suspects | length == 30 and (.[:3] | tostring | test("libshop")))'
@@ -69,7 +53,8 @@ say "the first suspects: $(jq -c '.Marks[0].Suspects[:3]' "$work/status")"
 
 night 1 1 1 2
 
-release_library 3
+rm -f "$work"/repo/libshop_*.deb
+build_library 3
 publish_packages
 night 0 2 3 2
 check_json "$work/status" '.Marks == []'

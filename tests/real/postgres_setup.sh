@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # work and nodes are lib.sh's
-# postgres_setup.sh - PostgreSQL 15 under PAF on a testbed, for postgres.sh. node1 and node2 replicate asynchronously,
+# postgres_setup.sh - PostgreSQL 15 under PAF on a testbed. node1 and node2 replicate asynchronously,
 # a floating address follows the primary, and node3 runs a client. Read after lib.sh.
 # shellcheck source=tests/real/unpack.sh
 . "$real/unpack.sh"
@@ -104,7 +104,7 @@ client_ended() {
     ! alive "$client"
 }
 # Sets gap, the seconds without commits (pauses above 1 s, added up), and lost, the acknowledged commits that are gone.
-# shellcheck disable=SC2034 # postgres.sh reads them
+# shellcheck disable=SC2034 # the caller reads them
 client_stop() {
     until_true 120 "the client does not commit after the run" client_committed_since "$EPOCHREALTIME"
     on node3 touch /run/client.stop

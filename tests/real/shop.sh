@@ -34,6 +34,21 @@ build_package() { # NAME VERSION [LINE of its configuration]
     fi
 }
 
+# The daemon is a copy of sshd that loads libcrypto under another name, so that the nodes' own sshd stays as it is.
+rename_library() { sed 's/libcrypto\.so\./libshop.so.0\x00/g'; }
+build_daemon() { # VERSION
+    on node1 cat /usr/sbin/sshd | rename_library >"$work/shop"
+    grep -q libshop "$work/shop" || skip "the nodes' sshd does not load libcrypto"
+    payload=/usr/sbin/shopd build_package shop "$1"
+}
+
+# shellcheck disable=SC2034 # the tests pass it to build_library
+missing_symbol=s/RAND_status/RAND_statuX/g
+build_library() { # VERSION [SED-SCRIPT that damages it]
+    on node1 sh -c 'cat /usr/lib/*/libcrypto.so.*' | rename_library | sed "${2-}" >"$work/libshop"
+    payload=/usr/lib/libshop.so.0 build_package libshop "$1"
+}
+
 # Indexes $work/repo, and copies it to the nodes.
 publish_packages() {
     local repo=$work/repo node

@@ -1,4 +1,4 @@
-"""Installs, builds, and runs every test and benchmark. A second call continues where the first one stopped."""
+"""Installs, builds, and runs the release gate or other tests. A second call continues where the first one stopped."""
 import argparse
 import fcntl
 import hashlib
@@ -7,14 +7,14 @@ import sys
 from pathlib import Path
 from typing import NoReturn
 
+from changes import TOP, is_affected, list_changes
 from history import History
 from registry import PARTS, Test, UsageError, read_tests, select_tests
 from schedule import Schedule
-from table import print_results
+from table import print_results, print_selection
 
-TOP = Path(__file__).resolve().parents[2]
 EXIT_CODES = """Exit code: 0 all selected tests have passed, 1 some have failed or not run, 77 some were skipped,
-64 wrong arguments, 75 another call is running, 130 interrupted."""
+64 wrong arguments, 75 another call is running, 130 interrupted. Advisory tests, such as benchmarks, do not count."""
 
 
 class Parser(argparse.ArgumentParser):
@@ -25,7 +25,12 @@ class Parser(argparse.ArgumentParser):
 def parse_arguments() -> argparse.Namespace:
     parser = Parser(prog="tests/release.sh", description=__doc__, epilog=EXIT_CODES)
     parser.add_argument("patterns", nargs="*", metavar="WHAT",
-                        help=f"a part ({', '.join(PARTS)}), a test, or a pattern like 'verify.*'; default: all")
+                        help=f"a part ({', '.join(PARTS)}), a test, or a pattern like 'verify.*'; default: the gate")
+    scope = parser.add_mutually_exclusive_group()
+    scope.add_argument("--all", action="store_true", help="select every test and benchmark, including those of CI")
+    scope.add_argument("--since", metavar="COMMIT",
+                       help="select the long tests that cover a file changed since COMMIT; WHAT narrows them")
+    parser.add_argument("--list", action="store_true", help="only print the tests that would run, and their expected time")
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--older", action="store_true", help="also repeat tests that passed at an older commit")
     mode.add_argument("--again", action="store_true", help="repeat the tests whatever their last result")
@@ -36,6 +41,10 @@ def parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_intermixed_args()
     if arguments.jobs is not None and arguments.jobs < 1:
         parser.error(f"--jobs must be at least 1, not {arguments.jobs}")
+    if arguments.since is not None and list_changes(arguments.since) is None:
+        parser.error(f"--since needs a commit of this checkout, not '{arguments.since}'")
+    if arguments.list and arguments.table:
+        parser.error("--list cannot be combined with --table")
     return arguments
 
 
@@ -53,11 +62,38 @@ def run_phase(logs: Path, name: str, *command: str, check: bool = True) -> None:
     subprocess.run(["sh", "-c", 'logs=$0 && . tests/phase.sh && phase "$@"', logs, name, *command], cwd=TOP, check=check)
 
 
+def read_selection(build: Path, arguments: argparse.Namespace) -> list[Test]:
+    tests = select_tests(read_tests(build), arguments.patterns)
+    if arguments.since:
+        return [test for test in tests if is_affected(test, arguments.since)]
+    return [test for test in tests if test.gate or arguments.all or arguments.patterns]
+
+
 def is_due(test: Test, history: History, commit: str, arguments: argparse.Namespace) -> bool:
     result = history.result(test.name)
     if arguments.again or result in ("not run", "unfinished", "skipped"):
         return True
-    return history.attempts(test.name)[-1].commit != commit and (result == "failed" or arguments.older)
+    last = history.attempts(test.name)[-1].commit
+    return last != commit and (result == "failed" or arguments.older or is_affected(test, last.partition("+")[0]))
+
+
+def plan_tests(build: Path, commit: str, arguments: argparse.Namespace) -> Schedule:
+    """Schedules the selected tests that are due, and prints them."""
+    history = History(build / "release")
+    selected = read_selection(build, arguments)
+    due = [test for test in selected if is_due(test, history, commit, arguments)]
+    if len(due) < len(selected):
+        print(f"{len(selected) - len(due)} of {len(selected)} tests have a result; --again repeats them.", file=sys.stderr)
+    schedule = Schedule(due, history, commit, arguments.jobs)
+    if arguments.list or arguments.since:
+        changes = list_changes(arguments.since) if arguments.since else None
+        print_selection(due, history, changes or [], schedule.seconds_left())
+    return schedule
+
+
+def configure(build: Path) -> None:
+    run_phase(build / "release", "install", "sh", "tests/install.sh", "test")
+    run_phase(build / "release", "configure", "cmake", "--preset", "ci")
 
 
 def run_tests(build: Path, commit: str, arguments: argparse.Namespace) -> bool:
@@ -71,19 +107,13 @@ def run_tests(build: Path, commit: str, arguments: argparse.Namespace) -> bool:
             print(f"release.sh: another call is running tests in {build}", file=sys.stderr)
             sys.exit(75)
         if not arguments.build:
-            run_phase(state, "install", "sh", "tests/install.sh", "test")
-            run_phase(state, "configure", "cmake", "--preset", "ci")
+            configure(build)
             select_tests(read_tests(build), arguments.patterns)  # refuses a wrong name before the build
             run_phase(state, "build", "cmake", "--build", "--preset", "ci")
-        history = History(state)
-        selected = select_tests(read_tests(build), arguments.patterns)
-        due = [test for test in selected if is_due(test, history, commit, arguments)]
-        if len(due) < len(selected):
-            print(f"{len(selected) - len(due)} of {len(selected)} tests have a result; --again repeats them.", file=sys.stderr)
-        for kind in sorted({kind for test in due for kind in test.needs}):
+        schedule = plan_tests(build, commit, arguments)
+        for kind in sorted({kind for test in schedule.waiting for kind in test.needs}):
             # If this fails, the tests concerned report what they lack, and the others still run.
             run_phase(state, f"install-{kind}", "sh", "tests/install.sh", kind, check=False)
-        schedule = Schedule(due, history, commit, arguments.jobs)
         schedule.run()
         return schedule.interrupted
 
@@ -94,11 +124,17 @@ def main() -> int:
     if arguments.build:
         read_tests(build)  # refuses a wrong directory before anything is written to it
     commit = identify_commit()
+    if arguments.list:
+        if not arguments.build:
+            configure(build)
+        plan_tests(build, commit, arguments)
+        return 0
     interrupted = not arguments.table and run_tests(build, commit, arguments)
-    tests = select_tests(read_tests(build), arguments.patterns)
+    tests = read_selection(build, arguments)
     history = History(build / "release")
-    print_results(tests, history, commit)
-    results = {history.result(test.name) for test in tests} - {"passed"}
+    if tests:
+        print_results(tests, history, commit)
+    results = {history.result(test.name) for test in tests if not test.advisory} - {"passed"}
     if interrupted:
         return 130
     if results == {"skipped"}:

@@ -25,22 +25,29 @@ class Test:
     seconds: float  # expected
     timeout: float
     alone: bool
+    gate: bool
+    advisory: bool
+    covers: tuple[str, ...]  # beginnings of paths
 
 
 def parse_test(entry: dict[str, Any]) -> Test:
     properties = {item["name"]: item["value"] for item in entry["properties"]}
     labels = properties.get("LABELS", [])
     default_part = "minutes" if "minutes" in labels else "quick"
+    environment = dict(setting.split("=", 1) for setting in properties.get("ENVIRONMENT", []))
     return Test(
         name=entry["name"],
         part=next((part for part in PARTS if f"part:{part}" in labels), default_part),
         command=entry.get("command", []),
         directory=properties["WORKING_DIRECTORY"],
-        environment=dict(setting.split("=", 1) for setting in properties.get("ENVIRONMENT", [])),
+        environment=environment,
         needs=[label.removeprefix("needs:") for label in labels if label.startswith("needs:")],
         seconds=properties.get("COST", 3),
         timeout=properties.get("TIMEOUT", 900),
         alone=properties.get("RUN_SERIAL", False),
+        gate="gate" in labels,
+        advisory="advisory" in labels,
+        covers=tuple(environment.get("CAUCUS_COVERS", "").split()),
     )
 
 

@@ -1,6 +1,7 @@
 """Prints the results as Markdown tables."""
 import os
 
+from changes import find_covered
 from history import Attempt, History
 from registry import PARTS, Test
 
@@ -28,7 +29,7 @@ def make_test_row(test: Test, history: History, commit: str) -> list[str]:
     if not history.attempts(test.name):
         return [test.name, "not run", "", "", f"takes about {format_duration(test.seconds)}"]
     *earlier, last = history.attempts(test.name)
-    remarks = [describe_problem(last, history)]
+    remarks = [describe_problem(last, history), "advisory" if test.advisory else ""]
     remarks += [f"attempt {attempt.number} {attempt.result} at {attempt.commit}" for attempt in earlier]
     return [test.name, last.result, format_duration(last.seconds),
             last.commit + ("" if last.commit == commit else " (older)"), "; ".join(filter(None, remarks))]
@@ -40,6 +41,16 @@ def make_total_row(title: str, tests: list[Test], history: History, commit: str)
     older = sum(a.result == "passed" and a.commit != commit for a in latest)
     counts = (passed - older, older, failed, skipped, len(tests) - passed - failed - skipped)
     return [title, *map(str, counts), format_duration(sum(a.seconds for a in latest))]
+
+
+def print_selection(tests: list[Test], history: History, changes: list[str], total_seconds: float) -> None:
+    """Prints the tests that are due, each with its expected duration and the first of the changes that it covers."""
+    rows = [[test.name, test.part, format_duration(history.expected_seconds(test)), "".join(find_covered(test, changes)[:1])]
+            for test in tests]
+    if rows:
+        print_rows([row if changes else row[:-1] for row in [["Test", "Part", "Expected", "Changed"], *rows]])
+        print()
+    print(f"Tests to run: {len(tests)}. Expected time: {format_duration(total_seconds)}.", flush=True)
 
 
 def print_results(tests: list[Test], history: History, commit: str) -> None:

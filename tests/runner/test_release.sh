@@ -1,5 +1,5 @@
 #!/bin/sh
-# tests/release.sh in a small project of its own: results, continuation, interruption, scheduling and wrong arguments.
+# tests/release.sh in a small project of its own: selection, results, continuation, interruption, scheduling and wrong arguments.
 . tests/golden/rig.sh
 project="$tmp/a project"
 mkdir -p "$project/tests"
@@ -26,10 +26,14 @@ sample(c.left part:real "touch left; until test -e right; do sleep 0.1; done; sl
 sample(c.right part:real "touch right; until test -e left; do sleep 0.1; done")
 sample(c.alone part:real "test -e left.done" RUN_SERIAL ON)
 sample(d.hangs part:bench "sleep 600" TIMEOUT 1)
+sample(e.gate "part:long;gate" true COST 60 ENVIRONMENT CAUCUS_COVERS=core/)
+sample(e.advisory "part:bench;gate;advisory" false COST 30)
+sample(e.subject part:long true COST 600 ENVIRONMENT "CAUCUS_COVERS=node/restart LIMITS.md")
 add_test(NAME d.missing COMMAND not-built)
 END
 export GIT_CONFIG_GLOBAL=/dev/null
 commit() { git -c user.name=test -c user.email=test@example.org commit -q --allow-empty -m change; }
+mkdir core node && echo code >node/restart.c
 git init -q && git add . && commit
 first=$(git rev-parse --short=8 HEAD)
 
@@ -90,7 +94,37 @@ release 1 'd.*'
 row 'd.hangs | failed | .* timeout'
 attempts d.missing failed
 
-for wrong in no.such --jobs=0 --jobs=many --unknown; do
+expect_listed() { # TESTS ARGUMENT...
+    wanted=$1 && shift
+    release 0 --list "$@"
+    actual=$(awk '$1 == "|" && $2 ~ /[.]/ { print $2 }' "$tmp/out" | xargs)
+    want "--list $* must print '$wanted', prints '$actual'" [ "$actual" = "$wanted" ]
+}
+
+# The gate is the default, and an advisory test does not fail it.
+expect_listed 'e.gate e.advisory'
+want "the list must have the total time" grep -q 0:01:30 "$tmp/out"
+release 0
+row 'total | 1 | 0 | 1 | 0 | 0 |'
+row 'e.advisory | failed | .* advisory'
+release 1 --all --table
+row 'e.subject | not run'
+
+# Changes select tests, also if a file is untracked or was moved away. A pass holds until the test's subject changes.
+touch core/README.md
+expect_listed '' --since "$first" --again
+release 0 --since "$first"
+touch LIMITS.md
+expect_listed e.subject --since "$first"
+rm LIMITS.md && git mv node/restart.c moved.c && commit
+expect_listed '' --since "$first" real
+release 0 --since "$first"
+row 'e.subject | long | 0:10:00 | node/restart.c'
+attempts e.subject passed
+touch core/new.c && git add core && commit
+expect_listed e.gate --since "$first"
+
+for wrong in --since=no-such --since= --since=--cached no.such --jobs=0 --jobs=many --unknown; do
     release 64 a.passes $wrong
     want "$wrong must get one message" [ "$(wc -l <"$tmp/err")" = 1 ]
 done

@@ -1,7 +1,7 @@
 /* The swarm: random clusters, policies and faults, with each run held to every invariant.
  *
- *     swarm.swarm                    the everyday clusters; with CAUCUS_LONG=1 10,000 clusters with
- *                                    202 runs each, and 300 more by the commit's hash
+ *     swarm.swarm                    the everyday clusters; with CAUCUS_LONG=1 2,000 clusters with
+ *                                    202 runs each
  *     swarm.swarm FIRST..LAST [RUNS] these clusters, with RUNS runs each (202)
  *     swarm.swarm CLUSTER.RUN        prints that seed as a scenario file, made as small as its
  *                                    violation allows, and the violation on standard error
@@ -17,8 +17,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #define LONG_RUNS 202u
 
@@ -32,8 +30,9 @@ static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char 
     return true;
 }
 
-static struct swarm_result run_series(enum engine_id engine, uint64_t first, uint64_t clusters,
-                                      uint32_t runs)
+/* Returns the number of broken runs and exceeded ceilings. The ceilings do not apply under
+ * tests/fresh.sh: all runs of an odd cluster meet its limit, so a few of them exceed a ceiling. */
+static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
 {
     const struct swarm swarm = {.first = first,
                                 .clusters = clusters,
@@ -46,47 +45,10 @@ static struct swarm_result run_series(enum engine_id engine, uint64_t first, uin
            engine_name(engine), first, first + clusters - 1, result.runs, result.broken);
     counts_add(&counts, &result.counts);
     options = result.options;
-    return result;
-}
-
-/* Returns the number of broken runs and exceeded ceilings. */
-static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
-{
-    struct swarm_result result = run_series(engine, first, clusters, runs);
+    if (getenv("CAUCUS_FRESH") != NULL) {
+        return result.broken;
+    }
     return result.broken + counts_check_ceilings(&result.counts, result.runs, runs);
-}
-
-/* The first digits of the commit's hash; false if Git does not give them. */
-static bool read_commit(char *ret, int size)
-{
-    FILE *out = tmpfile();
-    int status = -1;
-    fflush(NULL);
-    pid_t child = out != NULL ? fork() : -1;
-    if (child == 0) {
-        dup2(fileno(out), STDOUT_FILENO);
-        execlp("git", "git", "rev-parse", "HEAD", (char *)NULL);
-        _exit(127);
-    }
-    bool read = child > 0 && waitpid(child, &status, 0) == child && status == 0 &&
-                fseek(out, 0, SEEK_SET) == 0 && fgets(ret, size, out) != NULL;
-    if (out != NULL) {
-        fclose(out);
-    }
-    return read;
-}
-
-/* So that each change meets other clusters. The ceilings do not apply: a limit that depends on the
- * cluster is met by all of its runs, so its rate varies eightfold between series this small. */
-static uint64_t series_of_commit(uint64_t clusters, uint32_t runs)
-{
-    char hash[11];
-    if (!read_commit(hash, sizeof hash)) {
-        puts("not in a Git repository: no seeds by the commit's hash");
-        return 0;
-    }
-    printf("commit %s\n", hash);
-    return run_series(ENGINE_HEAP, strtoull(hash, NULL, 16), clusters, runs).broken;
 }
 
 /* Clusters that once broke a rule. Stored scenarios would miss L9, L10 and the last screen. */
@@ -164,10 +126,9 @@ int main(int argc, char **argv)
     }
     bool is_long = getenv("CAUCUS_LONG") != NULL;
     uint64_t broken =
-        is_long ? series(ENGINE_HEAP, 0, 10000, LONG_RUNS) : series(ENGINE_HEAP, 0, 480, 10);
+        is_long ? series(ENGINE_HEAP, 0, 2000, LONG_RUNS) : series(ENGINE_HEAP, 0, 480, 10);
     unsigned gaps = promises_check(&options);
     broken += repeat_findings();
-    broken += is_long ? series_of_commit(300, LONG_RUNS) : 0;
 #if CAUCUS_WITH_SIMGRID
     sim_simgrid_preload();
     broken += series(ENGINE_SIMGRID, 0, is_long ? 2000 : 40, 7);

@@ -18,8 +18,8 @@
  */
 #define MONTH  (6 * DAY)
 
-const char *const year_series_names[YEAR_SERIES] = {"noise",  "bad",     "rollback",
-                                                    "canary", "typical", "spread"};
+const char *const year_series_names[YEAR_SERIES] = {"noise", "bad", "rollback", "canary",
+                                                    "typical"};
 
 /* The pool of packages: the kernel, the shared libraries, one for each service, and the rest. */
 #define KERNEL         0u
@@ -45,7 +45,7 @@ struct draft {
     struct cau_text text;
     struct dice dice;
     enum year_series series;
-    unsigned nodes, months;
+    unsigned nodes;
     const char *services[SERVICES];
     unsigned service_count;
     unsigned first_library[SERVICES];
@@ -95,10 +95,10 @@ static char *add_service(struct draft *d, const char *name)
 
     d->services[d->service_count++] = name;
     cau_text_printf(&keys, "'service':'%s','start':'%us'", name, between(&d->dice, 1, 20));
-    if (d->series != YEAR_SPREAD && chance(&d->dice, 30)) {
+    if (chance(&d->dice, 30)) {
         cau_text_printf(&keys, ",'migration_threshold':%u", chance(&d->dice, 40) ? 1 : 3);
     }
-    if (d->series != YEAR_SPREAD && chance(&d->dice, 30)) {
+    if (chance(&d->dice, 30)) {
         cau_text_printf(&keys, ",'failure_timeout':'%s'", chance(&d->dice, 50) ? "10m" : "1d");
     }
     return cau_text_take(&keys);
@@ -219,16 +219,12 @@ static void draw_defects(struct draft *d)
     static const enum year_defect undoable[] = {YEAR_FAILS,        YEAR_BREAKS,
                                                 YEAR_BREAKS,       YEAR_DESTABILIZES,
                                                 YEAR_DESTABILIZES, YEAR_FALLS_BACK};
-    static const enum year_defect older[] = {YEAR_FAILS, YEAR_BREAKS, YEAR_FALLS_BACK, YEAR_KILLS,
-                                             YEAR_CRASHES};
 
     if (d->series >= YEAR_BAD && d->series <= YEAR_CANARY) {
         for (unsigned month = between(&d->dice, 0, 4); month < 9;
              month += between(&d->dice, 4, 9)) {
             add_defect(d, month, undoable[roll(&d->dice) % ARRAY_SIZE(undoable)]);
         }
-    } else if (d->series == YEAR_SPREAD) {
-        add_defect(d, 0, older[roll(&d->dice) % ARRAY_SIZE(older)]);
     }
     for (unsigned month = 0; d->series == YEAR_TYPICAL && month < MONTHS; month++) {
         enum year_defect defect = draw_typical_defect(d);
@@ -280,7 +276,7 @@ static void put_defect(struct draft *d, const struct version *version)
     } else if (version->defect != YEAR_GOOD) {
         PUT(",'fate':'%s'", year_defect_names[version->defect]);
     }
-    if (version->withdrawn != 0 && d->series != YEAR_SPREAD) {
+    if (version->withdrawn != 0) {
         PUT(",'withdrawn':'%ud'", version->withdrawn * MONTH / DAY);
     }
 }
@@ -358,13 +354,13 @@ static void put_month(struct draft *d, unsigned month)
 
 static void put_updates(struct draft *d)
 {
-    d->has_used_by = chance(&d->dice, 90) && d->series != YEAR_SPREAD;
+    d->has_used_by = chance(&d->dice, 90);
     for (unsigned i = 0; i < d->service_count; i++) {
         d->first_library[i] = between(&d->dice, 0, LIBRARIES - 1);
     }
     draw_defects(d);
     PUT(",'updates':[");
-    for (unsigned month = 0; month < d->months; month++) {
+    for (unsigned month = 0; month < MONTHS; month++) {
         draw_month(d, month);
         put_month(d, month);
     }
@@ -454,9 +450,7 @@ static char *assume_typical(const char *text)
 char *year_generate(enum year_series series, uint64_t number)
 {
     static const unsigned sizes[] = {2, 2, 2, 2, 2, 2, 3, 3, 3, 4, 5, 8};
-    struct draft draft = {.dice = {.state = number * 0xD1342543DE82EF95u + 1},
-                          .series = series,
-                          .months = series == YEAR_SPREAD ? 1 : MONTHS};
+    struct draft draft = {.dice = {.state = number * 0xD1342543DE82EF95u + 1}, .series = series};
     struct draft *d = &draft;
 
     cau_text_init(&d->text);
@@ -467,7 +461,7 @@ char *year_generate(enum year_series series, uint64_t number)
     put_updates(d);
     if (series == YEAR_TYPICAL) {
         PUT(",'bad_updates':{}"); /* they are drawn here, for each month */
-    } else if (series != YEAR_SPREAD) {
+    } else {
         put_noise(d);
     }
     PUT("%s,'coordinators':[",
@@ -475,7 +469,7 @@ char *year_generate(enum year_series series, uint64_t number)
         : series == YEAR_CANARY
             ? ",'policy':{'auto_rollback':true,'canary':'auto','canary_soak':'6m'}"
             : "");
-    for (unsigned month = 0; month < d->months; month++) {
+    for (unsigned month = 0; month < MONTHS; month++) {
         separate(d);
         PUT("{'name':'month%u','start':'%ud'}", month + 1, run_start(month) / DAY);
     }

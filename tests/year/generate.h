@@ -11,7 +11,6 @@ enum year_series {
     YEAR_ROLLBACK, /* the years of YEAR_BAD, with auto_rollback */
     YEAR_CANARY,   /* the same, with an automatic canary and a soak of six minutes */
     YEAR_TYPICAL,  /* the rates of --assume typical, for each month */
-    YEAR_SPREAD,   /* a single run with a bad update, in keys that version a5afe180 knows */
     YEAR_SERIES
 };
 extern const char *const year_series_names[YEAR_SERIES];

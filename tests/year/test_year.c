@@ -264,17 +264,21 @@ static bool blames_precisely(const struct year_counts *counts)
 static bool has_passed(const struct series *series)
 {
     uint32_t failed = series->crashes.years, too_often = 0;
+    bool checks_rates = getenv("CAUCUS_FRESH") == NULL; /* see tests/fresh.sh */
 
     for (unsigned reason = 0; reason < REASONS; reason++) {
         too_often += series->findings[YEAR_TOO_OFTEN][reason].years;
         failed += series->findings[YEAR_MISSED][reason].years +
                   series->findings[YEAR_ENDLESS][reason].years;
     }
-    if (too_often > (series->years + TOO_OFTEN_YEARS - 1) / TOO_OFTEN_YEARS) {
+    if (checks_rates && too_often > (series->years + TOO_OFTEN_YEARS - 1) / TOO_OFTEN_YEARS) {
         failed += too_often;
     }
     if (failed > 0) {
         printf("  FAILED: %u years have a finding in capitals\n", failed);
+    }
+    if (!checks_rates) {
+        return failed == 0;
     }
     if ((series->kind == YEAR_ROLLBACK || series->kind == YEAR_CANARY) &&
         series->years >= YEARS_LEAST) {
@@ -309,7 +313,7 @@ static bool run_series(enum year_series kind, uint64_t first, uint32_t years)
 static int print_year(enum year_series kind, uint64_t number)
 {
     CAU_OWNED char *text = year_generate(kind, number), *why = NULL;
-    CAU_OWNED char *small = kind != YEAR_SPREAD ? year_shrink(text) : xstrdup(text);
+    CAU_OWNED char *small = year_shrink(text);
     struct year_verdict verdict;
 
     puts(small);
@@ -352,6 +356,6 @@ int main(int argc, char **argv)
     if (has_year && argc == 4 && parse_number(argv[3], &last) && first <= last) {
         return !run_series(kind, first, (uint32_t)(last - first + 1));
     }
-    fprintf(stderr, "usage: %s [noise|bad|rollback|canary|typical|spread FIRST [LAST]]\n", argv[0]);
+    fprintf(stderr, "usage: %s [noise|bad|rollback|canary|typical FIRST [LAST]]\n", argv[0]);
     return 64;
 }

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Downtime and the guard's waits as a real run shows them, with Pacemaker's scheduler: status, notices, metrics
-# and the history on the nodes. Transitions take no time here; tests/real/postgres.sh measures them.
+# and the history on the nodes. Transitions take no time here; tests/real/databases.sh measures them.
 . tests/cli/paper.sh
 mask_wording 's/\b[0-9][0-9.hm]*[ms]\b/DURATION/g'
 has_change() { grep -qs "$1" "$tmp"/runs/*/services.ndjson; }

@@ -1,5 +1,5 @@
 /* Which processes are ended as stranded WAL senders. They only bind a socket, and send nothing.
- * tests/real/postgres.sh shows the effect on a real PostgreSQL. */
+ * tests/real/databases.sh shows the effect on a real PostgreSQL. */
 #include "real-backend/node/replication/senders.h"
 #include "tests/lib/unit.h"
 
