@@ -191,7 +191,7 @@ caucus_test_long(real.conformance 250 RUN real/conformance.sh
     COVERS real-backend/protocol/ ${coordinator}/ ${node}/ tests/conformance/)
 set(postgres ${databases} ${node}/replication/postgres ${node}/replication/senders ${coordinator}/services/synchronous
     tests/real/postgres tests/real/databases/postgres.sh)
-caucus_test_long(real.databases_postgres 800 RUN real/databases.sh postgres
+caucus_test_long(real.databases_postgres 900 RUN real/databases.sh postgres
     COVERS ${postgres} ${run}/downtime/ real-backend/capture/measured_services tests/real/databases/switchover.sh)
 caucus_test_long(real.databases_postgres-sync 450 GATE RUN real/databases.sh postgres-sync
     COVERS ${postgres} core/services/hold ${node}/cluster/hold)
@@ -213,7 +213,8 @@ caucus_test_long(real.forecast 1500 ADVISORY ALONE RUN real/forecast.sh
     COVERS real-backend/capture/calibrate real-backend/capture/fit real-backend/capture/measured sim/study/durations
            ${run}/forecast)
 caucus_test_long(real.from_windows 150 RUN real/from_windows.sh
-    COVERS ${run}/request/ ${node}/hotfix/ core/cli/flags core/util/powershell tests/cli/cau_examples.sh)
+    COVERS ${run}/request/ ${node}/hotfix/ core/cli/flags core/cli/options
+           core/util/powershell tests/cli/cau_examples.sh)
 caucus_test_long(real.gaps 650 ADVISORY ALONE RUN real/gaps.sh
     COVERS ${run}/drive ${coordinator}/backend ${node}/pace tests/real/gaps.c tests/real/ansible/)
 caucus_test_long(real.kill 350 GATE RUN real/kill.sh

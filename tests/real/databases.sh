@@ -106,9 +106,9 @@ judge_result() { # CASE
     ! grep -rlF "$password" "$work/$name" || problem="the password was recorded"
 }
 
-run_case() { # CASE NUMBER
+run_case() { # CASE
     local began seconds gap node
-    name=$row-$1-$2
+    name=$row-$1-$((runs + 1))
     mkdir "$work/$name"
     [ "$1" != refused ] || require_standby
     if ((runs++ % 2)); then
@@ -151,10 +151,10 @@ mkdir "$work/$name"
 start_writing
 stop_writing
 [ -z "$problem" ] || fail "$name: $problem"
-for number in $(seq "${RUNS:-1}"); do
-    for case in "${cases[@]}"; do run_case "$case" "$number"; done
+for _ in $(seq "${RUNS:-1}"); do
+    for case in "${cases[@]}"; do run_case "$case"; done
 done
-[ -z "$last_case" ] || run_case "$last_case" 1
+[ -z "$last_case" ] || run_case "$last_case"
 check_at_rest
 bed_down
 say "$row: $all_lost of $all_writes acknowledged writes lost in $runs runs"
