@@ -191,7 +191,7 @@ caucus_test_long(real.conformance 250 RUN real/conformance.sh
     COVERS real-backend/protocol/ ${coordinator}/ ${node}/ tests/conformance/)
 set(postgres ${databases} ${node}/replication/postgres ${node}/replication/senders ${coordinator}/services/synchronous
     tests/real/postgres tests/real/databases/postgres.sh)
-caucus_test_long(real.databases_postgres 900 RUN real/databases.sh postgres
+caucus_test_long(real.databases_postgres 900 ALONE RUN real/databases.sh postgres
     COVERS ${postgres} ${run}/downtime/ real-backend/capture/measured_services tests/real/databases/switchover.sh)
 caucus_test_long(real.databases_postgres-sync 450 GATE RUN real/databases.sh postgres-sync
     COVERS ${postgres} core/services/hold ${node}/cluster/hold)

@@ -1,7 +1,7 @@
 /* The swarm: random clusters, policies and faults, with each run held to every invariant.
  *
  *     swarm.swarm                    the everyday clusters; with CAUCUS_LONG=1 2,000 clusters with
- *                                    202 runs each
+ *                                    202 runs each, and more while an exemption is unused
  *     swarm.swarm FIRST..LAST [RUNS] these clusters, with RUNS runs each (202)
  *     swarm.swarm CLUSTER.RUN        prints that seed as a scenario file, made as small as its
  *                                    violation allows, and the violation on standard error
@@ -18,7 +18,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LONG_RUNS 202u
+#define LONG_RUNS     202u
+#define LONG_CLUSTERS 2000u
 
 static struct sim_checker_counts counts; /* of all series */
 static struct option_coverage options;   /* of the latest */
@@ -30,9 +31,8 @@ static bool print_finding(void *ctx, uint64_t cluster, uint32_t run, const char 
     return true;
 }
 
-/* Returns the number of broken runs and exceeded ceilings. The ceilings do not apply under
- * tests/fresh.sh: all runs of an odd cluster meet its limit, so a few of them exceed a ceiling. */
-static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
+static struct swarm_result run_series(enum engine_id engine, uint64_t first, uint64_t clusters,
+                                      uint32_t runs)
 {
     const struct swarm swarm = {.first = first,
                                 .clusters = clusters,
@@ -45,10 +45,30 @@ static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters,
            engine_name(engine), first, first + clusters - 1, result.runs, result.broken);
     counts_add(&counts, &result.counts);
     options = result.options;
+    return result;
+}
+
+/* Returns the number of broken runs and exceeded ceilings. The ceilings do not apply under
+ * tests/fresh.sh: all runs of an odd cluster meet its limit, so a few of them exceed a ceiling. */
+static uint64_t series(enum engine_id engine, uint64_t first, uint64_t clusters, uint32_t runs)
+{
+    struct swarm_result result = run_series(engine, first, clusters, runs);
     if (getenv("CAUCUS_FRESH") != NULL) {
         return result.broken;
     }
     return result.broken + counts_check_ceilings(&result.counts, result.runs, runs);
+}
+
+/* Continues the long series until every exemption is used. Returns the number of broken runs. */
+static uint64_t search_unused_exemptions(void)
+{
+    uint64_t broken = 0, next = LONG_CLUSTERS;
+    for (unsigned i = EXEMPT_NONE + 1; i < SIM_EXEMPTIONS; i++) {
+        for (; counts.used[i] == 0 && next < 10000; next += 100) {
+            broken += run_series(ENGINE_HEAP, next, 100, LONG_RUNS).broken;
+        }
+    }
+    return broken;
 }
 
 /* Clusters that once broke a rule. Stored scenarios would miss L9, L10 and the last screen. */
@@ -125,8 +145,8 @@ int main(int argc, char **argv)
         return run_arguments(argc, argv);
     }
     bool is_long = getenv("CAUCUS_LONG") != NULL;
-    uint64_t broken =
-        is_long ? series(ENGINE_HEAP, 0, 2000, LONG_RUNS) : series(ENGINE_HEAP, 0, 480, 10);
+    uint64_t broken = is_long ? series(ENGINE_HEAP, 0, LONG_CLUSTERS, LONG_RUNS)
+                              : series(ENGINE_HEAP, 0, 480, 10);
     unsigned gaps = promises_check(&options);
     broken += repeat_findings();
 #if CAUCUS_WITH_SIMGRID
@@ -139,6 +159,7 @@ int main(int argc, char **argv)
     gaps += counts_check_rules(&counts);
     /* Some exemptions are needed once in a million runs. The regression cases keep such runs. */
     broken += swarm_count_files("scenarios/cases/*.json", &counts);
+    broken += is_long ? search_unused_exemptions() : 0;
     counts_print(&counts);
     gaps += is_long ? counts_check_exemptions(&counts) : 0;
     return broken > 0 || gaps > 0;
