@@ -83,7 +83,8 @@ set(build CMakeLists.txt real-backend/dist/dependencies.cmake tests/packages.txt
 set(boxes tests/plugin/cases.sh tests/plugin/apt_box.sh tests/plugin/deb_box.sh tests/plugin/rpm_box.sh)
 set(shop tests/real/shop.sh)
 set(browser analysis/output/ tests/report/lib.sh tests/report/look.js)
-set(databases ${replication} tests/real/databases/cluster.sh tests/real/unpack.sh tests/real/postgres.json)
+set(databases ${replication} tests/real/databases/cluster.sh tests/real/databases/client.sh tests/real/unpack.sh
+    tests/real/postgres.json)
 
 # The other steps of .ci/run, here on all files.
 set(part checks)
@@ -207,6 +208,12 @@ foreach(row IN ITEMS rabbitmq rabbitmq-alone)
     caucus_test_long(real.databases_${row} 600 ALONE RUN real/databases.sh ${row}
         COVERS ${databases} ${node}/replication/rabbitmq tests/real/databases/rabbitmq.sh)
 endforeach()
+set(copies ${databases} core/services/copies core/services/agents ${coordinator}/services/copies ${coordinator}/bans
+    ${coordinator}/services/guard_hold ${node}/cluster/hold)
+caucus_test_long(real.primary_crash_mysql 450 GATE RUN real/primary_crash.sh mysql COVERS ${copies})
+foreach(row IN ITEMS redis paf mariadb galera)
+    caucus_test_long(real.primary_crash_${row} 550 RUN real/primary_crash.sh ${row} COVERS ${copies})
+endforeach()
 caucus_test_long(real.departures 350 RUN real/departures.sh
     COVERS ${coordinator}/watch/departure core/node/down core/node/watch)
 caucus_test_long(real.forecast 1500 ADVISORY ALONE RUN real/forecast.sh
@@ -295,7 +302,7 @@ caucus_test_long(fuzz.search 1000 NEEDS fuzz RUN fuzz/run.sh 60
 # Benchmarks measure the build `bench`, some beside the last release. The first one also makes these builds, for which
 # bench.against has 300 s.
 set(part bench)
-set(last_release 938685b8) # 0.5.0
+set(last_release 7d3b8cb1) # 0.5.0
 set(new "${CMAKE_SOURCE_DIR}/build-bench")
 set(old "${CMAKE_SOURCE_DIR}/build-old/${last_release}/build-bench")
 set(measure ADVISORY ALONE NEEDS bench RUN bench/with_builds.sh)

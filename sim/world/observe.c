@@ -220,7 +220,9 @@ static void take_facts(struct sim_world *w, uint32_t coordinator, uint32_t obser
                                    .reachable = reachable};
     if (observer != NONE) {
         ret->member = sim_part(w, node) != NONE && sim_part(w, node) == sim_part(w, observer);
-        ret->clean = (ret->member || n->left_clean) && !sim_node_is_unclean(w, node);
+        /* A node that has rejoined is still fenced, as the fencer's history shows. */
+        ret->clean = (ret->member ? n->fence_state != FENCE_RUNNING : n->left_clean) &&
+                     !sim_node_is_unclean(w, node);
         ret->fencing_failed = n->fence_state == FENCE_FAILED;
         ret->blocked = sim_node_is_blocked(w, node);
         /* A node that has joined since, and is now cut off, has not left by that shutdown. */

@@ -70,18 +70,6 @@ END
     done
 }
 
-# The testbed's own address and clone go first, so that only the database decides the order of the nodes.
-configure_cluster() {
-    on node3 cibadmin --replace --scope constraints --xml-text '<constraints/>'
-    on node3 cibadmin --delete --xml-text '<primitive id="ip"/>'
-    on node3 cibadmin --delete --xml-text '<clone id="everywhere"/>'
-    on node3 crm_attribute --type rsc_defaults --name resource-stickiness --update 10
-    sed "s|@BIN@|$pg_bin|; s|@DATA@|$pg_data|; s|@ADDRESS@|$pg_address|" "$real/postgres.xml" |
-        on node3 cibadmin --modify --allow-create --scope configuration --xml-pipe
-    until_true 180 "the replica has no promotion score" replica_ready
-    cluster_idle
-}
-
 # The client commits ten times a second and reconnects after each error. The key of a row is its time, and psql
 # prints it once the commit is acknowledged.
 client_start() {
@@ -113,11 +101,4 @@ client_stop() {
     query 'select at from commits' | sort >"$work/stored"
     gap=$(awk 'NR > 1 && $1 - last > 1 { sum += $1 - last } { last = $1 } END { printf "%.1f", sum }' "$work/acknowledged")
     lost=$(comm -23 "$work/acknowledged" "$work/stored" | wc -l)
-}
-
-postgres_up() {
-    bed_up "$real/postgres.json" --suite bookworm
-    install_postgres
-    create_database node2
-    configure_cluster
 }

@@ -122,7 +122,7 @@ start
 touch "$tmp/go"
 await recorded n1 ReplicaBehind
 dies n2
-await recorded n2 LaggingPromoted
+await runs 'db*n1'
 primary_returns
 exits 1
 updated n1
