@@ -77,13 +77,15 @@ static enum cau_ban choose_ban(const struct cau_copy *copy, const struct cau_ser
                                const struct primaries *primaries, bool in_switchover)
 {
     if (primaries->staying > primaries->stranding) {
-        return CAU_BAN_NONE;
+        /* What has failed beside the last primary may yet fail beside this one. */
+        return copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     if (copy->ban == CAU_BAN_WAIVED) {
         return CAU_BAN_WAIVED;
     }
     if (primaries->staying > 0) {
-        return copy->suspended || copy->ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+        bool is_returning = copy->suspended || copy->has_hold || copy->ban != CAU_BAN_NONE;
+        return is_returning ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     if (service->waits_for_copies) {
         return CAU_BAN_NONE;

@@ -410,7 +410,7 @@ void incidents_event(struct sim_checker *c, const struct sim_event *event);
 void takeover_remark(struct sim_checker *c, const struct cau_record *record);
 void incidents_record(struct sim_checker *c, const struct cau_record *record);
 
-/* lost_writes.c */
+/* services/lost_writes.c */
 void lost_writes_event(struct sim_checker *c, const struct sim_event *event);
 void lost_writes_check_result(struct sim_checker *c, const struct cau_record *result);
 

@@ -45,6 +45,17 @@ echo "the address cannot start on the successor, and draws the primary back only
 simulate --fault failed_start:node=node2,service=db-address,when=node1:Suspending
 recovers
 
+echo "the same, after the primary has tried both other nodes"
+database 3 redis
+simulate --fault failed_start:node=node2,service=db-address,when=node1:Suspending \
+    --fault failed_start:node=node3,service=db-address,when=node1:Suspending
+recovers
+
+echo "of two banned copies, only the newer one is offered"
+database 5 redis
+simulate --fault crash:node=node2,when=node2:Installing,after=1m,lasts=20m --fault crash:node=node1,when=node3:Restarting,after=1s
+report_is '(.BannedCopies | length) == 2 and [.Items[] | select(.Id == "AcceptLoss") | .Nodes[]] == ["node3"]'
+
 echo "of three copies, the one that lags is promoted"
 database 3 mysql
 simulate --fault crash:node=node1,when=node2:Resuming,after=25s,lasts=30s

@@ -15,7 +15,6 @@ as_postgres() { # NODE COMMAND...
 }
 primary() { on node3 crm_resource --resource address --locate --quiet; }
 replica() { if [ "$(primary)" = node1 ]; then echo node2; else echo node1; fi; }
-cluster_idle() { on node3 crm_resource --wait --timeout 180s >/dev/null || fail "the cluster does not settle"; }
 replica_ready() {
     local score
     score=$(on node3 crm_attribute --node "$(replica)" --name master-db --query --quiet 2>/dev/null) && [ "$score" -gt 0 ]

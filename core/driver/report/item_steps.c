@@ -1,6 +1,8 @@
 /* The steps that the state of a cluster calls for. advice.def alone decides their order. */
 #include "core/driver/report/item_sources.h"
 
+#include <string.h>
+
 static bool any_node_has(const struct cau_standing *standing, uint32_t condition)
 {
     STRV names = cau_standing_nodes_with(standing, condition);
@@ -30,6 +32,20 @@ static void advise_on_each_node(struct cau_items *items, const struct cau_standi
     }
 }
 
+/* Returns whether another banned copy of the service stopped later, and so lacks fewer writes. */
+static bool has_newer_copy(const struct cau_standing *standing, const struct cau_banned_copy *ban)
+{
+    STRV down = cau_standing_nodes_with(standing, CAU_CONDITION_DOWN);
+    for (size_t i = 0; ban->since != 0 && i < standing->ban_count; i++) {
+        const struct cau_banned_copy *other = &standing->bans[i];
+        if (other->since > ban->since && strcmp(other->service, ban->service) == 0 &&
+            !strv_contains(&down, other->node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standing *standing)
 {
     advise_on_each_node(items, standing, CAU_CONDITION_UNFENCED, CAU_ADVICE_CONFIRM_FENCING);
@@ -39,7 +55,7 @@ void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standi
         CAU_OWNED char *xml = xasprintf("<rsc_location id=\"%s\" score=\"0\"/>", ban->constraint);
         CAU_TEXT(argument);
         cau_text_word(&argument, xml);
-        if (!ban->has_primary) {
+        if (!ban->has_primary && !has_newer_copy(standing, ban)) {
             CAU_ADD(items, CAU_ADVICE_ACCEPT_LOSS, .node = ban->node, .service = ban->service,
                     .extra = argument.data);
         }

@@ -163,8 +163,10 @@ static void claim_guarded_drain(struct sim_operation *op)
 static void test_services(void)
 {
     static const struct row rows[] = {
-        {"S18: node1", NODE2_CRASHES ",'roles':[" REPLICA(1, "") "," PRIMARY(2) "]", NODE1_FIRST,
-         .change_view = hide_waiting_service},
+        {"S18: node1",
+         NODE2_CRASHES ",'roles':[" REPLICA(1, ",'stateless':true") "," REPLICA(
+             2, ",'stateless':true,'promoted':true") "]",
+         NODE1_FIRST, .change_view = hide_waiting_service},
         {"S18: node1",
          NODE2_CRASHES
          ",'roles':[{'name':'r','node':'node1'}],"
