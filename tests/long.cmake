@@ -302,7 +302,7 @@ caucus_test_long(fuzz.search 1000 NEEDS fuzz RUN fuzz/run.sh 60
 # Benchmarks measure the build `bench`, some beside the last release. The first one also makes these builds, for which
 # bench.against has 300 s.
 set(part bench)
-set(last_release 7d3b8cb1) # 0.5.0
+set(last_release 7d3b8cb1) # 0.6.0
 set(new "${CMAKE_SOURCE_DIR}/build-bench")
 set(old "${CMAKE_SOURCE_DIR}/build-old/${last_release}/build-bench")
 set(measure ADVISORY ALONE NEEDS bench RUN bench/with_builds.sh)

@@ -308,6 +308,7 @@ void sim_copy_set_ban(struct sim_world *w, uint32_t role, enum cau_ban ban);
 uint32_t sim_find_primary(const struct sim_world *w, const struct scenario_service *service);
 void sim_holds_set(struct sim_world *w, const struct op *o);
 void sim_hold_primary(struct sim_world *w, uint32_t replica);
+void sim_hold_delete(struct sim_world *w, uint32_t replica);
 void sim_holds_release(struct sim_world *w, uint32_t coordinator, uint32_t node);
 bool sim_holds_releasable(const struct sim_world *w, uint32_t coordinator, uint32_t node);
 bool sim_primary_is_held(const struct sim_world *w, uint32_t primary);

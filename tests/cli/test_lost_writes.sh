@@ -43,7 +43,7 @@ forced() { ends "$@" --force-pause-and-drain --recover-limit 0 --runs 100 --jobs
 ends 0 forecast pair.json --require 'P(writes_lost)<5%' --runs 100 --jobs 1
 forced 1 forecast pair.json --require 'P(writes_lost)<5%'
 is .Events.writes_lost.Runs 100
-expect_json_wording .Text '^Risk  *100 %'
+expect_json_wording .Text '100 % .* writes'
 forced 1 policy check --on pair.json
 is '.Scenarios[0].Findings[] | select(.Key == "WritesLost") | .Effect' '"LessSafe"'
 ends 0 forecast pair.json --force-pause-and-drain --vary recover_limit=0,30m --runs 100 --jobs 1 --format json

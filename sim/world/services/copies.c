@@ -82,7 +82,8 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
     const struct role *r = &roles(w)[role];
     uint32_t node = r->node != NONE ? r->node : w->scenario->roles[role].node;
     const struct node *n = &nodes(w)[node];
-    bool online = sim_part(w, node) == sim_part(w, observer) && !sim_node_is_unclean(w, node);
+    bool online = sim_part(w, node) == sim_part(w, observer) && n->fence_state != FENCE_RUNNING &&
+                  !sim_node_is_unclean(w, node);
     bool suspended = n->standby == CAU_STANDBY_OURS,
          noted = sim_baseline_exists(w, coordinator, node);
     uint8_t instance = r->counted != 0 ? r->instance : 0;
@@ -118,6 +119,8 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
     struct cau_copy_record *records = records_of(w, coordinator, service),
                            *before = earlier_records(w);
     struct coord *c = &coords(w)[coordinator];
+    bool may_write =
+        sim_store_at(w, observer)->mark == c->lock_mark && !sim_ring_broken(w, observer);
     struct cau_service row;
 
     for (uint32_t i = 0; i < s->role_count; i++) {
@@ -127,8 +130,10 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
     sim_baseline_describe(w, coordinator, service, &row);
     cau_copies_update(records, copies(w), s->role_count, &row);
     for (uint32_t i = 0; i < s->role_count; i++) {
-        if (records[i].ban != copies(w)[i].ban && sim_store_at(w, observer)->mark == c->lock_mark &&
-            !sim_ring_broken(w, observer)) {
+        if (may_write && copies(w)[i].has_hold && (copies(w)[i].instance & CAU_INSTANCE_PROMOTED)) {
+            sim_hold_delete(w, s->roles[i]); /* the primary has moved */
+        }
+        if (may_write && records[i].ban != copies(w)[i].ban) {
             if (records[i].needs_hold) {
                 sim_hold_primary(w, s->roles[i]);
             }

@@ -22,6 +22,16 @@ void sim_hold_primary(struct sim_world *w, uint32_t replica)
     r->has_hold = true;
 }
 
+void sim_hold_delete(struct sim_world *w, uint32_t replica)
+{
+    uint32_t node = w->scenario->roles[replica].node;
+
+    roles(w)[replica].has_hold = false;
+    roles(w)[replica].outranks = false; /* its monitor has run by now */
+    nodes(w)[node].holds--;
+    sim_touch(w, node);
+}
+
 static void set_hold(struct sim_world *w, const struct op *o, uint32_t role)
 {
     uint32_t service = w->scenario->roles[role].service;
@@ -55,9 +65,7 @@ void sim_holds_release(struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     for (uint32_t i = 0; nodes(w)[node].holds > 0 && i < w->scenario->role_count; i++) {
         if (may_release(w, coordinator, i, node)) {
-            roles(w)[i].has_hold = false;
-            roles(w)[i].outranks = false; /* its monitor has run by now */
-            nodes(w)[node].holds--;
+            sim_hold_delete(w, i);
         }
     }
 }
