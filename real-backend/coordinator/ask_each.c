@@ -11,24 +11,22 @@ struct each {
     struct all *all;
     struct real_asked *asked;
     struct real_session *session;
+    uv_timer_t timer;
     uint32_t ended; /* requests */
     bool over;
 };
 
 struct all {
     uv_loop_t loop;
-    uv_timer_t patience;
-    uint32_t left;
+    uint64_t timeout_ms;
 };
 
 static void end(struct each *each)
 {
     if (!each->over) {
         each->over = true;
+        uv_close((uv_handle_t *)&each->timer, NULL);
         real_session_stop(each->session);
-        if (--each->all->left == 0) {
-            uv_stop(&each->all->loop);
-        }
     }
 }
 
@@ -68,7 +66,14 @@ static void on_down(void *ctx, const char *why)
 
 static void on_late(uv_timer_t *timer)
 {
-    uv_stop(timer->loop);
+    struct each *each = timer->data;
+    uint64_t left = real_session_time_left(each->session, each->all->timeout_ms);
+    if (left > 0) {
+        uv_timer_start(timer, on_late, left, 0);
+    } else {
+        each->asked->timed_out = true;
+        end(each);
+    }
 }
 
 static const struct real_session_calls calls = {.up = on_up, .said = on_said, .down = on_down};
@@ -76,30 +81,21 @@ static const struct real_session_calls calls = {.up = on_up, .said = on_said, .d
 void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked, uint32_t count,
                    cau_msec patience_ms)
 {
-    struct all all = {.left = count};
+    struct all all = {.timeout_ms = (uint64_t)cau_msec_max(patience_ms, 0)};
     CAU_OWNED struct each *each = xcalloc(count, sizeof *each);
     if (uv_loop_init(&all.loop) != 0) {
         return;
     }
     signal(SIGPIPE, SIG_IGN); /* a session that breaks is told by its end */
-    uv_timer_init(&all.loop, &all.patience);
-    uv_timer_start(&all.patience, on_late, (uint64_t)cau_msec_max(patience_ms, 0), 0);
     for (uint32_t i = 0; i < count; i++) {
         each[i] = (struct each){.all = &all, .asked = &asked[i]};
         snprintf(asked[i].why, sizeof asked[i].why, "no answer in time");
         each[i].session =
             real_session_new(&all.loop, cluster, asked[i].destination, &calls, &each[i]);
+        uv_timer_init(&all.loop, &each[i].timer);
+        each[i].timer.data = &each[i];
+        uv_timer_start(&each[i].timer, on_late, all.timeout_ms, 0);
     }
-    if (all.left > 0) {
-        uv_run(&all.loop, UV_RUN_DEFAULT);
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        if (!each[i].over) {
-            asked[i].timed_out = true;
-            real_session_stop(each[i].session);
-        }
-    }
-    uv_close((uv_handle_t *)&all.patience, NULL);
     uv_run(&all.loop, UV_RUN_DEFAULT);
     uv_loop_close(&all.loop);
 }

@@ -18,7 +18,8 @@ struct real_asked {
     char why[300]; /* if not */
 };
 
-/* Returns when all have answered or failed, after `patience_ms` at the latest. */
+/* Returns when all have answered or failed. Each has `patience_ms`, not counting its wait for a
+ * turn at sudo. */
 void real_ask_each(const struct real_cluster *cluster, struct real_asked *asked, uint32_t count,
                    cau_msec patience_ms);
 

@@ -29,6 +29,10 @@ struct real_session *real_session_new(uv_loop_t *loop, const struct real_cluster
 
 bool real_session_is_up(const struct real_session *session);
 
+/* Returns what remains of a timeout that began with the session, or 0. The time in which the
+ * session waits for its turn at sudo does not count, so ask again when the result has passed. */
+uint64_t real_session_time_left(const struct real_session *session, uint64_t timeout_ms);
+
 /* Sends a request; its n is filled in and returned, 0 when the session is down. */
 uint64_t real_session_send(struct real_session *session, struct wire_request *request);
 

@@ -8,6 +8,7 @@
 #include "core/driver/words.h"
 #include "core/util/plain.h"
 #include "real-backend/coordinator/marks/marks.h"
+#include "real-backend/run/account/commands.h"
 
 /* A living coordinator writes the lock at each heartbeat, and tries again for a while. */
 #define ALIVE_MS (CAU_LOCK_HEARTBEAT_MS + 60000)
@@ -242,20 +243,20 @@ const char *run_holder_host(const struct run_holder *holder)
 
 static void advise(const struct run_request *request, const struct run_holder *holder)
 {
-    const char *cluster = request->cluster, *host = run_holder_host(holder);
-    const char *backend = request->clusterless ? " --backend local" : "";
+    CAU_OWNED char *cluster = run_cluster_argument(request);
+    const char *host = run_holder_host(holder);
     if (!holder->by_hand) {
         run_say(request,
-                "`caucus status %s%s` shows whether that coordinator is alive; a live one reports "
+                "`caucus status %s` shows whether that coordinator is alive; a live one reports "
                 "at least every 5 minutes. If it is dead, continue its run with `caucus run "
-                "--resume` on %s or with `caucus run %s%s --take-over` from here; `caucus recover "
-                "%s%s` only clears the lock",
-                cluster, backend, host, cluster, backend, cluster, backend);
+                "--resume` on %s or with `caucus run %s --take-over` from here; `caucus recover "
+                "%s` only clears the lock",
+                cluster, host, cluster, cluster);
     } else if (holder->process == 0) {
         run_say(request,
-                "`caucus lock release %s%s` releases the lock when run by the same user on the "
+                "`caucus lock release %s` releases the lock when run by the same user on the "
                 "same machine; otherwise add --force",
-                cluster, backend);
+                cluster);
     } else {
         run_say(request, "the lock is released when the command ends (process %ld on %s)",
                 holder->process, host);

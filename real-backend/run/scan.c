@@ -59,6 +59,11 @@ static void fail_place(struct place *place, const char *why)
 static void on_late(uv_timer_t *timer)
 {
     struct place *place = timer->data;
+    uint64_t left = place->n == 0 ? real_session_time_left(place->session, CONNECT_MS) : 0;
+    if (left > 0) {
+        uv_timer_start(timer, on_late, left, 0);
+        return;
+    }
     fail_place(place, place->n != 0 ? "the scan did not finish within scan_limit"
                                     : "the helper did not answer");
     end_place(place);

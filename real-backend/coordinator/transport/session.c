@@ -65,6 +65,8 @@ struct real_session {
     struct real_helper helper;
     uint64_t n;
     uint64_t rest_ms;
+    uint64_t began_at;  /* in the loop's time; each wait for a turn at sudo moves it forward */
+    uint64_t queued_at; /* when the last such wait began */
     int64_t exit_status;
     int term_signal;
     enum state state;
@@ -361,6 +363,11 @@ static void send_upload(struct real_session *session)
 static void on_sudo_phase(void *ctx)
 {
     struct real_session *session = ctx;
+    if (session->sudo.phase == SUDO_WAITING) {
+        session->queued_at = uv_now(session->loop);
+    } else if (session->sudo.phase == SUDO_STARTED) {
+        session->began_at += uv_now(session->loop) - session->queued_at;
+    }
     if (session->exited || session->why != NULL) {
         return;
     }
@@ -544,6 +551,7 @@ struct real_session *real_session_new(uv_loop_t *loop, const struct real_cluster
     session->destination = xstrdup(destination);
     cau_text_init(&session->line);
     session->loop = loop;
+    session->began_at = uv_now(loop);
     session->cluster = cluster;
     session->calls = calls;
     session->ctx = ctx;
@@ -559,6 +567,13 @@ struct real_session *real_session_new(uv_loop_t *loop, const struct real_cluster
 bool real_session_is_up(const struct real_session *session)
 {
     return session->state == UP && session->why == NULL && !session->exited;
+}
+
+uint64_t real_session_time_left(const struct real_session *session, uint64_t timeout_ms)
+{
+    uint64_t now = session->sudo.phase == SUDO_WAITING ? session->queued_at : uv_now(session->loop);
+    uint64_t deadline = session->began_at + timeout_ms;
+    return deadline > now ? deadline - now : 0;
 }
 
 uint64_t real_session_send(struct real_session *session, struct wire_request *request)

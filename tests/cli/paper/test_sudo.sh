@@ -107,6 +107,17 @@ ends 0 status n1 --sudo-password-from 'command:echo unneeded'
 rm /run/account-n?
 failed 0
 
+echo "the wait for a turn at sudo does not count against a node's 15 seconds"
+cp /etc/pam.d/sudo "$tmp/pam"
+# After the login that reads the cluster's state, the three nodes need 5.2 seconds each.
+printf '%s\n' '#!/bin/sh' 'echo >>/run/turns' 'case $(wc -l </run/turns) in [234]) sleep 5.2 ;; esac' | install /dev/stdin /run/slow
+sed -i '1i auth optional pam_exec.so seteuid /run/slow' /etc/pam.d/sudo
+echo n1 >"$tmp/list"
+ends 0 status --list "$tmp/list" --format json --sudo-password-from "$right"
+is '.Clusters[0].Message | contains("in time")' false
+need 4 "turns at sudo" "$(wc -l </run/turns)"
+cp "$tmp/pam" /etc/pam.d/sudo
+
 echo "bad sources"
 ends 64 status n1 --sudo-password-from "$password"
 expect_wording "$tmp/err" 'fd:N'
@@ -176,6 +187,9 @@ touch "$tmp/go"
 ends 65 run --resume "$tmp/run" --force # with the stored command
 failed 1
 printf '%s\n' "caucus:$password" | chpasswd -c SHA512
+# shellcheck disable=SC2086
+ends 75 run n1 $run_options --sudo-password-from "$right"
+expect_match "$tmp/err" 'sudo-password-from [^`]* --take-over'
 ends 0 run --resume "$tmp/run" --force
 want "each node must be updated once: $(cat "$paper/updated")" [ "$(xargs <"$paper/updated")" = 'n1 n2 n3' ]
 
