@@ -55,6 +55,13 @@ const cJSON *past_node(const cJSON *past, const char *node);
 
 /* ---- patched.c ---- */
 
+#define PATCHED_NO_RESULT "no stored report has a result"
+#define PATCHED_PARTIAL   "PartialScan" /* in the NodeResults of a partial run */
+
+/* Returns whether the run looks neither at all of the distribution's updates, nor at all of its
+ * security updates. */
+bool patched_is_partial_run(const struct run *run);
+
 /* Updates "Nodes" with the next report. `started` is a timestamp. */
 void patched_add_report(cJSON *past, const struct cau_report *report, const char *started);
 

@@ -2,9 +2,11 @@
 #include "core/driver/report/json_tree.h"
 #include "core/driver/times.h"
 #include "real-backend/run/account/past.h"
+#include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 
 #include <inttypes.h>
+#include <strings.h>
 
 #define COMPLETE    "Complete"
 #define INCOMPLETE  "Incomplete"
@@ -15,6 +17,48 @@
 
 #define ITEMS_LISTED 3
 #define DETAIL_MAX   200
+
+/* ---- partial runs ---- */
+
+static bool narrows_scan(const struct wire_pair *argument)
+{
+    static const char *const selections[] = {"Query", "Repositories", "Advisory", "Severity"};
+    for (size_t i = 0; i < ARRAY_SIZE(selections); i++) {
+        if (strcasecmp(argument->name, selections[i]) == 0) {
+            return *wire_text(argument->value) != '\0' && !streq(argument->value, "*");
+        }
+    }
+    return false;
+}
+
+bool patched_is_partial_run(const struct run *run)
+{
+    for (uint32_t i = 0; i < run->plan.plugin_count; i++) {
+        /* The plug-ins that can undo are the package managers. */
+        bool scans_all =
+            plugin_can_undo(run->programs[i]) || streq(run->programs[i], "release-upgrade");
+        for (uint32_t k = 0; k < run->argument_counts[i]; k++) {
+            scans_all &= !narrows_scan(&run->arguments[i][k]);
+        }
+        if (scans_all) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* One node is enough, since a takeover can lose the member of another. */
+static bool is_partial_report(const struct cau_report *report)
+{
+    for (size_t i = 0; i < report->node_count; i++) {
+        if (json_get_bool(report->nodes[i].json, PATCHED_PARTIAL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- reading the reports ---- */
 
 /* What a node's result lacks. */
 struct gap {
@@ -109,7 +153,9 @@ static bool add_rollback(cJSON *entry, const struct cau_node_result *node)
     return true;
 }
 
-static void add_update(cJSON *entry, const struct cau_node_result *node, const char *started)
+/* Returns whether the run decides the node's state. A partial run can only show a gap. */
+static bool add_update(cJSON *entry, const struct cau_node_result *node, const char *started,
+                       bool is_partial)
 {
     CAU_TEXT(message);
     struct gap gap = {.message = &message};
@@ -121,11 +167,18 @@ static void add_update(cJSON *entry, const struct cau_node_result *node, const c
             xcheck(cJSON_CreateString(json_get_string(entry, "LastComplete", ""))));
         json_set(entry, "RollbackFailed", cJSON_CreateFalse());
     }
+    if (gap.reason == NULL && is_partial) {
+        if (json_get(entry, "State") == NULL) {
+            json_set_string(entry, "Message", "the stored runs looked at only some updates");
+        }
+        return false;
+    }
     if (gap.reason == NULL) {
         json_set_string(entry, "LastComplete", started);
     }
     set_state(entry, gap.reason == NULL ? COMPLETE : INCOMPLETE, gap.reason,
               gap.reason == NULL ? NULL : message.data);
+    return true;
 }
 
 /* Only the run that saw the other nodes' Pacemaker change can tell. It holds while the node is
@@ -142,6 +195,7 @@ static void track_lockout(cJSON *entry, const struct cau_report *report, uint32_
 void patched_add_report(cJSON *past, const struct cau_report *report, const char *started)
 {
     cJSON *entries = cJSON_GetObjectItemCaseSensitive(past, "Nodes");
+    bool is_partial = is_partial_report(report);
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         cJSON *entry = cJSON_GetObjectItemCaseSensitive(entries, node->name);
@@ -152,9 +206,8 @@ void patched_add_report(cJSON *past, const struct cau_report *report, const char
         if (*node->status == '\0' || streq(node->error.id, cau_word_reason(CAU_WHY_EXCLUDED))) {
             continue;
         }
-        if (!report->rollback) {
-            add_update(entry, node, started);
-        } else if (!add_rollback(entry, node)) {
+        if (report->rollback ? !add_rollback(entry, node)
+                             : !add_update(entry, node, started, is_partial)) {
             continue;
         }
         json_set_string(entry, "RunId", report->run_id);
@@ -197,7 +250,7 @@ static char *describe(const cJSON *node, cau_msec now)
 {
     CAU_TEXT(text);
     if (json_get(node, "State") == NULL) {
-        return xstrdup("unknown; no stored report has a result");
+        return xasprintf("unknown; %s", json_get_string(node, "Message", PATCHED_NO_RESULT));
     }
     cau_text_say(&text, patched_is_complete(node) ? "complete on " : "BEHIND, ");
     if (patched_last_complete(node) == 0) {

@@ -74,7 +74,7 @@ static void add_updates(struct fleet_row *row, struct cau_text *message)
         } else if (!is_updated_by_runs(row->status, name)) {
             continue;
         } else if (!patched_is_complete(update)) {
-            add_remark(&remarks, name, "no stored report has a result");
+            add_remark(&remarks, name, json_get_string(update, "Message", PATCHED_NO_RESULT));
             any_unknown = true;
         }
         oldest = cau_msec_min(oldest, patched_last_complete(update));

@@ -7,6 +7,7 @@
 #include "core/util/json.h"
 #include "core/util/owned.h"
 #include "real-backend/node/plugin/plugin.h"
+#include "real-backend/run/account/past.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/nodes.h"
 
@@ -77,7 +78,7 @@ static void update_members(struct run *run, uint32_t index)
 {
     static const char *const names[] = {"LeftOut",         "TrialBoot",       "TrialBootDetail",
                                         "RemovedPackages", "PlannedRemovals", "UndoObstacle",
-                                        "ApprovedDigest"};
+                                        "ApprovedDigest",  PATCHED_PARTIAL};
     const cJSON *node = find_node(run->left_out.nodes, run->names.nodes[index]);
     CAU_TEXT(text);
     for (size_t i = 0; get(node, LATE) == NULL && i < ARRAY_SIZE(names); i++) {
@@ -259,6 +260,9 @@ static void replace_scan(struct run *run, const struct cau_action *action, const
     const char *plugin = cau_name_plugin(&run->names, action->plugin);
     cJSON *node = begin_change(run, action->node), *list = get_list(node, "LeftOut");
     add_name(get_list(node, SCANNED), plugin);
+    if (patched_is_partial_run(run)) {
+        json_set(node, PATCHED_PARTIAL, cJSON_CreateTrue());
+    }
     if (real_texts_restriction(run->texts) != NULL) {
         json_set_string(node, "ApprovedDigest", real_texts_restriction(run->texts));
     }

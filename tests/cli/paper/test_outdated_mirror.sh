@@ -18,7 +18,7 @@ release app 2
 apt_arguments='Query=app,typo1;Exclude=typo2' night 0 # each typo causes a note
 want "n2's second scan must not repeat its notes" [ "$(cat "$tmp/out" "$tmp/err" | grep -c 'n2: .*typo1')" = 1 ]
 versions_are app '2 1'
-states_are '["Complete", "Incomplete"]'
+states_are '["Unknown", "Incomplete"]' # a run with Query completes no node
 expect_json "$tmp/out" '[.LeftOut[] | [.Node, .Kind]] == [["n2", "blocked"]]'
 
 echo "a night without any update does not hide that"
