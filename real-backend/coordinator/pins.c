@@ -45,8 +45,9 @@ char *pins_write(const struct real_texts *texts, const struct cau_names *names)
     return file.size > 0 ? cau_text_take(&file) : NULL;
 }
 
+/* Sets *superseded if the file's approved updates are not the run's present ones. */
 static bool read_pin(struct real_texts *texts, const struct cau_names *names, const char *line,
-                     size_t size)
+                     size_t size, bool *superseded)
 {
     CAU_AT_END(cau_pool_done) struct cau_pool pool = {0};
     struct cau_json json;
@@ -56,7 +57,13 @@ static bool read_pin(struct real_texts *texts, const struct cau_names *names, co
         return false;
     }
     if (pin.restriction != NULL) {
-        real_texts_restrict(texts, pin.restriction);
+        if (real_texts_restriction(texts) == NULL) {
+            real_texts_restrict(texts, pin.restriction);
+        }
+        *superseded = !streq(real_texts_restriction(texts), pin.restriction);
+        return true;
+    }
+    if (pin.approved != NULL && *superseded) {
         return true;
     }
     if (pin.plugin == NULL || (pin.approved == NULL && (pin.name == NULL || pin.version == NULL))) {
@@ -77,9 +84,9 @@ static bool read_pin(struct real_texts *texts, const struct cau_names *names, co
 
 bool pins_read(struct real_texts *texts, const struct cau_names *names, const char *file)
 {
-    bool intact = true;
+    bool intact = true, superseded = false;
     for (const char *end; (end = strchr(file, '\n')) != NULL; file = end + 1) {
-        intact &= read_pin(texts, names, file, (size_t)(end - file));
+        intact &= read_pin(texts, names, file, (size_t)(end - file), &superseded);
     }
     return intact && *file == '\0';
 }

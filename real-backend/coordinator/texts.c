@@ -9,6 +9,7 @@
 #include "core/driver/rows.h"
 #include "core/util/alloc.h"
 #include "real-backend/node/plugin/plugin.h"
+#include "real-backend/protocol/approval.h"
 
 #include <errno.h>
 #include <search.h>
@@ -263,7 +264,9 @@ const struct strv *real_texts_approved(const struct real_texts *texts, uint8_t p
 bool real_texts_is_approved(const struct real_texts *texts, uint8_t plugin,
                             const struct wire_update *update)
 {
-    return texts->restriction == NULL || strv_contains(&texts->approved[plugin], update->id) ||
+    /* apt's ids have no architecture, but its scan has applied the patterns already. */
+    return texts->restriction == NULL ||
+           approval_allows(&texts->approved[plugin], update->id, true) ||
            streq(update->id, PKG_RESTART_ID) ||
            (update->previous != NULL && streq(update->previous, update->version));
 }

@@ -131,6 +131,7 @@ static const struct cau_field packages_rows[] = {
     PLAIN(struct wire_packages, allow_missing, BOOL),
     PLAIN(struct wire_packages, keep_old, BOOL),
     PLAIN(struct wire_packages, keep_earlier, BOOL),
+    PLAIN(struct wire_packages, list_installed, BOOL),
 };
 const struct cau_fields wire_fields_packages =
     WIRE_FIELDS(struct wire_packages, "packages", packages_rows);

@@ -156,14 +156,19 @@ struct wire_agent {
 
 /* What only the built-in package plug-ins are asked. */
 struct wire_packages {
-    const char *const *approved; /* ids */
+    const char *const *approved; /* see approval.h */
     uint32_t approved_count;
-    bool only_approved; /* SCAN: offer no other versions */
-    bool allow_missing; /* SCAN: report approved versions that are unavailable, and go on */
-    bool keep_old;      /* STAGE: keep the files for a rollback; SCAN: predict that */
-    bool keep_earlier;  /* some node is marked: delete no such files of earlier runs */
+    bool only_approved;  /* SCAN: offer no other versions */
+    bool allow_missing;  /* SCAN: report approved versions that are unavailable, and go on */
+    bool list_installed; /* SCAN: offer nothing, and only send the notes below */
+    bool keep_old;       /* STAGE: keep the files for a rollback; SCAN: predict that */
+    bool keep_earlier;   /* some node is marked: delete no such files of earlier runs */
 };
 extern const struct cau_fields wire_fields_packages;
+
+#define WIRE_NOTE_INSTALLED  "installed"  /* "installed: ID, ID" */
+#define WIRE_NOTE_UNFINISHED "unfinished" /* likewise */
+#define WIRE_NOTE_RESTART    "restart"    /* why installed packages are not in effect */
 
 struct wire_request {
     uint64_t n;      /* rises, from 1 */

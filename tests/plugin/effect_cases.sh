@@ -110,6 +110,9 @@ cases_of_services() {
     notes "and is named" restart ": daemon.service$"
     ask Scan
     says "also if somebody else has installed the update" pending-restart '.restart and (.description | test("daemon"))'
+    echo '{"protocol": 1, "verb": "Scan", "run": "", "node": "", "packages": {"list_installed": true}}' |
+        inside caucus-node plugin "$manager" >"$said"
+    notes "the list of installed packages says so too" restart ": daemon.service$"
     ask Scan NeedRestart=false
     offers "unless that is switched off" ""
     run owed --max-retries-per-node 0

@@ -247,6 +247,10 @@ scan_approved() { # NAME=VERSION...
     packages="\"only_approved\":true,\"allow_missing\":${allow_missing:-false},\"approved\":$(for word; do id_of "$word"; done | jq -Rnc '[inputs]')" forward Scan ''
 }
 
+scan_with_rules() { # ENTRY...: see real-backend/protocol/approval.h
+    packages="\"only_approved\":true,\"approved\":$(printf '%s\n' 'with rules' "$@" | jq -Rnc '[inputs]')" forward Scan ''
+}
+
 cases_of_approval() {
     given web other
     needs=helper fix=Important build web 2
@@ -265,6 +269,12 @@ cases_of_approval() {
     allow_missing=false
     offers "unless a plan allows that" "helper=1 web=2"
     notes "then it is left out" blocked "other$suffix=4-1"
+    scan_with_rules 'any *=*' "not $(id_of web=3)" "not other$suffix=*" "$(id_of other=4)"
+    offers "rules approve all but a version and a package" "helper=2 web=2"
+    notes "and their missing versions are only left out" blocked "other$suffix=4-1"
+    packages='"list_installed":true' forward Scan ''
+    notes "a scan can list what is installed" installed " $(id_of web=1)"
+    offers "and then offers nothing" ""
     build stuck 1
     by_hand stuck 1
     needs=nowhere build stuck 2

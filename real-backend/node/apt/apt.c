@@ -2,6 +2,7 @@
  * real-backend/manual/UPDATES.md. */
 #include "real-backend/node/apt/apt.h"
 
+#include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/apt/undo.h"
 #include "real-backend/node/packages/restart.h"
 
@@ -26,6 +27,26 @@ static void (*const answers[PLUGIN_VERBS])(const struct plugin_request *request,
                                            const struct apt_options *options) = {
     [PLUGIN_SCAN] = apt_scan, [PLUGIN_STAGE] = apt_stage, [PLUGIN_INSTALL] = apt_install};
 
+static void list_installed(const struct apt_options *options)
+{
+    CAU_AT_END(apt_state_done) struct apt_state state = {0};
+    CAU_OWNED char *error = apt_state_read(&state);
+    if (error != NULL) {
+        plugin_say_failed(1, "%s", error);
+        return;
+    }
+    STRV installed = {0}, unfinished = {0};
+    for (uint32_t i = 0; i < state.count; i++) {
+        const struct apt_package *package = &state.list[i];
+        if (apt_is_present(package)) {
+            strv_addf(dpkg_unfinished(package->status) ? &unfinished : &installed, "%s=%s",
+                      package->name, package->version);
+        }
+    }
+    CAU_OWNED char *reason = apt_pending_restart(options);
+    pkg_report_installed(&installed, &unfinished, reason);
+}
+
 void apt_answer(const struct plugin_request *request, const struct apt_release *release)
 {
     struct apt_options options = {.release = release};
@@ -36,7 +57,12 @@ void apt_answer(const struct plugin_request *request, const struct apt_release *
     } else if (good && request->verb == PLUGIN_PROBE) {
         apt_probe(request);
     } else if (good && pkg_is_root("apt")) {
-        (undo_is_requested(request) ? apt_undo_answer : answers[request->verb])(request, &options);
+        if (request->packages.list_installed) {
+            list_installed(&options);
+        } else {
+            (undo_is_requested(request) ? apt_undo_answer : answers[request->verb])(request,
+                                                                                    &options);
+        }
     }
     pkg_options_clear(&options.common);
 }

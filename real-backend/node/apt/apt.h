@@ -178,6 +178,9 @@ bool apt_wants_restart(const char *name);
 /* Why everything just installed needs a restart, going by what runs; malloc'd, or NULL. */
 char *apt_needrestart(const struct apt_options *options);
 
+/* Returns why packages that were installed earlier still need a restart, malloc'd, or NULL. */
+char *apt_pending_restart(const struct apt_options *options);
+
 /* Write and remove APT_BEGUN. It also records whether a release upgrade is unfinished. */
 void apt_mark_begun(const struct apt_options *options);
 void apt_mark_finished(void);

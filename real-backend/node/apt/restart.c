@@ -63,7 +63,7 @@ static bool release_finished_by_hand(const struct apt_options *options)
 
 /* Not needrestart's kernel and microcode: where a restart does not bring them, every run would
  * restart the node again. The helper watches /boot itself. */
-static char *pending_reason(const struct apt_options *options)
+char *apt_pending_restart(const struct apt_options *options)
 {
     return release_finished_by_hand(options)
                ? xstrdup("an interrupted release upgrade has been finished")
@@ -75,14 +75,14 @@ void apt_offer_restart(const struct plugin_request *request, const struct apt_op
     /* only an installation removes the mark of an upgrade, so that one is always offered */
     if (release_finished_by_hand(options) ||
         pkg_may_offer_restart(request, options->release != NULL ? "release-upgrade" : "apt")) {
-        CAU_OWNED char *reason = pending_reason(options);
+        CAU_OWNED char *reason = apt_pending_restart(options);
         pkg_offer_restart(reason);
     }
 }
 
 void apt_answer_restart(const struct plugin_request *request, const struct apt_options *options)
 {
-    CAU_OWNED char *reason = request->verb == PLUGIN_STAGE ? NULL : pending_reason(options);
+    CAU_OWNED char *reason = request->verb == PLUGIN_STAGE ? NULL : apt_pending_restart(options);
     if (request->verb == PLUGIN_INSTALL && release_finished_by_hand(options)) {
         apt_mark_finished();
     }

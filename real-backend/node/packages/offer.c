@@ -1,6 +1,8 @@
 /* What the scans of all package managers say alike: see packages.h. */
 #include "real-backend/node/packages/packages.h"
 
+#include "real-backend/protocol/approval.h"
+
 #define NOTE_BYTES    (PLUGIN_TEXT_MAX - 2 * PLUGIN_WORD_MAX) /* of the names in one note */
 #define MESSAGE_BYTES 1500u                                   /* and in a message */
 
@@ -20,6 +22,17 @@ void pkg_say_names(const char *note, const char *words, const struct strv *names
         append_names(&list, names, &next, NOTE_BYTES);
         plugin_say_note(note, "%s: %s", words, list.data);
     }
+}
+
+void pkg_report_installed(const struct strv *installed, const struct strv *unfinished,
+                          const char *restart_reason)
+{
+    pkg_say_names(WIRE_NOTE_INSTALLED, "installed", installed);
+    pkg_say_names(WIRE_NOTE_UNFINISHED, "unfinished", unfinished);
+    if (restart_reason != NULL) {
+        plugin_say_note(WIRE_NOTE_RESTART, "%s", restart_reason);
+    }
+    plugin_say_ok();
 }
 
 void pkg_drift_add(struct pkg_drift *drift, const char *name, const char *version, const char *pin)
@@ -115,7 +128,11 @@ char *pkg_check_missing_approved(const struct pkg_options *options, const struct
 {
     static const char message[] =
         "these approved versions are not available, or need a package that is not approved";
-    if (options->allow_missing) {
+    bool is_optional = approval_has_rules(&options->approved);
+    if (is_optional && options->security) {
+        return NULL; /* they need not be fixes, and a fix that is left out has its own note */
+    }
+    if (is_optional || options->allow_missing) {
         pkg_say_names("blocked", message, missing);
         return NULL;
     }

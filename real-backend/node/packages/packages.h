@@ -25,7 +25,7 @@ bool pkg_pattern_matches(const char *pattern, const char *id);
 struct pkg_options {
     struct strv query;    /* patterns; none = everything */
     struct strv exclude;  /* patterns */
-    struct strv approved; /* NAME=VERSION */
+    struct strv approved; /* see protocol/approval.h */
     bool only_approved, allow_missing;
     cau_msec lock_wait_ms;
     bool security, allow_remove, need_restart;
@@ -74,6 +74,10 @@ bool pkg_keep_first(char **first, char *why);
 /* As many notes "WORDS: NAME, NAME" as it takes to name all. */
 void pkg_say_names(const char *note, const char *words, const struct strv *names);
 
+/* Answers a scan with `list_installed`. The lists have update ids; the reason may be NULL. */
+void pkg_report_installed(const struct strv *installed, const struct strv *unfinished,
+                          const char *restart_reason);
+
 /* How the packages of a node fail to match the versions that the run has pinned. */
 struct pkg_drift {
     struct strv unavailable; /* names whose pinned version this node cannot get */
@@ -106,7 +110,7 @@ char *pkg_check_allowed(const struct pkg_options *options, const char *name, con
 char *pkg_check_removals(const struct strv *removed, const struct pkg_options *options);
 
 /* An error message if there are any such approved NAME=VERSION; else NULL. With
- * `allow_missing`, reports them as left out instead. */
+ * `allow_missing` or a list with rules, reports them as left out instead. */
 char *pkg_check_missing_approved(const struct pkg_options *options, const struct strv *missing);
 
 bool pkg_changes_upstream(const char *old, const char *version);

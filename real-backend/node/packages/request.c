@@ -1,6 +1,8 @@
 /* The arguments that all package managers have, and the pins of a run: see packages.h. */
 #include "real-backend/node/packages/packages.h"
 
+#include "real-backend/protocol/approval.h"
+
 #include <errno.h>
 #include <fnmatch.h>
 #include <unistd.h>
@@ -171,7 +173,7 @@ bool pkg_is_version_excluded(const struct pkg_options *options, const char *name
 bool pkg_is_approved(const struct pkg_options *options, const char *name, const char *version)
 {
     CAU_OWNED char *id = xasprintf("%s=%s", name, version);
-    return !options->only_approved || strv_contains(&options->approved, id);
+    return !options->only_approved || approval_allows(&options->approved, id, false);
 }
 
 bool pkg_allows(const struct pkg_options *options, const char *name, const char *version)

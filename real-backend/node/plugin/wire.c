@@ -89,7 +89,8 @@ void plugin_write_request(struct cau_text *text, const struct plugin_request *re
         json_put_bool(&json, "skip_checks", true);
     }
     const struct wire_packages *packages = &request->packages;
-    if (packages->only_approved || packages->keep_old || packages->keep_earlier) {
+    if (packages->only_approved || packages->keep_old || packages->keep_earlier ||
+        packages->list_installed) {
         json_put_key(&json, "packages");
         cau_fields_write(text, &wire_fields_packages, packages);
     }

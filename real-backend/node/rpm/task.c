@@ -176,6 +176,22 @@ static void answer_restart(struct rpm_task *task)
     pkg_answer_restart(task->request, reason);
 }
 
+static void list_installed(struct rpm_task *task)
+{
+    if (!rpm_check(task, rpm_state_read(&task->state))) {
+        plugin_say_failed(task->error, "%s", task->why);
+        return;
+    }
+    STRV installed = {0}, unfinished = {0};
+    for (uint32_t i = 0; i < task->state.installed.count; i++) {
+        const char *id = task->state.installed.list[i].id;
+        strv_add(rpm_has(&task->state.unfinished, id) ? &unfinished : &installed, id);
+    }
+    rpm_recall_sources(task);
+    CAU_OWNED char *reason = task->options.need_restart ? task->manager->restart(task) : NULL;
+    pkg_report_installed(&installed, &unfinished, reason);
+}
+
 void rpm_task_clear(struct rpm_task *task)
 {
     pkg_options_clear(&task->options);
@@ -209,7 +225,9 @@ void rpm_answer(const struct rpm_manager *manager, const struct plugin_request *
         read_dead_source(&task) &&
         pkg_one_of(request, "AgreeToLicenses", "false", "true", "false", &task.agree_to_licenses) &&
         (request->verb == PLUGIN_PROBE || pkg_is_root(manager->name))) {
-        if (undo_is_requested(request) && request->verb != PLUGIN_PROBE) {
+        if (request->packages.list_installed) {
+            list_installed(&task);
+        } else if (undo_is_requested(request) && request->verb != PLUGIN_PROBE) {
             struct undo undo = rpm_undo(&task);
             undo_answer(&undo, &task.options);
         } else {

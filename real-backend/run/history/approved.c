@@ -6,10 +6,16 @@
 #include "core/util/file.h"
 #include "core/util/sha256.h"
 #include "real-backend/node/plugin/plugin.h"
+#include "real-backend/protocol/approval.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/holder.h"
 
-#define EXPECTED "expected a report.json, or the output of `caucus scan --format json`"
+#define EXPECTED  "expected a report.json, the output of `caucus scan --format json`, or " LIST_FORM
+#define LIST_FORM "{\"caucus_approved\": 1, \"updates\": [...]}"
+#define RULES_FORM                                                                                 \
+    "{\"caucus_approved\": 2, \"versions\": [...], \"packages\": [...], \"except\": [...]}"
+
+#define RULES_MAX 16384u /* entries in each of those three lists */
 
 struct reader {
     bool has_records;
@@ -54,7 +60,7 @@ static char *approve_list(struct run *run, const cJSON *list)
 {
     if (json_get_number(list, "caucus_approved", 0) != 1 ||
         !cJSON_IsArray(json_get(list, "updates"))) {
-        return xstrdup("expected {\"caucus_approved\": 1, \"updates\": [...]}");
+        return xstrdup("expected " LIST_FORM);
     }
     JSON_FOR_EACH (update, json_get(list, "updates")) {
         const char *plugin = json_get_string(update, "Plugin", "");
@@ -65,6 +71,53 @@ static char *approve_list(struct run *run, const cJSON *list)
         }
     }
     return NULL;
+}
+
+static void approve_for_all_plugins(struct run *run, const char *entry)
+{
+    for (uint32_t i = 0; i < run->names.plugin_count; i++) {
+        real_texts_approve(run->texts, (uint8_t)i, entry);
+    }
+}
+
+/* Adds the strings of an array in the form of protocol/approval.h. */
+static char *add_rules(struct run *run, const cJSON *array, const char *prefix)
+{
+    if (!cJSON_IsArray(array)) {
+        return xstrdup("expected " RULES_FORM);
+    }
+    if (json_count(array) > RULES_MAX) {
+        return xasprintf("\"%s\" has more than %u entries", array->string, RULES_MAX);
+    }
+    JSON_FOR_EACH (item, array) {
+        const char *text = wire_text(cJSON_GetStringValue(item));
+        if (*text == '\0' || strlen(text) > PLUGIN_WORD_MAX) {
+            return xasprintf("\"%s\": expected strings of 1 to %u bytes", array->string,
+                             PLUGIN_WORD_MAX);
+        }
+        bool has_version = strchr(text, '=') != NULL;
+        if (has_version && streq(prefix, APPROVAL_ANY)) {
+            return xasprintf("\"%s\": expected a name without a version, found %s", array->string,
+                             text);
+        }
+        CAU_OWNED char *entry = xasprintf(
+            "%s%s%s", prefix, text, has_version || *prefix == '\0' ? "" : APPROVAL_ALL_VERSIONS);
+        approve_for_all_plugins(run, entry);
+    }
+    return NULL;
+}
+
+static char *approve_rules(struct run *run, const cJSON *file)
+{
+    static const struct {
+        const char *key, *prefix;
+    } lists[] = {{"versions", ""}, {"packages", APPROVAL_ANY}, {"except", APPROVAL_NOT}};
+    approve_for_all_plugins(run, APPROVAL_RULES);
+    char *why = NULL;
+    for (size_t i = 0; why == NULL && i < ARRAY_SIZE(lists); i++) {
+        why = add_rules(run, json_get(file, lists[i].key), lists[i].prefix);
+    }
+    return why;
 }
 
 static char *approve_install(struct run *run, const cJSON *result)
@@ -193,6 +246,13 @@ static char *approve_file(struct run *run)
         return why;
     }
     real_texts_restrict(run->texts, sha256_hex(bytes, size, digest));
+    CAU_OWNED char *error = NULL;
+    JSON_OWNED *list = json_parse(bytes, size, &error); /* which allows comments */
+    if (json_get(list, "caucus_approved") != NULL) {
+        bool has_rules = json_get_number(list, "caucus_approved", 0) == 2;
+        error = has_rules ? approve_rules(run, list) : approve_list(run, list);
+        return error != NULL ? xasprintf("%s: %s", run->request->approved, error) : NULL;
+    }
     CAU_OWNED char *text = cau_decode(bytes, size, &size);
     return approve_text(run, text, size);
 }
@@ -205,7 +265,10 @@ int run_approve(struct run *run, const struct snapshot *snapshot)
         return run_say_why(run->request, why, CAU_EXIT_INPUT);
     }
     RUN_HOLDER holder = run_holder_read(snapshot);
-    if (!run->continues || *holder.approved == '\0') {
+    /* Rules describe what is safe today, so they replace any list but that of a saved plan. */
+    bool replaces = approval_has_rules(real_texts_approved(run->texts, 0)) &&
+                    run->request->plan.json == NULL && run->request->plan.missing == NULL;
+    if (!run->continues || *holder.approved == '\0' || replaces) {
         return 0;
     }
     if (path == NULL) {

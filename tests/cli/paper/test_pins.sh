@@ -90,8 +90,13 @@ approves 65 'edited: ' '.Notes = [{Id: "WhatIf"}]'
 approves 65 'edited: ' '.Notes = [{Id: "Rollback"}]'
 approves 0 '^  .*  app=2$' '{caucus_approved: 1, updates: [{Plugin: ("dnf", "repo"), UpdateId: "app=2"}]}'
 approves 0 'not approved: .*app=2' '{caucus_approved: 1, updates: [{Plugin: "dnf", UpdateId: "app=2"}]}'
-approves 65 'edited: ' '{caucus_approved: 2, updates: []}'
+approves 65 'edited: ' '{caucus_approved: 2, updates: []} | select(input_line_number == 1)'
 approves 65 'edited: ' '{caucus_approved: 1, updates: [{UpdateId: "app=2"}]}'
+approves 0 'not approved: app=2' '{caucus_approved: 2, versions: [], packages: ["*"], except: ["app=2"]} | select(input_line_number == 1)'
+expect_match "$tmp/out" lib=5
+echo '{"caucus_approved": 1, /* ticket 7 */ "updates": [{"Plugin": "repo", "UpdateId": "app=2"},],}' >"$tmp/edited"
+ends 0 scan root@n1 --cau-plugin-name repo --approved "$tmp/edited"
+expect_match "$tmp/out" app=2
 
 echo "a successor that cannot get the approved versions installs nothing"
 cluster_with_repo 2
