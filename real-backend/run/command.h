@@ -68,12 +68,13 @@ struct saved_plan {
 
 struct run_request {
     const struct run_command *command;
-    const char *cluster;  /* CLUSTER, or NULL */
-    struct strv clusters; /* of `status`: every CLUSTER */
-    uint32_t jobs;        /* of `status`: --jobs, or 0 */
-    bool for_table;       /* of `status`: see fleet/fleet.h */
-    const char *word;     /* of `lock` and `plugin`: what to do */
-    const char *operand;  /* of `plugin` and `rollback`: what follows CLUSTER, or NULL */
+    const char *cluster;     /* CLUSTER, or NULL */
+    struct strv clusters;    /* of `status`: every CLUSTER */
+    uint32_t jobs;           /* of `status`: --jobs, or 0 */
+    bool for_table;          /* of `status`: see fleet/fleet.h */
+    bool has_list, versions; /* of `status`: --list and --versions */
+    const char *word;        /* of `lock` and `plugin`: what to do */
+    const char *operand;     /* of `plugin` and `rollback`: what follows CLUSTER, or NULL */
     const char *profile, *out, *resume_dir;
     struct saved_plan plan;
     const char *corosync; /* `check` of a saved configuration: --corosync-conf, or NULL */

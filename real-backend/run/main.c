@@ -34,7 +34,8 @@ static const struct run_command commands[] = {
     {"scan", RUN_SCAN, 0, run_cmd_scan, "scan CLUSTER [OPTION]...",
      "Lists the updates that are available on each node. Takes no lock and changes nothing.",
      PER_NODE},
-    {"status", RUN_STATUS, 0, run_cmd_status, "status CLUSTER... [OPTION]...",
+    {"status", RUN_STATUS, 0, run_cmd_status,
+     "status CLUSTER... [OPTION]...\nstatus --list FILE [OPTION]...",
      "Shows whether a run is in progress, who started it, and the state of each node. With several "
      "clusters, shows in one table which of them are behind with their updates, since when, and "
      "why.",

@@ -52,6 +52,11 @@ struct asking {
     cau_msec since;
 };
 
+static bool must_succeed(const struct wire_request *request)
+{
+    return request->verb == WIRE_CHECK || request->packages.list_installed;
+}
+
 static void take(void *ctx, const struct wire_said *said)
 {
     struct asking *asking = ctx;
@@ -76,7 +81,7 @@ static void take(void *ctx, const struct wire_said *said)
     } else if (said->kind == WIRE_NOTE) {
         run_pairs_add(&asking->told->notes, wire_text(said->name), wire_text(said->text));
     } else if (said->kind == WIRE_END && said->code != CAU_RC_OK &&
-               asking->requests[said->n - asking->asked->first].verb == WIRE_CHECK) {
+               must_succeed(&asking->requests[said->n - asking->asked->first])) {
         cau_replace(&asking->told->failure, xstrdup(wire_text(said->text)));
     }
 }

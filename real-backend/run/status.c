@@ -143,6 +143,7 @@ struct known {
     const struct cau_items *items;
     const cJSON *last_result; /* see run_last_result */
     const cJSON *past;
+    const struct run_told *versions; /* NULL without --versions */
 };
 
 static struct shown shown_of(const struct known *known, uint32_t index)
@@ -347,7 +348,8 @@ static void print_text(const struct known *known)
 
 /* ---- the same for programs ------------------------------------------------------------------ */
 
-static void put_node(struct json_writer *json, const struct shown *shown, const cJSON *past)
+static void put_node(struct json_writer *json, const struct shown *shown, const cJSON *past,
+                     const struct run_told *versions)
 {
     const struct snapshot_node *node = shown->node;
     const struct cau_node_facts *facts = &node->facts;
@@ -372,6 +374,9 @@ static void put_node(struct json_writer *json, const struct shown *shown, const 
     json_put_bool(json, "RestartNeeded", facts->restart_needed);
     json_put_bool(json, "OldKernel", facts->old_kernel);
     patched_put(json, past_node(past, node->name));
+    if (versions != NULL && facts->kind == CAU_KIND_MEMBER) {
+        fleet_put_versions(json, versions);
+    }
     json_end(json);
 }
 
@@ -425,6 +430,8 @@ static void print_json(const struct known *known)
     json_put_raw(&json, "Items", "%s", printed);
     marks_put(&json, known->marks);
     copies_put(&json, known->past, known->marks);
+    fleet_put_failures(&json, known->marks, known->past);
+    json_put_string(&json, "LastRunStatus", json_get_string(known->last_result, "Status", NULL));
     put_owed(&json, "RestartsOwed", cau_items_find(known->items, CAU_ITEM_RESTART_OWED));
     put_owed(&json, "ResumesOwed", cau_items_find(known->items, CAU_ITEM_RESUME_OWED));
     run_left_out_status(&text, snapshot, known->told, true);
@@ -437,7 +444,7 @@ static void print_json(const struct known *known)
     json_begin_array(&json, "Nodes");
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct shown shown = shown_of(known, i);
-        put_node(&json, &shown, known->past);
+        put_node(&json, &shown, known->past, known->versions != NULL ? &known->versions[i] : NULL);
     }
     json_end(&json);
     json_end(&json);
@@ -455,7 +462,7 @@ int run_cmd_status(struct run_request *request)
             return CAU_EXIT_USAGE;
         }
     }
-    if (request->clusters.count > 1) {
+    if (request->clusters.count > 1 || request->has_list) {
         return fleet_status(request);
     }
     int code = run_reach(request, &cluster, &answer);
@@ -479,8 +486,12 @@ int run_cmd_status(struct run_request *request)
         CAU_ITEMS items;
         run_items_of_cluster(&items, request, &answer, told, &marks, last, past);
         if (!request->quiet) {
+            struct run_told *versions =
+                request->versions ? fleet_ask_versions(&cluster, &answer.snapshot, told, past)
+                                  : NULL;
             (request->json ? print_json : print_text)(
-                &(struct known){&answer, &holder, told, &marks, &items, last, past});
+                &(struct known){&answer, &holder, told, &marks, &items, last, past, versions});
+            run_nodes_done(versions, &answer.snapshot);
         }
         code = notice_write_failing(request, options, capture_name(&answer), past);
         run_nodes_done(told, &answer.snapshot);

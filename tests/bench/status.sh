@@ -34,7 +34,7 @@ median() {
 for _ in 1 2 3; do
     measure one "$tmp/pair01.json"
     measure forty "$tmp"/pair??.json
-    is '[.Clusters[] | select(.State == "Complete").ClusterName] | unique | length' 40
+    is '[.Clusters[] | select(.Status.LastRunStatus == "Succeeded").ClusterName] | unique | length' 40
 done
 ratio=$(jq -n "$(median forty) / $(median one) * 100 | ceil / 100")
 want "40 clusters take $ratio times as long as one" [ "$(jq -n "$ratio <= 3")" = true ]

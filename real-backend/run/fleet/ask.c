@@ -44,6 +44,9 @@ static struct strv make_command(const struct run_request *request, const char *a
     if (options->credential != NULL) {
         strv_addf(&argv, "--credential=%s", options->credential);
     }
+    if (request->versions) {
+        strv_add(&argv, "--versions");
+    }
     if (request->clusterless) {
         strv_add(&argv, "--backend=local");
     }

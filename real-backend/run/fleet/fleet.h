@@ -4,6 +4,8 @@
 #define RUN_FLEET_H
 
 #include "core/util/json.h"
+#include "core/util/json_write.h"
+#include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/run/command.h"
 #include "real-backend/run/nodes.h"
 
@@ -28,6 +30,23 @@ struct fleet_row {
 
 /* Returns the exit code. */
 int fleet_status(const struct run_request *request);
+
+/* ---- list.c ---- */
+
+/* Adds a file's clusters to the request. Returns 0, or an exit code after a message. */
+int fleet_read_list(struct run_request *request, const char *path);
+
+/* ---- versions.c ---- */
+
+/* Asks the nodes for their installed packages. Free the result with run_nodes_done. */
+struct run_told *fleet_ask_versions(const struct real_cluster *cluster, struct snapshot *snapshot,
+                                    const struct run_told *told, const cJSON *past);
+
+/* Adds a node's member "Versions", from its entry in that result. */
+void fleet_put_versions(struct json_writer *json, const struct run_told *reply);
+
+/* Adds the members "FormerSuspects" and "Failing". */
+void fleet_put_failures(struct json_writer *json, const struct marks *marks, const cJSON *past);
 
 /* ---- ask.c ---- */
 

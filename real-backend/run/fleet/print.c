@@ -79,7 +79,7 @@ static void print_totals(const struct fleet_row *rows, size_t count)
             cau_text_item(&text, ", ", "%zu %s", totals[state], states[state].total);
         }
     }
-    printf("\n%zu clusters: %s\n", count, text.data);
+    printf("\n%zu cluster%s: %s\n", count, count == 1 ? "" : "s", text.data);
 }
 
 void fleet_print_table(const struct fleet_row *rows, size_t count)

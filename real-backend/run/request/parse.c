@@ -29,6 +29,7 @@ static bool is_resumed(const void *into, const char *next);
 static int take_set(void *into, const struct cau_flag *flag, const char *text);
 static int take_schedule(void *into, const struct cau_flag *flag, const char *text);
 static int take_skip(void *into, const struct cau_flag *flag, const char *text);
+static int read_list(void *into, const struct cau_flag *flag, const char *path);
 
 #define AT(member) CAU_FLAG_AT(run_request, member)
 
@@ -59,6 +60,8 @@ static const struct cau_flag flags[] = {
     {"--details", NULL, CAU_DETAILS_HELP, CAU_FLAG_TRUTH, RUN_RUN, AT(details)},
     {"--quiet", NULL, "print nothing, only set the exit code", CAU_FLAG_TRUTH,
      RUN_STATUS | RUN_LOCK, AT(quiet)},
+    {"--versions", NULL, "with --format json: add the packages that each node has installed",
+     CAU_FLAG_TRUTH, RUN_STATUS, AT(versions)},
     {.what = "Rules"},
     {"--skip", "RULE,...", "skip these rules of `caucus check`", CAU_FLAG_CALL, RUN_CHECK | RUN_RUN,
      .take = take_skip},
@@ -98,6 +101,8 @@ static const struct cau_flag flags[] = {
      CAU_FLAG_TEXT, RUN_CHECK, AT(corosync)},
     {"--backend", "pacemaker|local", "local: a single machine without Pacemaker", CAU_FLAG_SECOND,
      RUN_ANY, AT(clusterless)},
+    {"--list", "FILE...", "read the clusters from this file, one on each line; - is standard input",
+     CAU_FLAG_CALL, RUN_STATUS, .take = read_list},
     {"--jobs", "N", "how many clusters are asked at once [64; 1 with a password for sudo]",
      .which = RUN_STATUS, CAU_FLAG_NUMBER(run_request, jobs, 1, FLEET_JOBS_MAX)},
     {FLEET_CHILD_FLAG, NULL, NULL, CAU_FLAG_TRUTH, RUN_STATUS, AT(for_table)},
@@ -224,11 +229,13 @@ static int take_word(void *into, const char *word)
     if (request->command->words > 0 && request->word == NULL) {
         request->word = word;
     } else if (request->command->which == RUN_STATUS) {
-        if (strv_contains(&request->clusters, word)) {
-            return wrong(request, word, "given more than once");
+        /* xargs leaves the carriage returns of a file from Windows. */
+        CAU_OWNED char *address = xstrndup(word, strlen(word) - ends_with(word, "\r"));
+        if (strv_contains(&request->clusters, address)) {
+            return wrong(request, address, "given more than once");
         }
-        strv_add(&request->clusters, word);
-        request->cluster = request->cluster != NULL ? request->cluster : word;
+        strv_add(&request->clusters, address);
+        request->cluster = request->clusters.list[0];
     } else if (request->cluster == NULL) {
         request->cluster = word;
     } else if ((request->command->which == RUN_PLUGIN || is_rollback(request)) &&
@@ -329,6 +336,15 @@ static int take_skip(void *into, const struct cau_flag *flag, const char *text)
     cau_replace(&request->skip, xasprintf("%s%s%s", wire_text(request->skip),
                                           request->skip != NULL ? "," : "", text));
     return 0;
+}
+
+static int read_list(void *into, const struct cau_flag *flag, const char *path)
+{
+    struct run_request *request = into;
+    (void)flag;
+    int code = fleet_read_list(request, path);
+    request->cluster = code == 0 ? request->clusters.list[0] : NULL;
+    return code;
 }
 
 /* Behind --resume: no CLUSTER is a directory. */
@@ -438,6 +454,9 @@ static int check_flags(const struct run_request *request)
     if (file != NULL && !cau_utf8_is_valid(file)) {
         return wrong(request, file, "the path of a cluster file must be UTF-8");
     }
+    if (request->versions && !request->json) {
+        return wrong(request, "--versions", "works only with --format json");
+    }
     if (request->if_any && !request->resume) {
         return wrong(request, "--if-any", "works only with --resume");
     }
@@ -453,7 +472,8 @@ static void warn_word(const struct run_request *request)
                       (request->command->which == RUN_CHECK && check_is_file(word));
     if (word != NULL && !real_cluster_is_file(word) && !real_cluster_is_word(word) &&
         stat(word, &about) == 0 && S_ISREG(about.st_mode) && !reads_file) {
-        run_say(request, "note: %s is treated as a host name; for the file, write ./%s", word,
+        run_say(request, "note: %s is treated as a host name; for the file, write %s%s", word,
+                request->command->which == RUN_STATUS && ends_with(word, ".txt") ? "--list " : "./",
                 word);
     }
 }

@@ -32,12 +32,18 @@ cluster_with_undo 3
 updates_are '[.State, .LastComplete, .AgeSeconds]' '[["Unknown",null,null],["Unknown",null,null],["Unknown",null,null]]'
 copy_cluster new
 
+echo "a run that looks at only some updates completes nothing"
+ends 0 run root@n1 --force --no-forecast --nodes n1 --cau-plugin-name exec --cau-plugin-arguments 'Id=firmware;Command=/bin/true'
+updates_are '.State' '["Unknown","Unknown","Unknown"]'
+expect_json_wording '.Nodes[0].Update.Message' .
+
 echo "n3 cannot reach its archive, and a later run concerns only n1"
 offer 2 1
 touch "$paper/n3/offline"
 night 2 --out "$tmp/first"
 rm "$paper/n3/offline"
 night 0 --nodes n1 --out "$tmp/second" --notify "metrics=$tmp"
+night 0 --cau-plugin-arguments Query=tls # changes neither a state nor a date
 cibadmin --delete-all --force --xpath //transient_attributes >/dev/null # as a reboot does
 updates_are '[.State, .Reason]' '[["Complete",null],["Complete",null],["Incomplete","ScanFailed"]]'
 is '[.Nodes[].Update.LastComplete]' "[\"$(start_of second)\",\"$(start_of first)\",null]"
@@ -102,6 +108,15 @@ ends 0 status root@n1 root@n2 --quiet --notify metrics=metrics
 expect_no_match "$tmp/out" .
 expect_wording "$tmp/err" '"paper"'
 
+echo "a list of clusters is read as people save it"
+printf '# pairs\r\n\r\n "good.json",\r\nroot@n1 # this one\r\ngood.json' | iconv -t UTF-16 >list.txt
+ends 0 status --list list.txt --format json
+is '[.Clusters[].Address]' '["good.json","root@n1"]'
+printf '\357\273\277good.json\n' >list.txt
+ends 0 status --list - --format json <list.txt
+is '[.Clusters[].Address]' '["good.json"]'
+ends 0 status "$(printf 'good.json\r')"
+
 echo "reports that cannot be read are not taken for missing ones"
 echo "[ \$1 = n1 ] || { echo refused >&2 && exit 1; }" >good/login
 echo "mkdir $tmp/once 2>/dev/null || { echo refused >&2 && exit 1; }" >late/login
@@ -111,6 +126,11 @@ expect_json_wording '.Clusters[0].Message' 'n2.*refused'
 
 echo "bad input is refused before any login"
 : >"$paper/logins"
+printf 'root@n1\r\nroot@n2 database\r\n' >list.txt
+expect_refusal 65 'line 2' status --list list.txt
+expect_refusal 65 null status --list /dev/null
+expect_refusal 65 missing.txt status --list missing.txt
+expect_refusal 64 json status root@n1 --versions
 expect_refusal 64 wait status root@n1 root@n2 --wait
 expect_refusal 64 cluster-name status root@n1 root@n2 --cluster-name paper
 expect_refusal 64 root@n1 status root@n1 root@n2 root@n1
