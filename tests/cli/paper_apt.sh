@@ -12,20 +12,23 @@ mkdir /var/cache/apt /var/log/apt "$paper/archive" "$tmp/bin"
 cp "$CAUCUS" "$CAUCUS-run" "$CAUCUS-node" "$CAUCUS-sim" "$tmp/bin/" # without pictures, which only take time
 CAUCUS=$tmp/bin/caucus
 
-# release NAME VERSION [broken]: web cannot start on a node that has a broken version of app.
+# release NAME VERSION [broken [CLUSTERS]]: web cannot start on a node that has a broken version of app. CLUSTERS is a
+# pattern for those of paper_rings.sh. With $keeps_old, the other versions stay in the archive.
 # The package that $restarting names asks for a restart when it is updated.
 release() {
-    rm -rf "$tmp/tree" "$paper/archive/$1"_*.deb
+    rm -rf "$tmp/tree"
+    [ -n "${keeps_old:-}" ] || rm -f "$paper/archive/$1"_*.deb
     mkdir -p "$tmp/tree/DEBIAN"
     printf '%s\n' "Package: $1" "Version: $2" 'Architecture: all' 'Maintainer: Test <test@example.invalid>' \
         'Description: a test' >"$tmp/tree/DEBIAN/control"
     {
         echo '#!/bin/sh'
         echo "echo \"\$(uname -n):$1=$2\" >>$paper/updated"
-        [ "$1" != app ] || echo "sed -i \"/@\$(uname -n)=/d\" $paper/broken"
+        echo "paper=$paper; [ ! -e /etc/apt/paper ] || read -r paper </etc/apt/paper"
+        [ "$1" != app ] || echo "sed -i \"/@\$(uname -n)=/d\" \$paper/broken"
         # shellcheck disable=SC2016 # for dpkg's shell
         [ "$1" != "${restarting:-}" ] || echo '[ -z "$2" ] || touch /run/reboot-required'
-        [ $# = 2 ] || echo "echo \"--op-fail=web_start_0@\$(uname -n)=1\" >>$paper/broken"
+        [ $# = 2 ] || echo "case \${paper##*/} in ${4:-*}) echo \"--op-fail=web_start_0@\$(uname -n)=1\" >>\$paper/broken ;; esac"
     } >"$tmp/tree/DEBIAN/postinst"
     chmod 755 "$tmp/tree/DEBIAN" "$tmp/tree/DEBIAN/postinst"
     dpkg-deb --root-owner-group -Znone -b "$tmp/tree" "$paper/archive" >/dev/null

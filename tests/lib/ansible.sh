@@ -6,7 +6,7 @@ install_collection() {
     ansible_home=$1
     mkdir "$ansible_home"
     printf '%s\n' '[defaults]' "home = $ansible_home" "inventory = $ansible_home/inventory" "collections_path = $ansible_home" \
-        "local_tmp = $ansible_home/tmp" 'nocolor = true' >"$ansible_home/ansible.cfg"
+        "local_tmp = $ansible_home/tmp" 'nocolor = true' 'internal_poll_interval = 0.05' >"$ansible_home/ansible.cfg"
     export ANSIBLE_CONFIG="$ansible_home/ansible.cfg"
     {
         ansible_tool galaxy collection build --output-path "$ansible_home" real-backend/dist/ansible &&
@@ -27,5 +27,5 @@ run_rings() {
     ansible_code=0
     ansible_tool playbook -v caucus.fleet.rings "$@" >"$ansible_home/output" 2>&1 || ansible_code=$?
     sed -En 's/^(ok|changed|fatal): [^{]*=> (\{.*\})$/{"outcome": "\1", "result": \2}/p' "$ansible_home/output" |
-        jq -s 'map(.result + {outcome} | select(.msg != "All assertions passed")) | sort_by(.msg)' >"$ansible_home/results"
+        jq -s 'map(.result + {outcome} | select(has("rings") | not)) | sort_by(.msg)' >"$ansible_home/results"
 }

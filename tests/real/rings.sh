@@ -120,6 +120,17 @@ echo vault-key >"$home/vault-key"
 echo "vault_password_file = $home/vault-key" >>"$home/ansible.cfg"
 ansible_tool vault encrypt_string --name ansible_become_password "$password" >"$home/group_vars/production.yml" 2>"$top/vault"
 
+upgrade_by_hand() {
+    local node
+    for node in "${nodes[@]}"; do on "$node" sh -c 'apt-get -qq update && apt-get -qq -y install shop' >"$work/by-hand" 2>&1; done
+}
+in_each publish 1.1
+in_cluster alpha upgrade_by_hand
+in_cluster beta upgrade_by_hand
+check_play 0 'ok, ok, changed shop=1.1'
+check_versions '1.1 1.1,1.1 1.1,1.1 1.1'
+say "production gets what the first ring had before Caucus came"
+
 in_each publish 2
 before=$(in_each whole_state)
 check_play 0 'changed shop=2, changed shop=2, ok' --check

@@ -1,7 +1,7 @@
 ---
 namespace: caucus
 name: fleet
-version: 1.0.0
+version: 1.1.0
 description: Rolling updates of many Pacemaker clusters with Caucus, ring by ring
 readme: README.txt
 repository: ""

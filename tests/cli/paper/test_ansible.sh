@@ -2,20 +2,9 @@
 # The Ansible collection on three paper clusters, one in each ring. The long form has further plays, and
 # tests/real/rings.sh adds sshd, sudo and Pacemaker's daemons.
 # shellcheck disable=SC2016 # other programs expand these
-command -v ansible-playbook >/dev/null || { echo "Ansible is missing" && exit 77; }
-. tests/cli/paper_apt.sh
-. tests/cli/paper_fleet.sh
-. tests/lib/ansible.sh
-home=$tmp/ansible
-files=$home/.ansible/caucus
-install_collection "$home"
-mask_wording 's/run [0-9a-f]{8}/run ID/g; s/ \("[^"]*"\)//g'
-
-cluster_with_apt 2
-for name in stage prod; do
-    copy_cluster $name
-    sed -i "s|$paper/|$tmp/$name/|g" "$tmp/$name"/n?/enter
-done
+. tests/cli/paper_rings.sh
+add_pair stage staging
+add_pair prod production
 
 # These record the arguments of ssh, and the password that reaches Caucus. Paper nodes do not ask for it.
 mkdir "$tmp/spies"
@@ -37,7 +26,6 @@ END
 chmod 755 "$tmp/spies"/*
 PATH=$tmp/spies:$PATH
 
-mkdir -p "$home/group_vars"
 cat >"$home/inventory" <<'END'
 [prod]
 p1 ansible_host=prod.n1 caucus_node=n1 ansible_port=2201 ansible_private_key_file=keys/p1
@@ -61,38 +49,10 @@ no-cluster
 [production:children]
 prod
 END
-cat >"$home/group_vars/all.yml" <<'END'
-caucus_options: [--cau-plugin-arguments, NeedRestart=false, "--skip=packages,sources,proxy,room,restart,versions"]
-caucus_run_options: [--no-forecast]
-caucus_plan_options: [--runs=10]
-END
 password="s3cret $$"
 echo vault-key >"$home/vault-key"
 echo "vault_password_file = $home/vault-key" >>"$home/ansible.cfg"
 ansible_tool vault encrypt_string --name ansible_become_password "$password" >"$home/group_vars/prod.yml" 2>"$tmp/err"
-
-# plays CODE OUTCOMES ARGUMENT...: each outcome is followed by the updates of that result.
-plays() {
-    plays_code=$1 plays_outcomes=$2
-    shift 2
-    : >"$tmp/ssh-calls"
-    run_rings "$@"
-    cat "$home/output" >>"$tmp/outputs"
-    outcomes=$(jq -r 'map([.outcome, .updates[]?] | join(" ")) | join(", ")' "$home/results")
-    want "$* must give $plays_code: $plays_outcomes, gives $ansible_code: $outcomes: $(grep -v ^skipping "$home/output")" \
-        [ "$ansible_code: $outcomes" = "$plays_code: $plays_outcomes" ]
-}
-
-# refuses FACT ARGUMENT...: one cluster fails with that message, and neither staging nor production gets a run.
-refuses() {
-    refuses_fact=$1
-    shift
-    : >"$tmp/caucus-calls"
-    plays 2 fatal "$@"
-    jq -r '.[].msg' "$home/results" >"$tmp/message"
-    expect_wording "$tmp/message" -e "$refuses_fact"
-    expect_no_match "$tmp/caucus-calls" '^run '
-}
 
 # fleet_has PACKAGE VERSIONS: on the nodes of test, staging and production.
 fleet_has() {
@@ -101,8 +61,6 @@ fleet_has() {
     done | cut -f2 | xargs)
     want "$1 must be $2, is $versions" [ "$versions" = "$2" ]
 }
-
-undo() { ends 0 rollback "$files/paper.json" --force --no-forecast "$@"; }
 
 echo "a ring that was skipped approves nothing"
 release app 2
@@ -132,7 +90,7 @@ echo "a bad update stops the later rings, also in a later play"
 release app 3 broken
 plays 2 'fatal app=3 tls=2'
 expect_json "$home/results" '.[0] | .changed and .rc == 1 and .status == "Failed" and (.stderr | contains("caucus rollback"))'
-expect_no_match "$tmp/ssh-calls" -e stage -e prod
+fleet_has tls '2 1 1 1 1 1'
 refuses 'paper .*ServiceFailed' --limit production
 
 echo "a limit must not divide a cluster"
@@ -141,7 +99,7 @@ refuses p2 --limit p1
 if [ "${CAUCUS_LONG-}" = 1 ]; then
     wording_part long # tests/update_wording.sh cli.ansible_long rewrites it
     echo "a rollback stops the later rings, until a run succeeds"
-    undo
+    roll_back paper
     refuses 'paper ' --limit staging
     release app 4
     release tls 3
@@ -149,9 +107,9 @@ if [ "${CAUCUS_LONG-}" = 1 ]; then
 
     echo "a version that has left the archive is not replaced by a newer one"
     release app 5
-    plays 2 fatal --limit '!test'
-    expect_json "$home/results" '.[0] | .rc == 4 and .changed == false and (.msg | contains("app=4"))'
-    plays 0 'changed app=5, changed app=5 tls=3' --limit '!production'
+    plays 0 'changed tls=3' --limit staging
+    expect_json "$home/results" '.[0].left_out | any(contains("app=4"))'
+    plays 0 'changed app=5, changed app=5' --limit '!production'
 
     echo "a service that fails later stops the rings, and what is rolled back then stays unapproved"
     cp "$paper/cib" "$tmp/cib"
@@ -160,7 +118,7 @@ if [ "${CAUCUS_LONG-}" = 1 ]; then
     for _ in 1 2; do converge --op-inject web_monitor_10000@n1=7; done
     refuses 'paper .*web' --limit production
     cp "$tmp/cib" "$paper/cib"
-    undo --nodes n1,n2
+    roll_back paper --nodes n1,n2
     release app 6
     plays 0 'changed app=6, changed tls=3' --limit '!staging'
     fleet_has app '6 6 5 5 2 2'
@@ -168,7 +126,7 @@ if [ "${CAUCUS_LONG-}" = 1 ]; then
     echo "what a failed run has installed beside an incident is approved once the ring is in order"
     release app 6.1 broken
     plays 2 'fatal app=6.1' --limit test
-    undo
+    roll_back paper
     release tls 4
     plays 2 'fatal tls=4' --limit test
     release app 6.2
@@ -187,16 +145,17 @@ if [ "${CAUCUS_LONG-}" = 1 ]; then
     release app 7 broken
     printf '%s\n' '[both:children]' paper stage >>"$home/inventory"
     plays 2 'fatal app=7, fatal' -e caucus_rings=both --forks 1
-    expect_no_match "$tmp/ssh-calls" stage
 
     echo "mistakes in the inventory"
     refuses 'ssh arguments' --limit prod -e caucus_rings=production -e 'ansible_ssh_extra_args=-J{{inventory_hostname}}'
     refuses 'password' --limit prod -e caucus_rings=production -e 'ansible_become_password={{inventory_hostname}}'
     refuses ' su$' --limit prod -e caucus_rings=production -e ansible_become_method=su
     refuses 'prod.json' --limit prod -e caucus_rings=production -e 'ansible_host=elsewhere.{{inventory_hostname}}'
-    plays 2 'fatal, fatal' --limit prod -e caucus_rings=tset,production
+    plays 2 fatal --limit prod -e caucus_rings=tset,production
     expect_no_match "$tmp/ssh-calls" .
 fi
+
+expect_no_match "$tmp/passwords" paper.json # the next play has a password for all clusters
 
 echo "Ctrl-C stops the run, and the node returns to service"
 cat >"$tmp/installer" <<END
@@ -225,7 +184,6 @@ is .ClusterResult.Status '"Canceled"'
 
 echo "the password reaches only the standard input of Caucus, and only for its cluster"
 expect_match "$tmp/passwords" "^run .*prod.json .* $(echo "$password" | cksum)\$"
-expect_no_match "$tmp/passwords" paper.json
 found=$(grep -rlaF -D skip -e "$password" "$tmp" || :)
 want "the password is in $found" [ -z "$found" ]
 

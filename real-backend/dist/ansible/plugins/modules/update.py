@@ -8,7 +8,10 @@ description:
   - Runs C(caucus run) on the controller, once for each cluster. The first node that reaches the task gets the result, and
     the other nodes are skipped. Ansible does not connect to any node.
   - A cluster is an inventory group. The variable C(caucus_cluster) of each node names that group.
-    The play must include all of its nodes.
+    The play must include all of its nodes. Any other host of the group needs C(caucus_quorum_device=true).
+  - The task first asks every cluster of the inventory for its status, and installs no version that another cluster suspects
+    or has rolled back.
+  - A list may also be a string, as in an INI inventory.
   - Pacemaker must know each node by its inventory name or its C(ansible_host), with or without the domain. Otherwise, set the
     node's variable C(caucus_node) to Pacemaker's name for it.
   - Caucus logs in with the address, port, user, key, timeout and arguments that Ansible's C(ssh) connection would use, and
@@ -25,16 +28,30 @@ options:
   after:
     description:
       - The earlier rings in their order, as names of inventory groups. Without any, all pending updates are installed.
-      - The run installs only the versions that the last of these rings has installed and not replaced, and that no
-        cluster of these rings has rolled back.
-      - The task fails if a cluster of these rings does not answer, is being updated, has a node that is offline or marked,
-        has a service that fails since an update, or if its last run failed or was a rollback.
+      - The run installs only the versions that the last of these rings has installed. For a package that it lacks, the ring
+        before it counts.
+      - The task fails unless all clusters of these rings are healthy, and have been restarted if they need it.
       - These facts come from the clusters, which need not be in the play.
     type: list
     elements: str
     default: []
+  rings:
+    description: The groups whose clusters must answer, besides those of I(after). By default, the clusters of the play must.
+    type: list
+    elements: str
+    default: []
+  allow_untested:
+    description: Packages that are updated although no ring of I(after) has them. C(*) matches any text.
+    type: list
+    elements: str
+    default: []
+  take_over:
+    description: Clusters whose unfinished run is taken over, because its coordinator is dead.
+    type: list
+    elements: str
+    default: []
   ignore:
-    description: Clusters that are neither updated nor asked for I(after).
+    description: Clusters that are not updated, approve nothing and need not answer. Their suspects count if they do.
     type: list
     elements: str
     default: []
@@ -99,6 +116,11 @@ run_id:
 left_out:
   description: What the run has left out, such as versions that are not approved.
   returned: if a run has ended
+  type: list
+  elements: str
+untested:
+  description: The packages that were left out because no earlier ring has them.
+  returned: if a run has left something out
   type: list
   elements: str
 plan:

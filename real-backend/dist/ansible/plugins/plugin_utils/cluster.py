@@ -9,6 +9,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, Any
 
+EXIT_INVALID_INPUT = 65  # includes a password that sudo refuses
+EXIT_LOCKED = 75
 PASSWORD_VARIABLES = ("ANSIBLE_BECOME_PASS", "ANSIBLE_SUDO_PASS")
 
 
@@ -38,6 +40,7 @@ class Cluster:
     def write_cluster_file(self) -> None:
         """Writes the file for good, because the commands that Caucus advises refer to it."""
         path = self.path("json")
+        self.directory.mkdir(mode=0o700, parents=True, exist_ok=True)
         if path.exists() and not self._is_described_by(path):
             raise FleetError(f"{path} describes another cluster; delete it, or use another directory")
         write_json(path, {"caucus_cluster": 1, "contacts": self.contacts, "nodes": self.nodes, "ssh": self.ssh_arguments})

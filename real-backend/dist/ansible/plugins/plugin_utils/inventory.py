@@ -5,11 +5,16 @@ import getopt
 import os
 import re
 import shlex
+from contextlib import suppress
 from dataclasses import dataclass, field
+from functools import cached_property
+from multiprocessing import current_process
 from pathlib import Path
 from typing import Any, TypeVar
 
 from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.loader import become_loader, connection_loader
 
 from .cluster import Cluster, FleetError
@@ -33,29 +38,58 @@ class Node:
 
 
 class Inventory:
-    def __init__(self, task: Any, templar: Any, task_vars: dict[str, Any], play_password: str | None, directory: Path):
+    def __init__(self, task: Any, templar: Any, task_vars: dict[str, Any], directory: Path):
         self._task = task
         self._templar = templar
         self._groups: dict[str, list[str]] = task_vars["groups"]
+        self._play_hosts = set(task_vars["ansible_play_hosts_all"])
+        self._host_variables: dict[str, Any] = {}
         self._directory = directory
         # Loading a plug-in registers its settings.
         self._ssh = connection_loader.get("ssh", class_only=True)
         self._sudo = become_loader.get("sudo", class_only=True)
-        # The play's password is that of --ask-become-pass, unless a variable of the current host has replaced it.
-        replaced = any(name in task_vars for name in constants.config.get_plugin_vars("become", self._sudo._load_name)
-                       if "pass" in name)
-        self._asked_password = None if replaced else play_password
+        # The password of --ask-become-pass. In the task's own copy of the context, a variable of its host replaces it.
+        self._asked_password = getattr(current_process(), "_play_context").become_pass
 
     def hosts_of(self, group: str) -> list[str]:
         if group not in self._groups:
             raise FleetError(f"the inventory has no group {group}")
         return self._groups[group]
 
+    def nodes_of(self, cluster: str) -> list[str]:
+        return [host for host in self.hosts_of(cluster) if not self.is_quorum_device(host)]
+
+    def is_quorum_device(self, host: str) -> bool:
+        return bool(boolean(self.variables(host, ["caucus_quorum_device"]).get("caucus_quorum_device"), strict=False))
+
+    def is_in_play(self, cluster: str) -> bool:
+        return not self._play_hosts.isdisjoint(self.nodes_of(cluster))
+
+    def check_whole(self, cluster: str) -> None:
+        if self.is_in_play(cluster) and (missing := [node for node in self.nodes_of(cluster) if node not in self._play_hosts]):
+            raise FleetError(f"Caucus updates all of {cluster}, but the play leaves out {', '.join(missing)}; "
+                             "limit it to whole clusters")
+
+    def check_nodes(self, cluster: Cluster, members: list[str]) -> None:
+        """Fails unless each host is one of the nodes that Pacemaker has."""
+        addresses = {cluster.nodes.get(name) or cluster.nodes.get(short_name(name)) for name in members}
+        if strangers := [host for host, address in zip(self.nodes_of(cluster.name), cluster.contacts) if address not in addresses]:
+            raise FleetError(f"the cluster that answers for {cluster.name} has the nodes {', '.join(members)}, and not "
+                             f"{', '.join(strangers)}; correct caucus_cluster or caucus_node, or set caucus_quorum_device=true")
+
+    @cached_property
+    def all_cluster_names(self) -> list[str]:
+        names = set()
+        for host in self.hosts_of("all"):
+            with suppress(FleetError, AnsibleError):  # a variable of the play need not fit the hosts outside it
+                names.add(self.cluster_name_of(host))
+        return sorted(name for name in names if name)
+
     def cluster_name_of(self, host: str) -> str | None:
-        name = self._variables(host, ["caucus_cluster"]).get("caucus_cluster")
+        name = self.variables(host, ["caucus_cluster"]).get("caucus_cluster")
         if name is not None and host not in self._groups.get(str(name), []):
             raise FleetError(f"caucus_cluster of {host} must name a group that contains this host, but is {name}")
-        return None if name is None else str(name)
+        return None if name is None or self.is_quorum_device(host) else str(name)
 
     def cluster_names_in(self, group: str) -> list[str]:
         return sorted({name for host in self.hosts_of(group) if (name := self.cluster_name_of(host))})
@@ -63,7 +97,7 @@ class Inventory:
     def cluster(self, name: str) -> Cluster:
         if "/" in name:
             raise FleetError(f"the name of the cluster {name} must not contain a slash")
-        hosts = self.hosts_of(name)
+        hosts = self.nodes_of(name)
         common(name, "caucus_cluster", [self.cluster_name_of(host) for host in hosts])
         nodes = [self._node(host) for host in hosts]
         arguments = common(name, "ssh arguments (what differs belongs into ~/.ssh/config)", [node.ssh_arguments for node in nodes])
@@ -72,10 +106,13 @@ class Inventory:
                        [word for key in keys for word in ("-i", key)] + arguments,
                        common(name, "become password", [node.password for node in nodes]))
 
-    def _variables(self, host: str, names: list[str]) -> dict[str, Any]:
+    def variables(self, host: str, names: list[str]) -> dict[str, Any]:
         """Evaluates variables as this task would on that host. Unlike hostvars, this includes those of the play."""
-        manager = self._task.get_variable_manager()
-        variables = manager.get_vars(play=self._task._parent._play, host=manager._inventory.get_host(host), task=self._task)
+        if host not in self._host_variables:
+            manager = self._task.get_variable_manager()
+            self._host_variables[host] = manager.get_vars(play=self._task._parent._play, host=manager._inventory.get_host(host),
+                                                          task=self._task)
+        variables = self._host_variables[host]
         templar = self._templar.copy_with_new_env(available_variables=variables)
         return {name: templar.template(variables[name]) for name in names if name in variables}
 
@@ -84,7 +121,7 @@ class Inventory:
         plugins = {"connection": self._ssh._load_name, "become": self._sudo._load_name}
         names = [name for kind, plugin in plugins.items() for name in config.get_plugin_vars(kind, plugin)
                  if not name.startswith("delegated_vars")]
-        variables = self._variables(host, [*names, "caucus_node", "ansible_become_method"])
+        variables = self.variables(host, [*names, "caucus_node", "ansible_become_method"])
         keywords = {name: value for name in ("remote_user", "port") if (value := getattr(self._task, name))}
 
         def setting(name: str, kind: str = "connection") -> Any:

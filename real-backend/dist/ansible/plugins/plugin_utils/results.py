@@ -2,10 +2,12 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
 from .cluster import Output
+from .rings import package_of
 
 
 def base_result(output: Output) -> dict[str, Any]:
@@ -33,6 +35,20 @@ def run_result(output: Output) -> dict[str, Any]:
             left_out=sorted({f"{node['Node']}: {omission['Message']}" for node in nodes for omission in node.get("LeftOut", [])}),
             msg=f"{run['Status']}: " + (cause["Message"] if cause else f"{describe_count(result['updates'])} installed"))
     return result
+
+
+def explain_unapproved(result: dict[str, Any], tested: dict[str, str], suspects: dict[str, str]) -> None:
+    """Adds to the result why updates were left out. dnf and zypper name them without the architecture."""
+    updates = {update for line in result["left_out"] for update in line.partition(": not approved: ")[2].split(", ") if update}
+    suspects = {**{re.sub(r"\.\w+=", "=", update): cluster for update, cluster in suspects.items()}, **suspects}
+    others = updates - suspects.keys()
+    result["untested"] = sorted(set(map(package_of, others)) - {*tested, *tested.values()})
+    reasons = [f"{update} is suspect on {suspects[update]}" for update in sorted(updates - others)]
+    if waiting := sorted(update for update in others if package_of(update) not in result["untested"]):
+        reasons.append(f"not all nodes of the earlier ring have {', '.join(waiting)}")
+    if result["untested"]:
+        reasons.append(f"no earlier ring has {', '.join(result['untested'])} (to update such a package, add it to caucus_allow_untested)")
+    result["msg"] += "; updates were left out" + (f": {'; '.join(reasons)}" if reasons else "")
 
 
 def plan_result(output: Output, directory: Path) -> dict[str, Any]:

@@ -1,95 +1,78 @@
-"""Collects the versions that earlier rings have survived, from Caucus's verdicts in their status and stored reports.
-
-The controller remembers nothing, so a failure or rollback since the earlier ring's play counts too.
-"""
+"""Decides which versions a cluster may get, from what the clusters have installed and marked now."""
 from __future__ import annotations
 
-import json
-import tempfile
 from collections.abc import Iterator
-from pathlib import Path
-from typing import Any, NamedTuple
+from fnmatch import fnmatchcase
+from typing import Any
 
-from .cluster import Cluster, FleetError
-
-
-class Version(NamedTuple):
-    plugin: str
-    package: str
-    version: str | None
+from .cluster import FleetError
 
 
-class History:
-    """The updates that one cluster has installed, and those that were rolled back since.
-
-    The runs need not have succeeded: during an incident none does. What counts is that the cluster is in order now.
-    """
-
-    def __init__(self) -> None:
-        self.installed: dict[Version, set[str]] = {}  # the update ids, oldest version first
-        self.rolled_back: set[Version] = set()
-
-    def add(self, run: dict[str, Any]) -> None:
-        is_rollback = any(note["Id"] == "Rollback" for note in run["Notes"])
-        for node in run["NodeResults"]:
-            if is_rollback and node["DetailsMissing"]:  # it may have undone anything
-                self.installed.clear()
-            for update in node["InstallResults"]:
-                version = Version(update["Plugin"], update.get("PackageName") or update["UpdateId"], update.get("Version"))
-                if is_rollback:
-                    self.rolled_back.add(version._replace(version=update.get("PreviousVersion")))
-                elif update["UpdateResultCode"] == "Succeeded":
-                    self.installed[version] = self.installed.pop(version, set()) | {update["UpdateId"]}
-                    self.rolled_back.discard(version)
-
-    def latest_versions(self, excluded: set[Version]) -> set[Version]:
-        """Returns the latest version of each package."""
-        return set({(version.plugin, version.package): version for version in self.installed if version not in excluded}.values())
+def package_of(update: str) -> str:
+    return update.partition("=")[0]
 
 
 def find_objections(status: dict[str, Any]) -> Iterator[str]:
-    """Yields the reasons why a cluster may be suffering from an update."""
-    if status["RunState"] != "RunNotInProgress" or status["Resting"]:
+    """Yields the reasons why a cluster does not show that its versions work."""
+    if status["RunState"] == "RunInProgress" or status["Resting"]:
         yield "a run has not finished"
-    if not status["MarksReadable"]:
-        yield "its marks cannot be read"
+    if status["LastRunStatus"] not in (None, "Succeeded"):
+        yield f"its last run ended as {status['LastRunStatus']}"
     yield from (f"{mark['Node']} is marked ({mark['Reason']})" for mark in status["Marks"])
-    yield from (item["Message"] for item in status["Items"] if item["Id"] == "FailingSinceUpdate")
-    for node in status["Nodes"]:
-        update = node["Update"]
-        if update["State"] not in ("Complete", "Unknown") and update["Reason"] != "LeftOut":
-            yield f"{node['Node']}: {update['Message']}"
-        elif update["State"] != "Unknown" and not node["Online"]:
-            yield f"{node['Node']} is offline"
+    yield from (f"{failure['Service']} is failing on {failure['Node']}" for failure in status["Failing"])
+    for node in updated_nodes(status):
+        name, versions = node["Node"], node["Versions"]
+        if not node["Online"]:
+            yield f"{name} is offline"
+        elif versions["Error"]:
+            yield f"{name} did not list its packages ({versions['Error']})"
+        elif versions["Unfinished"]:
+            yield f"{name} has not finished installing {', '.join(versions['Unfinished'])}"
+        elif node["RestartNeeded"] or node["OldKernel"] or versions["RestartReason"]:
+            yield f"{name} has to restart"
 
 
-def ask(cluster: Cluster, command: list[str], options: list[str]) -> str:
-    output = cluster.call(command, options)
-    if output.code != 0:
-        raise FleetError(f"{cluster.name} of an earlier ring cannot be asked: {output.stderr}")
-    return output.stdout
+def updated_nodes(status: dict[str, Any]) -> list[dict[str, Any]]:
+    """Omits remote and guest nodes, and those that are excluded from all runs."""
+    return [node for node in status["Nodes"] if "Versions" in node and not node["UpdatingSuspended"]]
 
 
-def read_history(cluster: Cluster) -> History:
-    """Fails unless the cluster is healthy."""
-    cluster.write_cluster_file()
-    if objections := list(find_objections(json.loads(ask(cluster, ["status"], [])))):
-        raise FleetError(f"{cluster.name} of an earlier ring is not in order: {'; '.join(objections)}")
-    with tempfile.TemporaryDirectory() as directory:
-        ask(cluster, ["report", "export"], [f"--out={directory}/reports"])
-        runs = [json.loads(path.read_bytes())["ClusterResult"] for path in Path(directory).glob("reports/*/report.json")]
-    history = History()
-    for run in sorted(runs, key=lambda run: str(run["StartTimestamp"])):
-        history.add(run)
-    return history
+def summarize(statuses: dict[str, Any], earlier_rings: list[list[str]]) -> dict[str, Any]:
+    """Reduces the statuses to what the clusters of a ring need. Fails unless the earlier rings are healthy."""
+    tested: dict[str, set[str]] = {}
+    plain_names = {}  # with dnf and zypper, a package is NAME.ARCH
+    for ring in earlier_rings:
+        common: dict[str, set[str]] = {}  # the versions that are on every node with the package
+        for cluster in ring:
+            if objections := "; ".join(find_objections(statuses[cluster])):
+                raise FleetError(f"{cluster} of an earlier ring is not in order: {objections}. "
+                                 "Repair and update it, or add it to caucus_ignore")
+            for node in updated_nodes(statuses[cluster]):
+                installed: dict[str, set[str]] = {}
+                for update in node["Versions"]["Installed"]:
+                    installed.setdefault(package_of(update), set()).add(update)
+                for package, updates in installed.items():
+                    common[package] = common.get(package, updates) & updates
+                    plain_names[package] = package if node["Versions"]["Plugin"] == "apt" else package.rpartition(".")[0]
+        tested.update(common)
+    return {"versions": [update for updates in tested.values() for update in updates], "packages": plain_names,
+            "suspects": {name: status["FormerSuspects"] + [update for mark in status["Marks"] for update in mark["Suspects"]]
+                         for name, status in statuses.items()},
+            "unknown_suspects": [name for name, status in statuses.items()
+                                 if not status["MarksReadable"] or not all(mark["SuspectsKnown"] for mark in status["Marks"])],
+            "locked": [name for name, status in statuses.items() if status["RunState"] == "RunInProgress"]}
 
 
-def survived_updates(rings: list[list[Cluster]]) -> dict[str, Any]:
-    """Returns the list for `--approved`. It asks one cluster at a time, so that a wrong password fails only once."""
-    histories = [[read_history(cluster) for cluster in ring] for ring in rings]
-    rolled_back = {version for ring in histories for history in ring for version in history.rolled_back}
-    # A cluster may have had to replace a version that another one of its ring still has.
-    replaced = {version for history in histories[-1] for version in history.installed.keys() - history.latest_versions(rolled_back)}
-    updates = {(version.plugin, update_id) for history in histories[-1] for version, ids in history.installed.items()
-               if version not in replaced for update_id in ids}
-    return {"caucus_approved": 1, "updates": [{"Plugin": plugin, "UpdateId": update_id} for plugin, update_id in sorted(updates)]}
+def foreign_suspects(summary: dict[str, Any], cluster: str) -> dict[str, str]:
+    """Maps the other clusters' suspects to one of those clusters. A run decides about its own cluster's, and may try them again."""
+    own = set(summary["suspects"][cluster])
+    return {update: name for name, updates in summary["suspects"].items() for update in updates if update not in own}
+
+
+def approved_list(summary: dict[str, Any], cluster: str, untested: list[str]) -> dict[str, Any]:
+    """Returns the file for `--approved`. The patterns in `untested` apply only to packages that no earlier ring has."""
+    suspects = set(foreign_suspects(summary, cluster))
+    tested = {package for package, plain in summary["packages"].items()
+              if any(fnmatchcase(name, pattern) for name in (package, plain) for pattern in untested)}
+    return {"caucus_approved": 2, "versions": sorted(set(summary["versions"]) - suspects), "packages": untested,
+            "except": sorted(suspects | tested)}
