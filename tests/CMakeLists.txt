@@ -203,14 +203,14 @@ foreach(entry IN ITEMS
         cli.auto_rollback_later=30 cli.auto_rollback_role=40 cli.bad_update_rates=40 cli.campaign=30
         cli.capabilities_lost=100 cli.capabilities_wait=10 cli.capture_cluster=20 cli.capture_questions=20
         cli.check_drains=10 cli.check_preflight=10 cli.downtime_real=20 cli.equivalent_cibs=30 cli.fix_trial=30
-        cli.down_unfenced_blocked=100 cli.late_failure=30 cli.ansible=60
+        cli.down_unfenced_blocked=100 cli.late_failure=30 cli.ansible=60 cli.rings=80 cli.rings_random=100
         cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_probes=60 cli.guard_refusals=20
         cli.guard_rest=10 cli.guard_role=50 cli.guard_stops=30 cli.guard_waits=20 cli.large_cib=10 cli.large_run=70
         cli.left_out=20 cli.marks=50 cli.members=50 cli.new_kernel=10 cli.outdated_mirror=30 cli.rollback_lost_record=10
         cli.outdated_copy=100 cli.patched=20 cli.pins=150 cli.plan_run=100 cli.preferences=20
         cli.rare=60 cli.replication=20 cli.replication_local=10 cli.resume_startup=20 cli.role_ends=70
         cli.role_schedule=30 cli.rollback_partial=20 cli.shared_cib=20 cli.slurm=30
-        cli.stop_waiting=10 cli.sudo=20 cli.tables=30 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
+        cli.stop_waiting=10 cli.sudo=40 cli.tables=30 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
         golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.cases_apt=10
         plugin.cases_dnf=80 plugin.cases_zypper=110 plugin.effect_apt=20
         plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350

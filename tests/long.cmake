@@ -100,6 +100,8 @@ caucus_test_long(cli.alertmanager 330 NEEDS alertmanager RUN cli/alertmanager.sh
     COVERS real-backend/dist/alert ${coordinator}/alert_query ${coordinator}/gate tests/cli/receiver.py)
 caucus_test_long(cli.ansible_long 150 RUN cli/paper/test_ansible.sh
     COVERS real-backend/dist/ansible/ ${run}/fleet/ ${run}/history/approved)
+caucus_test_long(cli.rings_random_long 1400 RUN cli/paper/test_rings_random.sh
+    COVERS real-backend/dist/ansible/plugins/ ${run}/fleet/versions real-backend/protocol/approval)
 caucus_test_long(cli.archetypes 90 RUN cli/archetypes.sh
     COVERS ${capture} ${run}/check/ sim/cmd/plan/ tests/cli/archetypes/)
 caucus_test_long(cli.crash_placement 600 RUN cli/crash_placement.py 2001..2200

@@ -10,9 +10,9 @@ deb() { echo "$paper/archive/${1}_${2}_all.deb"; } # NAME VERSION
 keeps_old=true
 
 echo "a cluster that does not answer stops the play, and the table has every cluster"
-echo 'echo refused >&2; exit 1' >"$tmp/p/login"
+echo 'echo refused >&2; exit 1' | tee "$tmp/t/login" >"$tmp/p/login"
 refuses '^p .*caucus_ignore'
-rm "$tmp/p/login"
+rm "$tmp"/[pt]/login
 ends 0 status "$files"/*.json --format json
 is '[.Clusters[].ClusterName]' '["p","q","s","t"]'
 
