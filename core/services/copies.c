@@ -119,6 +119,8 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].promotion_waits =
             copies[i].ban == CAU_BAN_PROMOTION && copies[i].in_service && primaries.staying > 0;
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
+        records[i].hold_is_stale = copies[i].has_hold && records[i].state == CAU_COPY_CURRENT &&
+                                   in_switchover && primaries.staying == 0;
     }
 }
 

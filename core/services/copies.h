@@ -57,6 +57,7 @@ struct cau_copy_record {
     bool promotion_waits;   /* it can catch up, and is banned from promotion until then */
     bool promoted_outdated; /* at some time */
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
+    bool hold_is_stale;     /* it has caught up, and the run drains the primary that was held */
 };
 
 /* Updates the records of all `count` copies of a service from a view that has quorum. */

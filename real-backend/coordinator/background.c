@@ -125,7 +125,7 @@ static void release_stale_holds(struct real_backend *backend, cau_msec now)
         return;
     }
     CAU_AT_END(guard_clear) struct guard guard;
-    guard_init(&guard, real_view_rules(backend->view), snapshot);
+    real_view_init_guard(backend->view, &guard, now);
     for (uint32_t i = 0; i < snapshot->holds.count; i++) {
         const struct hold *hold = &snapshot->holds.list[i];
         if (guard_hold_is_stale(&guard, hold, now + backend->links[speaker].ahead)) {

@@ -246,7 +246,11 @@ bool guard_hold_is_obsolete(const struct guard *guard, const struct hold *hold)
         return true;
     }
     uint32_t node = (uint32_t)(replica - snapshot->nodes);
-    uint8_t own = guard_instance(guard, node, (uint32_t)(service - snapshot->services.list));
+    uint32_t index = (uint32_t)(service - snapshot->services.list);
+    if (guard_copy(guard, node, index)->hold_is_stale) {
+        return true;
+    }
+    uint8_t own = guard_instance(guard, node, index);
     bool measurable =
         cau_agent_evidence(service->agent) == CAU_EVIDENCE_MEASURED || (own & CAU_INSTANCE_BEHIND);
     return guard->notes[node].services == NULL && service_primary(service) != NULL &&

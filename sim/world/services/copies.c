@@ -130,8 +130,10 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
     sim_baseline_describe(w, coordinator, service, &row);
     cau_copies_update(records, copies(w), s->role_count, &row);
     for (uint32_t i = 0; i < s->role_count; i++) {
-        if (may_write && copies(w)[i].has_hold && (copies(w)[i].instance & CAU_INSTANCE_PROMOTED)) {
-            sim_hold_delete(w, s->roles[i]); /* the primary has moved */
+        bool has_moved = copies(w)[i].has_hold && (copies(w)[i].instance & CAU_INSTANCE_PROMOTED);
+
+        if (may_write && (has_moved || records[i].hold_is_stale)) {
+            sim_hold_delete(w, s->roles[i]);
         }
         if (may_write && records[i].ban != copies(w)[i].ban) {
             if (records[i].needs_hold) {
