@@ -103,9 +103,13 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         return;
     }
     const struct primaries primaries = count_primaries(copies, count);
-    bool in_switchover = false;
+    bool in_switchover = false, any_dropped_out = false;
     for (uint32_t i = 0; i < count; i++) {
+        bool was_current = records[i].state == CAU_COPY_CURRENT;
         update_state(&records[i], &copies[i], service, &primaries);
+        records[i].dropped_out = (was_current || records[i].dropped_out) &&
+                                 records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
+        any_dropped_out |= records[i].dropped_out;
         in_switchover |= copies[i].drained && records[i].state == CAU_COPY_CURRENT;
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -119,6 +123,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].promotion_waits =
             copies[i].ban == CAU_BAN_PROMOTION && copies[i].in_service && primaries.staying > 0;
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
+        records[i].keeps_hold = outdated || any_dropped_out;
         records[i].hold_is_stale = copies[i].has_hold && records[i].state == CAU_COPY_CURRENT &&
                                    in_switchover && primaries.staying == 0;
     }

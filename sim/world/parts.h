@@ -301,7 +301,8 @@ void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t obser
 void sim_copies_note(struct sim_world *w, uint32_t coordinator, uint32_t node); /* at its drain */
 void sim_copies_facts(const struct sim_world *w, uint32_t coordinator,
                       struct cau_node_facts *facts);
-bool sim_copy_is_outdated(const struct sim_world *w, uint32_t coordinator, uint32_t role);
+const struct cau_copy_record *sim_copy_record(const struct sim_world *w, uint32_t coordinator,
+                                              uint32_t role);
 void sim_copy_set_ban(struct sim_world *w, uint32_t role, enum cau_ban ban);
 
 /* hold.c */

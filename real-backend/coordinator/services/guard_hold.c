@@ -223,8 +223,9 @@ void guard_hold_release(struct hold_changes *changes, const struct guard *guard,
             continue;
         }
         uint32_t index = (uint32_t)(service - snapshot->services.list);
-        if (cau_hold_may_end(guard_instance(guard, (uint32_t)(node - snapshot->nodes), index),
-                             is_outdated(guard, node, index))) {
+        uint32_t position = (uint32_t)(node - snapshot->nodes);
+        if (cau_hold_may_end(guard_instance(guard, position, index),
+                             guard_copy(guard, position, index)->keeps_hold)) {
             strv_add(&changes->releases, hold->id);
         }
     }

@@ -177,12 +177,12 @@ void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t obser
     }
 }
 
-bool sim_copy_is_outdated(const struct sim_world *w, uint32_t coordinator, uint32_t role)
+const struct cau_copy_record *sim_copy_record(const struct sim_world *w, uint32_t coordinator,
+                                              uint32_t role)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
 
-    return records_of(w, coordinator, s->service)[position_on(w, s->service, s->node)].state ==
-           CAU_COPY_OUTDATED;
+    return &records_of(w, coordinator, s->service)[position_on(w, s->service, s->node)];
 }
 
 void sim_copies_note(struct sim_world *w, uint32_t coordinator, uint32_t node)

@@ -40,7 +40,7 @@ static void set_hold(struct sim_world *w, const struct op *o, uint32_t role)
 
     sim_baseline_describe(w, o->coordinator, service, &row);
     if (cau_hold_is_needed(&row, note != NULL ? note : &(struct cau_service_note){0},
-                           sim_copy_is_outdated(w, o->coordinator, role))) {
+                           sim_copy_record(w, o->coordinator, role)->state == CAU_COPY_OUTDATED)) {
         sim_hold_primary(w, role);
     }
 }
@@ -49,7 +49,8 @@ static bool may_release(const struct sim_world *w, uint32_t coordinator, uint32_
                         uint32_t node)
 {
     return roles(w)[role].has_hold && w->scenario->roles[role].node == node &&
-           cau_hold_may_end(roles(w)[role].instance, sim_copy_is_outdated(w, coordinator, role));
+           cau_hold_may_end(roles(w)[role].instance,
+                            sim_copy_record(w, coordinator, role)->keeps_hold);
 }
 
 void sim_holds_set(struct sim_world *w, const struct op *o)
