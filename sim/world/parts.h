@@ -301,6 +301,9 @@ void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t obser
 void sim_copies_note(struct sim_world *w, uint32_t coordinator, uint32_t node); /* at its drain */
 void sim_copies_facts(const struct sim_world *w, uint32_t coordinator,
                       struct cau_node_facts *facts);
+/* Does the node have an outdated copy whose service had a primary in the coordinator's last view?
+ */
+bool sim_copies_rely_on_primary(const struct sim_world *w, uint32_t coordinator, uint32_t node);
 const struct cau_copy_record *sim_copy_record(const struct sim_world *w, uint32_t coordinator,
                                               uint32_t role);
 void sim_copy_set_ban(struct sim_world *w, uint32_t role, enum cau_ban ban);

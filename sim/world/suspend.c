@@ -147,6 +147,9 @@ void sim_suspend_arrives(struct sim_world *w, uint32_t op)
     }
     if (o->kind == CAU_ACT_SUSPEND) {
         suspend(w, op);
+    } else if (!sim_quorate(w, o->contact) &&
+               sim_copies_rely_on_primary(w, o->coordinator, o->node)) {
+        sim_op_finish(w, op, CAU_RC_FAILED); /* a real helper cannot confirm that primary */
     } else {
         resume(w, op);
     }

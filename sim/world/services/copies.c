@@ -185,6 +185,20 @@ const struct cau_copy_record *sim_copy_record(const struct sim_world *w, uint32_
     return &records_of(w, coordinator, s->service)[position_on(w, s->service, s->node)];
 }
 
+bool sim_copies_rely_on_primary(const struct sim_world *w, uint32_t coordinator, uint32_t node)
+{
+    for (uint32_t i = 0; (i = next_service(w, i)) < w->scenario->service_count; i++) {
+        const struct cau_copy_record *records = records_of(w, coordinator, i);
+        uint32_t position = position_on(w, i, node);
+
+        if (position != NONE && records[position].state == CAU_COPY_OUTDATED &&
+            !records[position].awaits_primary) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void sim_copies_note(struct sim_world *w, uint32_t coordinator, uint32_t node)
 {
     for (uint32_t i = 0; (i = next_service(w, i)) < w->scenario->service_count; i++) {
