@@ -109,7 +109,7 @@ class ActionModule(ActionBase):  # type: ignore[misc]  # Ansible has no type ann
         result = run_result(cluster.call(["run"], ["--force", *options, *arguments["run_options"]]))
         if result["rc"] == EXIT_LOCKED and cluster.name in summary["locked"]:
             result["msg"] = ("another run has not finished. If its job was killed, continue it: run the playbook with "
-                             f"-e caucus_take_over={','.join(summary['locked'])}")
+                             f"-e caucus_take_over={','.join(sorted({cluster.name, *arguments['take_over']}))}")
         if result.get("left_out"):
             explain_unapproved(result, summary["packages"], suspects)
             self._display.warning(f"{cluster.name}: {result['msg']}; see `caucus status {cluster.path('json')}`")

@@ -33,11 +33,11 @@ def ask_clusters(inventory: Inventory, required: set[str], with_versions: set[st
     """Returns the status of each cluster that has answered. The required ones must."""
     def ask(cluster: Cluster) -> Output:
         output = cluster.call(["status"], ["--versions"] if cluster.name in with_versions else [])
-        if output.code == EXIT_INVALID_INPUT:
+        if output.code == EXIT_INVALID_INPUT and cluster.name in required:
             raise FleetError(f"{cluster.name}: {output.stderr}")
         return output
 
-    clusters = describe_clusters(inventory, required)
+    clusters = sorted(describe_clusters(inventory, required), key=lambda cluster: cluster.name not in required)
     with ThreadPoolExecutor(JOBS) as pool:
         # With a password, the clusters take turns, so that a wrong one fails only once.
         outputs = list(map(ask, clusters) if any(cluster.password for cluster in clusters) else pool.map(ask, clusters))
