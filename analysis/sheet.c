@@ -100,8 +100,10 @@ int sheet_output(struct output *out, const struct run *run, const struct cau_rep
     output_begin_box(out, "sheet wide", NULL);
     bool others_failed = json_get(json_get(context, "Simulation"), "HiddenFailures") != NULL;
     enum output_tone tone = sheet_tone(run);
-    output_banner(out, others_failed && tone == OUTPUT_GOOD ? OUTPUT_WARNING : tone, "%s%s%s%s",
-                  brief.verdict, others_failed ? "; not all other runs succeeded" : "",
+    output_banner(out, others_failed && tone == OUTPUT_GOOD ? OUTPUT_WARNING : tone, "%s%s%s%s%s",
+                  brief.verdict,
+                  report->note_bits & CAU_NOTE_LAGGING_PROMOTED ? "; writes may be lost" : "",
+                  others_failed ? "; not all other runs succeeded" : "",
                   quorum_was_lost(run) ? "; quorum was lost" : "",
                   run->unexpected_count > 0 ? "; unexpected downtime" : "");
     if (missing != NULL) {

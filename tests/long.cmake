@@ -211,7 +211,7 @@ foreach(row IN ITEMS rabbitmq rabbitmq-alone)
         COVERS ${databases} ${node}/replication/rabbitmq tests/real/databases/rabbitmq.sh)
 endforeach()
 set(copies ${databases} core/services/copies core/services/agents ${coordinator}/services/copies ${coordinator}/bans
-    ${coordinator}/services/guard_hold ${node}/cluster/hold)
+    ${coordinator}/services/guard_hold ${coordinator}/drain ${node}/cluster/hold ${node}/cluster/suspend)
 caucus_test_long(real.primary_crash_mysql 450 GATE RUN real/primary_crash.sh mysql COVERS ${copies})
 foreach(row IN ITEMS redis paf mariadb galera)
     caucus_test_long(real.primary_crash_${row} 550 RUN real/primary_crash.sh ${row} COVERS ${copies})

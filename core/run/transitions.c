@@ -2,6 +2,16 @@
  * reports, or is aborted. */
 #include "core/run/run.h"
 
+/* Returns a service whose outdated copy waits for a primary, or 0 [SPEC 9.24]. */
+static uint32_t service_without_primary(const struct cau_core *core)
+{
+    uint32_t service = 0;
+    for (uint32_t i = 0; service == 0 && i < core->plan.node_count; i++) {
+        service = cau_node_at(core, i)->facts.awaits_primary;
+    }
+    return service;
+}
+
 /* Why the run as a whole did not come to its end: a stop, no time left to begin some node, or
  * withheld updates. */
 static enum cau_reason cause(const struct cau_core *core)
@@ -18,10 +28,9 @@ static enum cau_reason cause(const struct cau_core *core)
     if (core->spoiled_count == 0 && core->closing_why != CAU_WHY_NONE) {
         return (enum cau_reason)core->closing_why;
     }
-    for (uint32_t i = 0; core->spoiled_count == 0 && i < core->plan.node_count; i++) {
-        if (cau_node_at(core, i)->facts.awaits_primary != 0 && core->plan.mode == CAU_MODE_RUN) {
-            return CAU_WHY_NO_PRIMARY; /* [SPEC 9.24] */
-        }
+    if (core->spoiled_count == 0 && core->plan.mode == CAU_MODE_RUN &&
+        service_without_primary(core) != 0) {
+        return CAU_WHY_NO_PRIMARY;
     }
     return cau_marks_withhold(core) ? CAU_WHY_SUSPECT_UPDATE : CAU_WHY_NONE;
 }
@@ -56,6 +65,9 @@ static void emit_cluster_result(struct cau_core *core, struct cau_actions *ret)
     record->status = core->status;
     record->why = core->why;
     record->service = cau_why_names_service(core->why) ? core->stop_service : 0;
+    if (core->why == CAU_WHY_NO_PRIMARY && record->service == 0) {
+        record->service = service_without_primary(core);
+    }
     record->succeeded = core->succeeded_count;
     record->failed = core->failed_count;
     record->notes = core->notes;

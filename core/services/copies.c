@@ -73,26 +73,29 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
 
 /* Returns the ban that an outdated copy needs. The run answers for a node that it returns, and for
  * any copy that starts while it has drained the latest one. */
-static enum cau_ban choose_ban(const struct cau_copy *copy, const struct cau_service *service,
-                               const struct primaries *primaries, bool in_switchover)
+static enum cau_ban choose_ban(const struct cau_copy_record *record, const struct cau_copy *copy,
+                               const struct cau_service *service, const struct primaries *primaries,
+                               bool in_switchover)
 {
     if (primaries->staying > primaries->stranding) {
-        /* What has failed beside the last primary may yet fail beside this one. */
-        return copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+        /* A former primary that returned before its successor was promoted got no hold. A ban of
+         * promotion stays, because what failed beside the last primary may fail beside this one. */
+        bool missed_hold = record->stopped_by_run && record->dropped_out && copy->in_service;
+        return missed_hold || copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     if (copy->ban == CAU_BAN_WAIVED) {
         return CAU_BAN_WAIVED;
     }
+    bool is_returning = record->stopped_by_run || copy->has_hold;
     if (primaries->staying > 0) {
-        bool is_returning = copy->suspended || copy->has_hold || copy->ban != CAU_BAN_NONE;
-        return is_returning ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+        return is_returning || copy->ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     if (service->waits_for_copies) {
-        return CAU_BAN_NONE;
+        return copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     bool is_stopped = !(copy->instance & CAU_INSTANCE_RUNNING);
-    return is_stopped && (copy->suspended || in_switchover) ? CAU_BAN_INSTANCE
-                                                            : (enum cau_ban)copy->ban;
+    return is_stopped && (is_returning || in_switchover) ? CAU_BAN_INSTANCE
+                                                         : (enum cau_ban)copy->ban;
 }
 
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
@@ -109,15 +112,19 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         update_state(&records[i], &copies[i], service, &primaries);
         records[i].dropped_out = (was_current || records[i].dropped_out) &&
                                  records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
+        records[i].stopped_by_run =
+            copies[i].suspended ||
+            (records[i].stopped_by_run && !(copies[i].instance & CAU_INSTANCE_RUNNING));
         any_dropped_out |= records[i].dropped_out;
         in_switchover |= copies[i].drained && records[i].state == CAU_COPY_CURRENT;
     }
     for (uint32_t i = 0; i < count; i++) {
         bool outdated = records[i].state == CAU_COPY_OUTDATED;
-        records[i].ban = outdated
-                             ? (uint8_t)choose_ban(&copies[i], service, &primaries, in_switchover)
-                             : CAU_BAN_NONE;
-        records[i].awaits_primary = outdated && primaries.staying == 0;
+        records[i].ban = outdated ? (uint8_t)choose_ban(&records[i], &copies[i], service,
+                                                        &primaries, in_switchover)
+                                  : CAU_BAN_NONE;
+        records[i].awaits_primary =
+            outdated && primaries.staying == 0 && !service->stopped && !service->demoted;
         records[i].needs_hold =
             outdated && primaries.staying > 0 && copies[i].online && copies[i].ban != CAU_BAN_NONE;
         records[i].promotion_waits =
@@ -140,11 +147,13 @@ enum cau_copy_note cau_copy_note_of(const struct cau_copy_record *record,
                                     const struct cau_service *service, uint8_t instance)
 {
     uint32_t own = (instance & CAU_INSTANCE_RUNNING) != 0;
-    if (record->state == CAU_COPY_UNKNOWN && own == 0) {
+    if (service->stateless || (record->state == CAU_COPY_UNKNOWN && own == 0)) {
         return CAU_COPY_ABSENT;
     }
-    return record->state != CAU_COPY_OUTDATED && service->now.running <= own ? CAU_COPY_ALONE
-                                                                             : CAU_COPY_LEFT_BEHIND;
+    /* A passive site of Booth has copies, but nothing that could take a write. */
+    bool has_primary = service->now.promoted + service->planned.promoted > 0 || service->electing;
+    bool is_alone = service->now.running <= own || !has_primary;
+    return record->state != CAU_COPY_OUTDATED && is_alone ? CAU_COPY_ALONE : CAU_COPY_LEFT_BEHIND;
 }
 
 void cau_facts_add_copy(struct cau_node_facts *facts, uint32_t service,

@@ -58,7 +58,8 @@ struct cau_copy_record {
     bool promoted_outdated; /* at some time */
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
     bool hold_is_stale;     /* it has caught up, and the run drains the primary that was held */
-    bool dropped_out;       /* it is outdated since a failure during the run, so it has no hold */
+    bool stopped_by_run;    /* and it has not run since */
+    bool dropped_out;       /* it became outdated outside a standby, so it has no hold */
     bool keeps_hold; /* it is outdated, or its hold also guards against a copy that dropped out */
 };
 

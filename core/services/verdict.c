@@ -23,6 +23,13 @@ static bool risks_writes(const struct cau_service *service, const struct cau_dra
            (moves_primary && service->planned.running > service->now.running);
 }
 
+/* An agent may score a lagging replica only once the primary is gone. */
+static bool leaves_only_lagging(const struct cau_drain *drain)
+{
+    return (drain->budget.own & CAU_INSTANCE_PROMOTED) && drain->after.running > 0 &&
+           !drain->any_in_sync;
+}
+
 static enum cau_reason judge_promotion(const struct cau_service *service,
                                        const struct cau_drain *drain)
 {
@@ -62,8 +69,8 @@ enum cau_reason cau_drain_objection(const struct cau_service *service,
         return CAU_WHY_NONE;
     }
     if (service->may_stop) { /* that accepts an outage, but no loss of writes */
-        return !service->stateless && risks_writes(service, drain) ? CAU_WHY_REPLICA_BEHIND
-                                                                   : CAU_WHY_NONE;
+        bool is_risky = risks_writes(service, drain) || leaves_only_lagging(drain);
+        return is_risky && !service->stateless ? CAU_WHY_REPLICA_BEHIND : CAU_WHY_NONE;
     }
     if (drain->after.running == 0) {
         return drain->electing ? CAU_WHY_NONE : CAU_WHY_SERVICE_WOULD_STOP;

@@ -167,6 +167,9 @@ void background_said(struct real_backend *backend, uint32_t node, const struct w
     } else if (node == backend->ack_node && said->n == backend->ack_n) {
         backend->ack_n = 0;
     } else if (node == backend->ban_node && said->n == backend->ban_n) {
+        if (said->code == CAU_RC_FAILED) {
+            backend_say(backend, CAU_NO_NODE, xstrdup(wire_text(said->text)));
+        }
         bans_on_end(backend);
     }
 }

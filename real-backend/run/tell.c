@@ -125,7 +125,8 @@ static void print_standby(const struct guard *guard, uint32_t index)
     CAU_TEXT(outdated);
     for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
         const struct cau_copy_record *copy = guard_copy(guard, index, i);
-        if (copy->state == CAU_COPY_OUTDATED &&
+        bool is_awaited = copy->awaits_primary && guard->rows[i].waits_for_copies;
+        if (copy->state == CAU_COPY_OUTDATED && !is_awaited &&
             (copy->ban == CAU_BAN_NONE || guard_ban_differs(guard, index, i))) {
             cau_text_item(&outdated, ", ", "%s", guard->snapshot->services.list[i].name);
         }

@@ -6,7 +6,7 @@ const struct scenario *sim_world_scenario(const struct sim_world *w)
     return w->scenario;
 }
 
-/* Fencing that has begun goes on when the node rejoins, but the node is then a clean member. */
+/* Fencing that has begun goes on when the node rejoins. */
 static bool is_to_be_fenced(const struct sim_world *w, uint32_t node)
 {
     const struct node *n = &nodes(w)[node];
@@ -15,7 +15,8 @@ static bool is_to_be_fenced(const struct sim_world *w, uint32_t node)
     if (n->fence_state == FENCE_NONE) {
         return n->must_be_fenced; /* without quorum, its fencing has not begun */
     }
-    return n->fence_state != FENCE_RESETTING && (!is_member || n->must_be_fenced);
+    return n->fence_state != FENCE_RESETTING &&
+           (!is_member || n->must_be_fenced || n->fence_state == FENCE_RUNNING);
 }
 
 void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_truth *ret)

@@ -37,6 +37,14 @@ keeps_writes
 report_is '.BannedCopies[0].Node == "node1" and any(.Items[]; .Id == "AcceptLoss")'
 report_is 'all(.Items[]; .Id != "MarkedSuspect" or .Nodes == ["node2"])'
 
+echo "without quorum there is no ban, so the standby has to stay"
+simulate --fault crash:node=node1,when=node2:Restarting,after=1m
+report_is 'any(.Items[]; .Id == "KeepStandby") and all(.Items[]; .Id != "AcceptLoss")'
+
+echo "the primary crashes after the standby has ended, but before the copy can start"
+simulate --fault ineligible:node=node1,when=node1:Restarting,lasts=4m --fault crash:node=node2,when=node1:Resuming,after=30s,lasts=6m
+keeps_writes
+
 echo "the successor crashes before its promotion, so the drained primary has missed nothing"
 simulate --fault crash:node=node2,when=node1:Suspending,after=1s
 recovers

@@ -95,7 +95,7 @@ static const char *find_misplaced_step(const char *steps)
 {
     STRV ids = {0}, protecting = {0}, runs = {0};
     strv_split(&ids, steps, " ");
-    strv_split(&protecting, "DoNotPromote CompareReplicas ConfirmFencing Unblock", " ");
+    strv_split(&protecting, "DoNotPromote CompareReplicas KeepStandby ConfirmFencing Unblock", " ");
     strv_split(&runs,
                "RunAgain PlanAgain CheckAgain AfterRepair AfterRollback RollbackFailed "
                "RollBackAndWait TakeOver",

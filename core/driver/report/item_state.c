@@ -30,7 +30,8 @@ static void add_mark(struct cau_items *items, const char *node, unsigned repeats
 static void add_ban(struct cau_items *items, const struct cau_banned_copy *ban)
 {
     CAU_OWNED char *since = xasprintf("%.19sZ", cau_word_time(ban->since, (char[32]){0}));
-    CAU_ADD(items, ban->has_primary ? CAU_ITEM_BAN_LEFT : CAU_ITEM_COPY_BANNED, .node = ban->node,
+    enum cau_item_id id = ban->has_primary ? CAU_ITEM_BAN_LEFT : CAU_ITEM_COPY_BANNED;
+    CAU_ADD(items, *ban->constraint != '\0' ? id : CAU_ITEM_COPY_OUTDATED, .node = ban->node,
             .service = ban->service, .detail = ban->since != 0 ? since : "it stopped");
 }
 

@@ -50,13 +50,18 @@ void cau_items_add_urgent_steps(struct cau_items *items, const struct cau_standi
 {
     advise_on_each_node(items, standing, CAU_CONDITION_UNFENCED, CAU_ADVICE_CONFIRM_FENCING);
     advise_on_each_node(items, standing, CAU_CONDITION_BLOCKED, CAU_ADVICE_UNBLOCK);
+    STRV in_standby = cau_standing_nodes_with(standing, CAU_CONDITION_SUSPENDED);
     for (size_t i = 0; i < standing->ban_count; i++) {
         const struct cau_banned_copy *ban = &standing->bans[i];
         CAU_OWNED char *xml = xasprintf("<rsc_location id=\"%s\" score=\"0\"/>", ban->constraint);
         CAU_TEXT(argument);
         cau_text_word(&argument, xml);
-        if (!ban->has_primary && !has_newer_copy(standing, ban)) {
+        if (*ban->constraint == '\0') {
+            CAU_ADD(items, CAU_ADVICE_KEEP_STANDBY, .node = ban->node);
+        } else if (!ban->has_primary && !has_newer_copy(standing, ban)) {
             CAU_ADD(items, CAU_ADVICE_ACCEPT_LOSS, .node = ban->node, .service = ban->service,
+                    .detail =
+                        strv_contains(&in_standby, ban->node) ? "once its standby ends" : NULL,
                     .extra = argument.data);
         }
     }

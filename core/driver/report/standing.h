@@ -19,7 +19,7 @@ struct cau_fail_count {
 /* An outdated copy of a database that a run has banned [SPEC 9.24]. */
 struct cau_banned_copy {
     char *service, *node;
-    char *constraint; /* its id */
+    char *constraint; /* its id, or "" if no run could write the ban yet */
     cau_msec since;   /* when the copy stopped, or 0 if that is not known */
     bool has_primary; /* so the ban has outlived its reason */
 };

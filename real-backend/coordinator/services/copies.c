@@ -71,6 +71,15 @@ static enum cau_copy_note read_note(const struct snapshot *snapshot, const struc
                : CAU_COPY_ABSENT;
 }
 
+cau_msec copy_left_behind_at(const struct snapshot *snapshot, const struct service *service,
+                             const struct snapshot_node *node)
+{
+    bool is_stopped = node->facts.standby == CAU_STANDBY_OURS && !node->undrained;
+    return is_stopped && read_note(snapshot, service, node) == CAU_COPY_LEFT_BEHIND
+               ? drained_at(node)
+               : 0;
+}
+
 /* Is a service that has to run with this one's primary left without a node? */
 static bool strands_follower(const struct guard *guard, uint32_t index)
 {

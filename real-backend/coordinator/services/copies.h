@@ -20,6 +20,11 @@ void copy_tracker_clear(struct copy_tracker *tracker);
 /* Updates all records. `guard->snapshot` is NULL while the cluster cannot be seen. */
 void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard, cau_msec now);
 
+/* Returns when a run has drained the node, if it is still in that standby and the service went on
+ * without its copy. Otherwise returns 0. */
+cau_msec copy_left_behind_at(const struct snapshot *snapshot, const struct service *service,
+                             const struct snapshot_node *node);
+
 /* The functions below use guard->rules->copies, which must have been updated from the guard's
  * snapshot. `node` and `index` are positions among its nodes and services. */
 

@@ -522,6 +522,10 @@ void node_release(struct node_job *job)
             return;
         }
         answer = answer == CIB_DONE ? change_bans(&xpath, request, &why) : answer;
+        if (answer != CIB_DONE && answer != CIB_SILENT) {
+            say_refused(job, "the cluster refused to change the ban of a copy on %s");
+            return;
+        }
     }
     if (answer == CIB_SILENT) {
         node_say_end(job, CAU_RC_UNKNOWN, 0, "%s", why != NULL ? why : CIB_SILENT_SAID);

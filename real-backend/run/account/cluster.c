@@ -1,6 +1,7 @@
 /* The items of the live cluster, for `caucus status`. */
 #include "core/conditions.h"
 #include "core/services/evidence.h"
+#include "real-backend/coordinator/services/copies.h"
 #include "real-backend/run/account/account.h"
 #include "real-backend/run/downtime/service_tracker.h"
 #include "real-backend/run/holder.h"
@@ -51,8 +52,38 @@ void run_add_fail_counts(struct cau_standing *standing, const struct snapshot *s
     }
 }
 
+static bool has_ban(const struct snapshot *snapshot, const char *service, const char *node)
+{
+    for (uint32_t i = 0; i < snapshot->holds.ban_count; i++) {
+        const struct ban *ban = &snapshot->holds.bans[i];
+        if (streq(ban->service, service) && streq(ban->node, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Adds the bans that are due, but that nobody can write without quorum or a coordinator. */
+static void add_missing_bans(struct cau_standing *standing, const struct snapshot *snapshot,
+                             const struct service *service)
+{
+    if (service_count(services_find(&snapshot->planned, service->name)).promoted > 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        cau_msec since = copy_left_behind_at(snapshot, service, node);
+        if (since != 0 && !has_ban(snapshot, service->name, node->name)) {
+            cau_standing_add_ban(standing, service->name, node->name, "", since, false);
+        }
+    }
+}
+
 void run_add_bans(struct cau_standing *standing, const struct snapshot *snapshot)
 {
+    for (uint32_t i = 0; i < snapshot->services.count; i++) {
+        add_missing_bans(standing, snapshot, &snapshot->services.list[i]);
+    }
     for (uint32_t i = 0; i < snapshot->holds.ban_count; i++) {
         const struct ban *ban = &snapshot->holds.bans[i];
         if (cau_ban_is_in_force((uint8_t)ban->kind)) {

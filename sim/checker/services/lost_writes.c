@@ -76,8 +76,9 @@ void lost_writes_check_result(struct sim_checker *c, const struct cau_record *re
     /* A hold is what tells a successor that a replica was still catching up. */
     const struct cau_policy *policy = &run_options(c)->policy;
     bool has_holds = policy->recover_limit_ms > 0 && policy->pause != CAU_PAUSE_NO_DRAIN;
+    bool sees_cluster = !(result->notes & (CAU_NOTE_NOT_OBSERVED | CAU_NOTE_NO_QUORUM));
     if (violates_unless(c, RULE_S94, !is_noted && is_loss_known(c, c->now),
-                        has_holds ? EXEMPT_NONE : unseen)) {
+                        has_holds && sees_cluster ? EXEMPT_NONE : unseen)) {
         checker_violation(c, c->now, "S94: writes were lost, but LaggingPromoted is not noted");
     }
     if (violates(c, RULE_S94,

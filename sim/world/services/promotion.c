@@ -99,6 +99,8 @@ static void renew_replica(struct sim_world *w, uint32_t role)
         r->outdated_at = r->in_sync ? w->now : r->outdated_at;
         r->in_sync = false;
         r->replaced |= r->was_primary;
+    } else if (!running && r->outdated_at == w->now && w->now > 0) {
+        r->in_sync = true; /* the primary has left at the same moment, and taken no write */
     }
     if (r->scored && r->phase == REPLICA_UNPROMOTED &&
         (r->state == SIM_ROLE_LOST || (s->elects_late && has_primary))) {

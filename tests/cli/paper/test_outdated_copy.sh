@@ -94,6 +94,8 @@ install_on_replica
 kill_coordinator
 dies n2
 touch "$tmp/go"
+ends 0 status root@n1
+expect_match "$tmp/out" 'db on n1 .* since 20.* standby'
 start --take-over
 await recorded n1 NoPrimary
 never ' db\*n1'

@@ -29,6 +29,7 @@ static void start_coordinator(void)
 static uint8_t see(struct cau_copy own, struct cau_copy peer)
 {
     service.now.running = (own.instance != 0) + (uint32_t)(peer.instance != 0);
+    service.now.promoted = (own.instance == PRIMARY) + (uint32_t)(peer.instance == PRIMARY);
     cau_copies_update(records, (struct cau_copy[]){own, peer}, 2, &service);
     return records[0].ban;
 }
@@ -119,6 +120,18 @@ static void promotion_counts_until_measured(void)
     CU_ASSERT_TRUE(records[0].promoted_outdated);
 }
 
+static void intended_lack_of_a_primary_is_no_obstacle(void)
+{
+    drain_replica();
+    service.stopped = true;
+    CU_ASSERT_EQUAL(see(DRAINED, UP(0)), CAU_BAN_INSTANCE);
+    CU_ASSERT_FALSE(records[0].awaits_primary);
+
+    start_coordinator();
+    see(UP(REPLICA), UP(REPLICA));
+    CU_ASSERT_EQUAL(cau_copy_note_of(&records[0], &service, REPLICA), CAU_COPY_ALONE);
+}
+
 static const struct unit_test tests[] = {
     {"a ban lasts until a primary stays", ban_lasts_until_a_primary_stays},
     {"exceptions have no ban", exceptions_have_no_ban},
@@ -126,6 +139,7 @@ static const struct unit_test tests[] = {
     {"a successor uses the note", successor_uses_the_note},
     {"an absent copy is banned only in a switchover", absent_copy_is_banned_only_in_a_switchover},
     {"a promotion counts until the copy is measured", promotion_counts_until_measured},
+    {"an intended lack of a primary is no obstacle", intended_lack_of_a_primary_is_no_obstacle},
 };
 
 int main(void)
