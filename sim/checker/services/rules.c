@@ -298,14 +298,18 @@ static void check_no_failure(const struct service_checker *c, const struct sim_e
     }
 }
 
-/* Judged with the result: a run that stops does not wait for a node that has failed anyway. */
+/* Judged with the result: a run that stops does not wait for a node that has failed anyway. Nor
+ * does it wait beyond recover_limit, although a successor may then still see the node succeed. */
 static void on_failback(struct service_checker *c, const struct sim_world *world,
                         const struct sim_event *event)
 {
     struct drain *drain = &c->nodes[event->node].drain;
+    bool timed_out = (event->at - c->nodes[event->node].away_at) / 1000000 >=
+                     options_of(c, event->coordinator)->policy.recover_limit_ms;
 
     (void)world;
-    if (event->value == CAU_FAILBACK_KEEP_PROMOTED && drain->early_for == CAU_NO_NODE) {
+    if (event->value == CAU_FAILBACK_KEEP_PROMOTED && drain->early_for == CAU_NO_NODE &&
+        !timed_out) {
         drain->failed_back = true;
         drain->early_for = unrecovered(c, event->node);
     }
