@@ -4,7 +4,7 @@ advice_table=$PWD/core/driver/report/advice.def
 
 # advice_pattern ROW [NODES]: prints a pattern for that row of advice.def.
 advice_pattern() {
-    sed -n "/^ADVICE($1,/{n;s/^ *\"//;s/\",.*//;s/{nodes}/${2:-.*}/;s/{[^}]*}/.*/g;p}" "$advice_table"
+    sed -n "/^ADVICE($1,/{n;s/^ *\"//;s/\",.*//;s/\[[^]]*]/.*/g;s/{nodes}/${2:-.*}/;s/{[^}]*}/.*/g;p}" "$advice_table"
 }
 
 # follow ROW FILE CODE...: FILE must have that row of advice.def. Each of its commands is executed as printed, and must
