@@ -26,6 +26,18 @@ static char *trim_line(char *line)
     return line;
 }
 
+/* Returns false for a malformed address. Cluster files are checked when they are read. */
+static bool is_valid_entry(const char *address)
+{
+    if (*address == '\0' || real_cluster_is_file(address) || real_cluster_is_word(address)) {
+        return true;
+    }
+    CAU_AT_END(real_cluster_done) struct real_cluster cluster = {0};
+    CAU_OWNED char *error = NULL;
+    return strpbrk(address, PADDING) == NULL &&
+           real_cluster_init(&cluster, address, NULL, false, &error) == 0;
+}
+
 static int add_lines(struct run_request *request, const char *path, const char *text)
 {
     bool has_entry = false;
@@ -34,7 +46,7 @@ static int add_lines(struct run_request *request, const char *path, const char *
         CAU_OWNED char *line = xstrndup(text, length);
         text += length + (starts_with(text + length, "\r\n") ? 2 : text[length] != '\0');
         const char *address = trim_line(line);
-        if (!real_cluster_is_file(address) && strpbrk(address, PADDING) != NULL) {
+        if (!is_valid_entry(address)) {
             run_say(request, "%s: line %u: " EXPECTED ", found \"%.80s\"", path, number, address);
             return CAU_EXIT_INPUT;
         }

@@ -128,6 +128,8 @@ echo "bad input is refused before any login"
 : >"$paper/logins"
 printf 'root@n1\r\nroot@n2 database\r\n' >list.txt
 expect_refusal 65 'line 2' status --list list.txt
+echo n1:99999 >port.txt
+expect_refusal 65 'line 1' status --list port.txt
 expect_refusal 65 null status --list /dev/null
 expect_refusal 65 missing.txt status --list missing.txt
 expect_refusal 64 json status root@n1 --versions
