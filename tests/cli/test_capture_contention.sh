@@ -48,7 +48,7 @@ asked "dependencies 3 0"
 jq '.updates[0].breaks = ["vm1"]' c.json >broken.json
 without_pictures
 run broken ./broken.json
-want "the start fails on an updated node" [ "$(grep -c '"start_failed"' broken/world.ndjson)" = 1 ]
+want "the start fails on both nodes whose copies are current" [ "$(grep -c '"start_failed"' broken/world.ndjson)" = 2 ]
 want "the promotion returns to the node that was not updated" [ "$(jq -s '[.[] | select(.Service == "vm1")] |
     last.State == "Up" and last.Node == first.Node' broken/services.ndjson)" = true ]
 finish "placement is asked"

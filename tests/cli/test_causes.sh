@@ -26,18 +26,18 @@ has_item() {
 }
 
 echo "after an outdated replica was promoted, the comparison comes first, and one run last"
-simulate "$tmp/pair.json" --fault crash:node=node1,at=2m
-steps_are '["CompareReplicas", "BringBack", "CheckAgain"]'
+simulate "$tmp/pair.json" --fault crash:node=node1,when=node2:Resuming,after=20s
+steps_are '["CompareReplicas", "BringBack", "RunAgain"]'
 
 echo "a database that stays down because its only replica is behind"
 jq 'del(.roles[].probed)' "$tmp/pair.json" >"$tmp/scored.json"
-simulate "$tmp/scored.json" --fault crash:node=node1,at=2m
+simulate "$tmp/scored.json" --fault crash:node=node1,when=node2:Resuming,after=20s
 has_item NoSuccessor '.Services == ["db"]'
 expect_json "$report" '.ClusterResult.Items[] | select(.Step == 1) | .Id == "DoNotPromote"'
 expect_no_match "$tmp/summary" -e '--recover-limit 4h'
 
 echo "a later loss of quorum is not the cause of that outage, and leaves the warning"
-simulate "$tmp/scored.json" --fault crash:node=node1,at=2m --fault witness_lost:at=10m
+simulate "$tmp/scored.json" --fault crash:node=node1,when=node2:Resuming,after=20s --fault witness_lost:at=10m
 expect_json "$report" '.ClusterResult.Services[] | select(.Name == "db") | .Outages[-1].Cause == "Failure"'
 has_item DoNotPromote
 

@@ -117,7 +117,7 @@ static void advise_on_absences(struct cau_items *items, const struct cau_report 
 {
     const struct cau_standing *standing = &report->standing;
     CAU_STANDING failed = {0};
-    bool were_needed = standing->no_quorum;
+    bool were_needed = standing->no_quorum || report->error.why == CAU_WHY_NO_PRIMARY;
     bool whole_cluster = report->error.why == CAU_WHY_CLUSTER_MAINTENANCE;
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
