@@ -8,19 +8,20 @@ caucus() { "$CAUCUS" "$@" --force --no-forecast; }
 keep_score() { crm_attribute --node "$1" --name master-db --update "$2" && converge; } # it survives a crash, as PAF's does
 
 # pair AGENT [META=VALUE]: the primary and its address are on n2, and so is web. An installation lasts until $tmp/go exists,
-# and the replica on n1 then lags while $tmp/lag exists.
+# and the replica on n1 then lags while $tmp/lag exists. The probe needs a moment to see that the replica has stopped.
 pair() {
     cluster 2 "$(clone db "$@" promotable=true)$(primitive address)$(primitive web)" "$(location web n2 1000)
         <rsc_colocation id='with' rsc='address' with-rsc='db-clone' with-rsc-role='Promoted' score='INFINITY'/>"
     rm -f "$tmp/lag" "$tmp/go" "$tmp/notices"
     for node in n1 n2; do
         mkdir -p "$paper/$node/etc/caucus/replica-probes"
-        printf '#!/bin/sh\n[ ! -e "%s/lag" ]\n' "$tmp" >"$paper/$node/etc/caucus/replica-probes/db"
+        printf '#!/bin/sh\n[ ! -e "%s/lag" ] && ! tail -n 1 "%s/history" | grep -q standby@%s\n' "$tmp" "$paper" "$node" \
+            >"$paper/$node/etc/caucus/replica-probes/db"
         chmod 755 "$paper/$node/etc/caucus/replica-probes/db"
     done
     keep_score n2 100
     keep_score n1 50
-    echo "touch '$tmp/lag'; until [ -e '$tmp/go' ]; do sleep 0.1; done" >"$paper/installer"
+    echo "touch '$tmp/lag'; sleep 3; until [ -e '$tmp/go' ]; do sleep 0.1; done" >"$paper/installer"
 }
 install_on_replica() { # OPTION...
     start --nodes n1 "$@"
@@ -124,7 +125,8 @@ start
 touch "$tmp/go"
 await recorded n1 ReplicaBehind
 dies n2
-await runs 'db*n1'
+await grep -qrs --include=trace.txt LaggingPromoted "$tmp/runs"
+rm "$tmp/lag"
 primary_returns
 exits 1
 updated n1
