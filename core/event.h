@@ -48,6 +48,7 @@ struct cau_update {
     bool long_restart_hint;
     bool feature_set;   /* it changes the cluster software's feature set */
     bool cluster_stack; /* it replaces Corosync or Pacemaker, or a library that they run on */
+    bool unfinished;    /* it is on the node in part, neither installed nor absent [SPEC 10.1] */
     /* The rest is about a SCAN [SPEC 10.2, 10.9]. */
     bool suspect;  /* it is withheld from this node, unless the scan's mode allows it */
     bool undone;   /* a suspect that was undone on this node */

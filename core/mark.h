@@ -8,10 +8,19 @@
 #include "core/plan.h"
 #include "core/reason.h"
 
+/* A failure of this age belongs to an earlier night. */
+#define CAU_EARLIER_NIGHT_MS ((cau_msec)12 * 3600 * 1000)
+
 /* Does a mark with this reason record that something has broken? */
 static inline bool cau_mark_names_cause(uint8_t why)
 {
     return why != CAU_WHY_NONE && why != CAU_WHY_UNCHECKED && why != CAU_WHY_ROLLED_BACK;
+}
+
+/* Does this reason name the likely culprit? A mark keeps it even if a service fails too. */
+static inline bool cau_mark_names_culprit(uint8_t why)
+{
+    return why == CAU_WHY_KERNEL_FAILED || why == CAU_WHY_INSTALL_UNFINISHED;
 }
 
 /* The kinds of check that a run applies to a node, as a set of bits. */
@@ -31,7 +40,7 @@ enum cau_suspects {
     CAU_SUSPECTS_INSTALLED, /* also if they are not known */
     CAU_SUSPECTS_REPLACED,  /* none is left: each is replaced, withdrawn or acquitted */
     CAU_SUSPECTS_UNDONE,    /* none is installed, and one is still offered */
-    CAU_SUSPECTS_MIXED,     /* one is undone like that, but another is still installed */
+    CAU_SUSPECTS_MIXED,     /* one is undone like that beside an installed one, or unfinished */
     CAU_SUSPECTS_UNDOING,   /* a rollback has left the downgrade of one unfinished */
 };
 
@@ -69,6 +78,7 @@ struct cau_mark_change {
     uint8_t why;      /* enum cau_reason: of the mark afterwards */
     uint8_t checks;   /* enum cau_check_kind: only a run with these can clear it */
     bool doubtful;    /* the cause may lie outside its suspects [SPEC 10.9] */
+    bool automatic;   /* ROLL_BACK: no person has asked for it [SPEC 10.5] */
 };
 
 #endif

@@ -116,6 +116,7 @@ enum cau_row_kind {
     CAU_ROW_ON_TRIAL = 1 << 2,    /* installed on another marked node, */
     CAU_ROW_RETRY = 1 << 3,       /* due for a try, */
     CAU_ROW_AFTER_RETRY = 1 << 4, /* or kept apart from that try */
+    CAU_ROW_UNFINISHED = 1 << 5,  /* by the latest scan or installation */
 };
 
 /* Does the node get the suspects that are due for a try? [SPEC 10.9] */
@@ -154,7 +155,7 @@ struct cau_node_stored {
     uint8_t watch;        /* enum cau_watch */
     uint8_t checks_due;   /* enum cau_check_kind: those that `unchecked` stands for */
     uint8_t waited_for;   /* enum cau_reason: what held it up in earlier windows [SPEC 2.14], */
-    uint8_t reserved[3];
+    uint8_t reserved[2];
     uint32_t waited_s;  /* and for how many seconds */
     uint32_t trouble_s; /* when it first failed or went down: 1 + seconds into the run, or 0 */
 };
@@ -462,6 +463,7 @@ struct cau_core {
     bool more;             /* the step's buffer was full: go on at once */
     bool recovered;        /* the progress taken in was made into states */
     bool feature_offered;  /* some update changes the feature set */
+    bool any_unfinished;   /* some node has or had stored.unfinished */
     uint8_t taken_why;     /* stop_why of the progress taken in */
     uint8_t level_barrier; /* enum cau_barrier */
     uint8_t level_tries;

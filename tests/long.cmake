@@ -173,7 +173,7 @@ caucus_test_long(verify.scenarios 1500 RUN verify/scenarios.sh COVERS sim/study/
 caucus_test_long(verify.shortcuts 200 RUN swarm.shortcuts 201 200 800
     COVERS sim/study/verify/ sim/checker/digest sim/run/digest sim/world/digest core/state.h tests/swarm/test_shortcuts.c)
 caucus_test_long(year.year_long 600 RUN year.year COVERS ${incidents} sim/world/services/marks tests/year/)
-foreach(series IN ITEMS noise bad rollback canary typical)
+foreach(series IN ITEMS noise bad rollback canary typical obedient)
     caucus_test_long(year.${series}_fresh 50 GATE FRESH 400 RUN year.year ${series} %FIRST %LAST COVERS ${decisions})
 endforeach()
 
@@ -244,6 +244,10 @@ caucus_test_long(real.plan 350 RUN real/plan.sh COVERS ${run}/saved_plan/ ${run}
 caucus_test_long(real.questions 140 RUN real/questions.sh
     COVERS sim/cmd/question sim/cmd/policy/ real-backend/capture/capture)
 caucus_test_long(real.month_apt 400 GATE RUN real/month.sh apt COVERS ${incidents} ${marks} ${node}/apt/ ${shop})
+foreach(manager IN ITEMS apt dnf)
+    caucus_test_long(real.failing_script_${manager} 500 RUN real/month.sh ${manager} script
+        COVERS core/base/updates ${node}/uses ${node}/suspects ${node}/apt/work ${node}/rpm/install ${shop})
+endforeach()
 caucus_test_long(real.races 350 GATE RUN real/races.sh COVERS ${lock} tests/real/race.sh)
 caucus_test_long(real.receivers 60 RUN real/receivers.sh
     COVERS ${run}/notice/ ${coordinator}/gate ${coordinator}/alert_query real-backend/dist/alerts.yml)

@@ -66,14 +66,14 @@ void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_
         old.service = 0; /* or the mark would end with that service */
         node->local.mark_was_deleted = false;
     }
-    bool kernel = old.why == CAU_WHY_KERNEL_FAILED || mark.why == CAU_WHY_KERNEL_FAILED;
+    uint8_t specific = cau_mark_names_culprit(mark.why) ? mark.why : old.why;
     /* What broke first still has to be shown to work. */
     if (cau_mark_names_cause(old.why) && (old.service != 0 || mark.service == 0)) {
         mark.why = old.why;
         mark.service = old.service;
     }
     mark.service = mark.service != 0 ? mark.service : old.service;
-    mark.why = kernel ? CAU_WHY_KERNEL_FAILED : mark.why; /* it may name a service too */
+    mark.why = cau_mark_names_culprit(specific) ? specific : mark.why;
     mark.checks |= old.checks;
     cau_mark_replace(core, node, mark);
 }
@@ -115,14 +115,15 @@ uint32_t cau_mark_changes(const struct cau_core *core, struct cau_mark_change *r
     for (uint32_t i = 0; count < core->mark_changes; i++) {
         const struct cau_node_mark *mark = &cau_node_at(core, i)->mark;
         if (mark->op != CAU_MARK_KEEP) {
-            ret[count++] =
-                (struct cau_mark_change){.run = mark->inherited ? core->abandoned_run : core->run,
-                                         .node = i,
-                                         .service = mark->service,
-                                         .why = mark->why,
-                                         .checks = mark->checks,
-                                         .op = mark->op,
-                                         .doubtful = mark->doubtful};
+            ret[count++] = (struct cau_mark_change){
+                .run = mark->inherited ? core->abandoned_run : core->run,
+                .node = i,
+                .service = mark->service,
+                .why = mark->why,
+                .checks = mark->checks,
+                .op = mark->op,
+                .doubtful = mark->doubtful,
+                .automatic = mark->op == CAU_MARK_ROLL_BACK && core->plan.policy.auto_rollback};
         }
     }
     return count;

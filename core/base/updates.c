@@ -215,6 +215,19 @@ bool cau_has_row(const struct cau_core *core, const struct cau_node *node, uint8
     return false;
 }
 
+/* Packages that were unfinished before count only once this run has failed to finish them. */
+static void update_unfinished(struct cau_core *core, struct cau_node *node)
+{
+    bool unfinished = false;
+    for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
+        const struct cau_row *row = cau_row_at(core, i);
+        unfinished |= (row->kinds & CAU_ROW_UNFINISHED) &&
+                      (row->outcome == CAU_UPDATE_FAILED || node->stored.unfinished);
+    }
+    node->stored.unfinished = unfinished && node->stored.begun && !core->plan.policy.rollback;
+    core->any_unfinished |= node->stored.unfinished;
+}
+
 static uint8_t kinds_of(const struct cau_node *node, const struct cau_update *update, bool withheld)
 {
     if (!withheld) {
@@ -269,13 +282,15 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         row->long_hint = update->long_restart_hint;
         row->feature |= update->feature_set;
         row->stack = update->cluster_stack;
-        row->kinds = kinds_of(node, update, row->withheld);
-        node->local.fix_offered |= update->replaces_suspect && row->offered;
+        row->kinds = (uint8_t)(kinds_of(node, update, row->withheld) |
+                               (update->unfinished ? CAU_ROW_UNFINISHED : 0));
+        node->local.fix_offered |= (update->replaces_suspect || update->unfinished) && row->offered;
         core->feature_offered |= update->feature_set && row->offered;
     }
     node->stored.withholds = has_withheld_row(core, node);
     if (result->code == CAU_RC_OK) { /* what a failed scan leaves out need not be installed */
         settle_tried(core, node, plugin, ret);
+        update_unfinished(core, node);
     }
     return true;
 }
@@ -307,11 +322,16 @@ void cau_take_outcomes(struct cau_core *core, struct cau_node *node, uint8_t plu
         }
         if (!staging) {
             row->tried = false;
+            row->kinds = (uint8_t)((row->kinds & ~CAU_ROW_UNFINISHED) |
+                                   (update->unfinished ? CAU_ROW_UNFINISHED : 0));
             cau_node_want_restart(node, update->restart_required);
             if (update->restart_required) {
                 node->stored.restart_for |= CAU_FOR_THIS_RUN;
             }
         }
+    }
+    if (!staging && result->update_count > 0) {
+        update_unfinished(core, node);
     }
 }
 

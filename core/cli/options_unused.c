@@ -19,6 +19,7 @@ static const struct {
     {"clear_corrupt_reports", REAL_RUN, "on a run; use `caucus recover`"},
     {"keep_old_packages", CAU_USE_ROLLBACK, "on a rollback"},
     {"auto_rollback", CAU_USE_ROLLBACK, "on a rollback"},
+    {"allow_failing_services", CAU_USE_ROLLBACK, "on a rollback"},
     {"force_pause_no_drain", NO_RUN, "when no node is updated"},
     {"force_pause_and_drain", NO_RUN, "when no node is updated"},
     {"force_pause_drain_and_reboot", NO_RUN, "when no node is updated"},

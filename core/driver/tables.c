@@ -207,6 +207,7 @@ static const struct cau_field list_update[] = {
     PLAIN(struct cau_update, long_restart_hint, BOOL),
     PLAIN(struct cau_update, feature_set, BOOL),
     PLAIN(struct cau_update, cluster_stack, BOOL),
+    PLAIN(struct cau_update, unfinished, BOOL),
     PLAIN(struct cau_update, suspect, BOOL),
     PLAIN(struct cau_update, undone, BOOL),
     PLAIN(struct cau_update, on_trial, BOOL),

@@ -141,6 +141,10 @@ enum cau_mark_evidence cau_trial_evidence(const struct cau_core *core, const str
     if (facts->suspects == CAU_SUSPECTS_UNDOING) {
         return CAU_EVIDENCE_FAILED; /* whether or not its services run [SPEC 10.6] */
     }
+    if (facts->mark == CAU_WHY_INSTALL_UNFINISHED && core->plan.mode == CAU_MODE_RUN &&
+        cau_has_row(core, node, CAU_ROW_UNFINISHED)) {
+        return CAU_EVIDENCE_FAILED; /* likewise [SPEC 10.1] */
+    }
     if (!cau_is_up(node) || !cau_in_sight(core, node) || facts->mark == CAU_WHY_NONE) {
         return CAU_EVIDENCE_PENDING;
     }

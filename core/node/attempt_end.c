@@ -332,6 +332,10 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
     if (cau_result_counts_as_failed(node) && !cau_stopping(core)) {
         cau_node_date_trouble(core, node);
     }
+    if (node->stored.unfinished) { /* [SPEC 10.1] */
+        cau_mark_broken(core, node, CAU_WHY_INSTALL_UNFINISHED, 0, 0);
+        cau_run_stop(core, CAU_WHY_INSTALL_UNFINISHED);
+    }
     cau_trial_conclude(core, node);
     core->succeeded_count += status == CAU_STATUS_SUCCEEDED;
     core->windows_lost =

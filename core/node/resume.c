@@ -23,6 +23,8 @@ static void resume(struct cau_core *core, struct cau_node *node, struct cau_acti
         action->mode = cau_is_left_suspended(node) ? CAU_FAILBACK_NONE : CAU_FAILBACK_LATER;
         node->step.failback_due =
             node->facts.roles_away > 0 || node->facts.standby != CAU_STANDBY_OURS;
+    } else if (node->stored.unfinished) {
+        action->mode = CAU_FAILBACK_NONE;
     }
     /* A view from before the effect of a recalled suspend, or of a cleanup, must not pass for the
      * proof. */

@@ -254,6 +254,9 @@ static enum cau_failback failback_mode(const struct cau_core *core, const struct
     if (cau_migration_forbids_failback(core)) {
         return CAU_FAILBACK_NONE;
     }
+    if (node->stored.unfinished) { /* its services may not start [SPEC 10.1] */
+        return away && cau_node_will_retry(core, node) ? CAU_FAILBACK_LATER : CAU_FAILBACK_NONE;
+    }
     if (mode == CAU_FAILBACK_IMMEDIATE) { /* it promotes the replica, so that needs evidence */
         bool last_try = node->step.failback_tries == FAILBACK_TRIES - 1;
         return is_judged(core, node) && !node->facts.still_behind && !last_try ? mode

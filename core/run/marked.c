@@ -75,8 +75,23 @@ static bool marks_may_have_changed(const struct cau_core *core)
     return false;
 }
 
+/* Until its retries are over, such a node may be the first victim of a bad update [SPEC 10.1]. */
+static bool is_any_node_unfinished(const struct cau_core *core)
+{
+    for (uint32_t i = 0; core->any_unfinished && i < core->plan.node_count; i++) {
+        if (cau_node_at(core, i)->stored.unfinished) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
 {
+    if (!node->stored.unfinished && !cau_is_suspended(node) && !cau_work_none(core, node) &&
+        is_any_node_unfinished(core)) {
+        return true;
+    }
     if (node->epoch.awaits_verdict) {
         return waits_for_verdict(core, node);
     }
@@ -108,7 +123,9 @@ static struct cau_node_mark mark_for_result(const struct cau_node *node, uint8_t
     struct cau_node_mark mark = {.why = CAU_WHY_UNCHECKED};
     bool incomplete = node->stored.stopped || node->error == CAU_WHY_UPDATE_FAILED ||
                       node->error == CAU_WHY_INSTALL_FAILED;
-    if (node->stored.loss_shared) {
+    if (node->stored.unfinished) {
+        mark.why = CAU_WHY_INSTALL_UNFINISHED;
+    } else if (node->stored.loss_shared) {
         mark.why = CAU_WHY_UNCHECKED; /* the loss says nothing about the update */
     } else if (cau_restart_lost(node)) {
         mark.why = CAU_WHY_REBOOT_TIMEOUT;
@@ -265,11 +282,42 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
     if ((updated && !checked) || drained || failed != 0) {
         struct cau_node_mark mark = mark_for_result(stored, stop_why);
         if (failed != 0) {
-            mark.why = CAU_WHY_SERVICE_FAILED;
+            mark.why = cau_mark_names_culprit(mark.why) ? mark.why : CAU_WHY_SERVICE_FAILED;
             mark.service = failed;
         }
         mark.inherited = true;
         cau_mark_set(core, cau_node_at(core, index), mark);
+    }
+}
+
+/* Is the service that of an incident whose suspects a node still has? Its fix is then awaited. */
+static bool has_open_incident(const struct cau_core *core, uint32_t service)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        if (cau_mark_of(node).service == service && cau_has_suspect_installed(node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void cau_marks_check_failing(struct cau_core *core)
+{
+    const struct cau_policy *policy = &core->plan.policy;
+    if (core->plan.mode != CAU_MODE_RUN || policy->rollback || policy->allow_failing_services ||
+        policy->recover_limit_ms == 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        const struct cau_node *node = cau_node_at(core, i);
+        const struct cau_node_facts *facts = &node->facts;
+        if (facts->monitor_repeated &&
+            core->now - facts->monitor_failed_at < CAU_EARLIER_NIGHT_MS &&
+            cau_mark_of(node).why == CAU_WHY_NONE && !cau_plan_node_at(core, i)->excluded &&
+            !has_open_incident(core, facts->monitor_failed)) {
+            cau_service_stop_run(core, CAU_WHY_SERVICE_KEEPS_FAILING, facts->monitor_failed);
+        }
     }
 }
 

@@ -24,6 +24,9 @@ void cau_marks_inherit(struct cau_core *core, uint32_t index, const struct cau_n
                        uint8_t stop_why, bool drain_unproven);
 /* Sets the note Suspect if any node is marked. */
 void cau_marks_note(struct cau_core *core);
+/* Stops a new run if a service keeps failing already, since it would blame its own updates for that
+ * [SPEC 10.10]. */
+void cau_marks_check_failing(struct cau_core *core);
 
 /* ---- auto_rollback.c ---- */
 /* Sets CAU_NOTE_ROLLBACK_DUE, once the run has its status. */

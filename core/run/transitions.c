@@ -151,6 +151,7 @@ void cau_run_begin_scanning(struct cau_core *core)
     cau_run_enter(core, CAU_RUN_SCANNING);
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         struct cau_node *node = cau_node_at(core, i);
+        core->any_unfinished |= node->stored.unfinished;
         if (node->state == CAU_NODE_WAITING && !node->epoch.in_turn && !node->epoch.to_recover &&
             !node->stored.gates_owed && !is_away(core, node)) {
             cau_run_await_scan(core, node);
@@ -234,6 +235,7 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
         cau_emit_observe(core, ret);
     } else {
         cau_make_order(core);
+        cau_marks_check_failing(core);
         cau_run_begin_scanning(core);
     }
 }

@@ -1,8 +1,6 @@
 /* See evidence.h. */
 #include "core/services/evidence.h"
 
-#define EARLIER_NIGHT_MS ((cau_msec)12 * 3600 * 1000)
-
 static void lower(struct cau_node_facts *facts, enum cau_mark_evidence evidence, uint32_t service)
 {
     if (evidence < facts->evidence) {
@@ -15,7 +13,7 @@ bool cau_mark_is_about(uint8_t why, uint32_t mark_service, uint32_t service)
 {
     return service == mark_service &&
            (why == CAU_WHY_SERVICE_FAILED || why == CAU_WHY_SERVICE_NOT_RECOVERED ||
-            why == CAU_WHY_KERNEL_FAILED || !cau_mark_names_cause(why));
+            cau_mark_names_culprit(why) || !cau_mark_names_cause(why));
 }
 
 enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t own,
@@ -23,7 +21,7 @@ enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t
 {
     struct cau_failures survived = cau_note_failures(service, own, *failures);
     bool runs = (own & CAU_INSTANCE_RUNNING) && survived.kind != CAU_FAILURE_START;
-    bool is_old = failures->last != 0 && now - failures->last >= EARLIER_NIGHT_MS;
+    bool is_old = failures->last != 0 && now - failures->last >= CAU_EARLIER_NIGHT_MS;
     bool moved =
         failures->kind == CAU_FAILURE_MONITOR && service->now.running >= service->configured;
     return (runs || moved) && is_old ? CAU_FAILURE_NONE : (enum cau_failure)failures->kind;
@@ -31,7 +29,7 @@ enum cau_failure cau_evidence_failure(const struct cau_service *service, uint8_t
 
 void cau_evidence_begin(struct cau_node_facts *facts)
 {
-    facts->mark_deleted = facts->mark_service != 0 && facts->mark != CAU_WHY_KERNEL_FAILED &&
+    facts->mark_deleted = facts->mark_service != 0 && !cau_mark_names_culprit(facts->mark) &&
                           cau_mark_is_about(facts->mark, facts->mark_service, facts->mark_service);
     facts->evidence = CAU_EVIDENCE_GOOD;
     facts->evidence_service = 0;

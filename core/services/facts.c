@@ -81,7 +81,8 @@ void cau_facts_add_unnoted_failure(struct cau_node_facts *facts, const struct ca
     }
     add_failed_monitor(facts, service, &(struct cau_service_history){.failures = failures});
     if (facts->monitor_failed == service->id) {
-        facts->monitor_repeated = !at_start && failures.count > 1;
+        facts->monitor_repeated =
+            !at_start && failures.count > 1 && failures.count < CAU_SCORE_INFINITY;
         facts->failed_at_start = at_start;
     }
 }

@@ -35,8 +35,29 @@ void cau_incidents_release(const struct cau_incidents *store, uint32_t node, uin
     }
 }
 
+static bool is_rejected_on(const struct cau_incidents *store, uint32_t node, uint32_t update)
+{
+    return store->suspects[update].rejected &&
+           cau_suspect_state(store, node, update) >= CAU_SUSPECT_UNDONE;
+}
+
+/* After a successful try, the mark is again about the suspects that the try has left out. */
+static void restore_cause(const struct cau_incidents *store, uint32_t node)
+{
+    struct cau_cause *cause = &store->marks[node].cause;
+    if (cause->why != CAU_WHY_UNCHECKED || cau_mark_summarize(store, node) != CAU_SUSPECTS_UNDONE) {
+        return;
+    }
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        if (cau_suspect_state(store, node, update) == CAU_SUSPECT_UNDONE) {
+            *cause = cau_incident_of(store, update)->cause;
+        }
+    }
+}
+
 /* The node works with its installed suspects. If the incident's service runs there, that holds for
- * every node, except those that have failed for something else [SPEC 10.4]. */
+ * every node, except those that have failed for something else, or on which a person has undone
+ * the suspect [SPEC 10.4, 10.5]. */
 static void acquit(const struct cau_incidents *store, uint32_t node)
 {
     const struct cau_cause *proven = &store->marks[node].cause;
@@ -52,10 +73,14 @@ static void acquit(const struct cau_incidents *store, uint32_t node)
         for (uint32_t other = 0; other < store->node_count; other++) {
             const struct cau_cause *cause = &store->marks[other].cause;
             bool is_alike = !cau_mark_names_cause(cause->why) || cause->service == proven->service;
-            if (other == node || (is_general && is_alike)) {
+            if (other == node ||
+                (is_general && is_alike && !is_rejected_on(store, other, update))) {
                 cau_incidents_release(store, other, update);
             }
         }
+    }
+    for (uint32_t other = 0; other < store->node_count; other++) {
+        restore_cause(store, other);
     }
 }
 
@@ -67,6 +92,7 @@ static void clear_mark(const struct cau_incidents *store, uint32_t node)
             cau_suspect_state(store, node, update) >= CAU_SUSPECT_REPLACED &&
             cau_incident_of(store, update)->cause.why != CAU_WHY_UNCHECKED &&
             cau_suspect_is_likely(store, update);
+        store->suspects[update].former |= is_rejected_on(store, node, update);
         *state_at(store, node, update) = CAU_SUSPECT_NONE;
     }
     store->marks[node] = (struct cau_mark){0};
@@ -144,6 +170,7 @@ struct cau_incident *cau_incidents_apply(const struct cau_incidents *store, uint
         .promotion = seen.promotion || (same_service && mark->cause.promotion)};
     mark->released = mark->undo_refused = false;
     mark->undo_begun = change->op == CAU_MARK_ROLL_BACK;
+    mark->undo_automatic = change->op == CAU_MARK_SET ? mark->undo_automatic : change->automatic;
 
     struct cau_incident *incident = find_or_open(store, change->run);
     bool had_cause = cau_mark_names_cause(incident->cause.why);
@@ -152,7 +179,9 @@ struct cau_incident *cau_incidents_apply(const struct cau_incidents *store, uint
             count_failed_fix(store, node);
         }
         mark->has_fix = false;
-        if (!had_cause || (incident->cause.service == 0 && change->service != 0)) {
+        incident->blamed_at = had_cause ? incident->blamed_at : now;
+        if (!had_cause || (incident->cause.service == 0 && change->service != 0) ||
+            cau_mark_names_culprit(change->why)) {
             incident->cause = mark->cause;
         }
         incident->doubtful = change->doubtful && (incident->doubtful || !had_cause);
@@ -212,9 +241,9 @@ void cau_incidents_set_state(const struct cau_incidents *store, uint32_t node, u
         return;
     }
     *state_at(store, node, update) = (uint8_t)state;
-    if ((old == CAU_SUSPECT_INSTALLED || old == CAU_SUSPECT_UNDOING) &&
-        state >= CAU_SUSPECT_UNDONE) {
+    if (old >= CAU_SUSPECT_INSTALLED && old < CAU_SUSPECT_UNDONE && state >= CAU_SUSPECT_UNDONE) {
         mark->has_fix |= cau_suspect_is_likely(store, update);
+        store->suspects[update].rejected |= is_absent && !mark->undo_automatic;
     }
 }
 
@@ -226,7 +255,8 @@ void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, 
         mark->cause = cau_incident_of(store, update)->cause;
         mark->cause.why = CAU_WHY_UNCHECKED;
         mark->has_fix = true;
-        mark->undo_begun = false;
+        mark->undo_begun = mark->undo_automatic = false;
+        store->suspects[update].rejected = false;
     }
     cau_incidents_set_state(store, node, update, CAU_SUSPECT_INSTALLED);
 }
@@ -245,6 +275,16 @@ void cau_incidents_on_unfinished(const struct cau_incidents *store, uint32_t nod
     /* Otherwise the upgrade was interrupted, and the node may finish it. */
     if (store->marks[node].undo_begun) {
         cau_incidents_set_state(store, node, update, CAU_SUSPECT_UNDOING);
+    }
+}
+
+void cau_incidents_on_failure(const struct cau_incidents *store, uint32_t node, cau_msec at)
+{
+    for (uint32_t update = 0; update < store->update_count; update++) {
+        if (cau_suspect_state(store, node, update) == CAU_SUSPECT_INSTALLED) {
+            struct cau_incident *incident = cau_incident_of(store, update);
+            incident->doubtful &= at <= incident->blamed_at;
+        }
     }
 }
 

@@ -22,6 +22,7 @@ struct cau_cause {
 
 struct cau_incident {
     struct cau_guid run;
+    cau_msec blamed_at;     /* when its first failure was stored */
     struct cau_cause cause; /* `why` is CAU_WHY_NONE in an unused slot */
     uint8_t failures;       /* runs in which its suspects have failed */
     bool doubtful;          /* the cause may lie outside its suspects */
@@ -34,6 +35,7 @@ struct cau_suspect {
     uint8_t incident; /* 1 + its index; 0: the update is no suspect */
     bool used;        /* by what has failed */
     bool former;      /* it was a likely culprit of an incident that has ended */
+    bool rejected;    /* a person has undone it, so only a person releases it [SPEC 10.5] */
 };
 
 struct cau_mark {
@@ -44,17 +46,19 @@ struct cau_mark {
     bool unknown;           /* any update may be a suspect */
     bool undo_refused;      /* the last rollback was refused there */
     bool undo_begun;        /* a rollback was the last run to change the node */
-    uint8_t zero[3];
+    bool undo_automatic;    /* its suspects are in the hands of an automatic rollback */
+    uint8_t zero[2];
 };
 
 enum cau_suspect_state {
     CAU_SUSPECT_NONE,
     CAU_SUSPECT_UNCONFIRMED, /* its installation may have begun */
     CAU_SUSPECT_INSTALLED,
-    CAU_SUSPECT_UNDOING, /* its downgrade is unfinished */
+    CAU_SUSPECT_UNFINISHED, /* its installation is, so nothing acquits it */
+    CAU_SUSPECT_UNDOING,    /* its downgrade is unfinished */
     CAU_SUSPECT_UNDONE,
     CAU_SUSPECT_REPLACED,  /* by a later version */
-    CAU_SUSPECT_WITHDRAWN, /* undone, and no longer offered */
+    CAU_SUSPECT_WITHDRAWN, /* undone, and in no repository any more */
 };
 
 struct cau_incidents {
@@ -85,13 +89,17 @@ void cau_incidents_set_state(const struct cau_incidents *store, uint32_t node, u
 /* Records that a run has installed a suspect. */
 void cau_incidents_on_install(const struct cau_incidents *store, uint32_t node, uint32_t update);
 
-/* Records whether a complete scan of the node has offered the suspect. If so, it is not installed.
- */
+/* Records that a scan of the node has offered the suspect, which is therefore not installed, or has
+ * found it in no repository. That a scan does not offer it proves nothing [SPEC 10.4]. */
 void cau_incidents_on_scan(const struct cau_incidents *store, uint32_t node, uint32_t update,
                            bool offered);
 
 /* Records that a suspect is offered to a node on which a change of its package is unfinished. */
 void cau_incidents_on_unfinished(const struct cau_incidents *store, uint32_t node, uint32_t update);
+
+/* Records the latest failure of the marked service on a node. If that has happened with an
+ * incident's suspects after they were blamed, it ends the doubt [SPEC 10.9]. */
+void cau_incidents_on_failure(const struct cau_incidents *store, uint32_t node, cau_msec at);
 
 /* Removes a suspect from the mark of a node. */
 void cau_incidents_release(const struct cau_incidents *store, uint32_t node, uint32_t update);

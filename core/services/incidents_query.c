@@ -35,6 +35,9 @@ enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t
     if (has[CAU_SUSPECT_UNDOING]) {
         return CAU_SUSPECTS_UNDOING;
     }
+    if (has[CAU_SUSPECT_UNFINISHED]) {
+        return CAU_SUSPECTS_MIXED;
+    }
     if (has[CAU_SUSPECT_UNDONE]) {
         return has[CAU_SUSPECT_INSTALLED] ? CAU_SUSPECTS_MIXED : CAU_SUSPECTS_UNDONE;
     }
@@ -108,7 +111,7 @@ static struct cau_retry choose_in(const struct cau_incidents *store,
 {
     uint32_t others = 0, likely = 0, likely_gone = 0;
     for (uint32_t update = 0; update < store->update_count; update++) {
-        if (cau_incident_of(store, update) != incident) {
+        if (cau_incident_of(store, update) != incident || store->suspects[update].rejected) {
             continue;
         }
         if (cau_suspect_is_likely(store, update)) {
@@ -143,6 +146,7 @@ void cau_incidents_judge_offer(const struct cau_incidents *store, struct cau_ret
     /* Nodes whose installations were interrupted together would wait for each other. */
     bool may_finish =
         node != CAU_NO_NODE && incident != NULL && incident->cause.why == CAU_WHY_UNCHECKED;
+    bool is_rejected = incident != NULL && store->suspects[update].rejected;
     cau_msec since = CAU_NEVER;
     ret->suspect = is_known && incident == NULL && store->suspects[update].former;
     for (uint32_t other = 0; other < store->node_count; other++) {
@@ -156,9 +160,9 @@ void cau_incidents_judge_offer(const struct cau_incidents *store, struct cau_ret
         bool is_undone = state == CAU_SUSPECT_UNDOING || state == CAU_SUSPECT_UNDONE;
         ret->suspect |= is_undone || (other != node && !may_finish);
         ret->undone |= other == node && is_undone;
-        ret->on_trial |= other != node && state <= CAU_SUSPECT_INSTALLED;
+        ret->on_trial |= other != node && state <= CAU_SUSPECT_UNFINISHED && !is_rejected;
     }
     ret->marked_at = ret->suspect && since != CAU_NEVER ? since : 0;
-    ret->retry = ret->suspect && incident != NULL && incident == retry.incident &&
+    ret->retry = ret->suspect && incident != NULL && incident == retry.incident && !is_rejected &&
                  (retry.likely || !cau_suspect_is_likely(store, update));
 }

@@ -8,7 +8,7 @@
 void capture_put_incidents(struct cau_text *text, const struct snapshot *snapshot)
 {
     MARKS marks = {0};
-    marks_parse(&marks, snapshot->marks);
+    marks_adopt(&marks, snapshot);
     const struct cau_incident *list = marks_store(&marks)->list;
     if (list->cause.why == CAU_WHY_NONE) {
         return;
@@ -56,6 +56,7 @@ void capture_put_suspect(struct json_writer *json, const struct marks *marks, ui
     json_put_bool(json, "suspect", true);
     json_put_uint(json, "incident", suspect->incident - 1u);
     json_put_bool(json, "likely", suspect->used);
+    json_put_bool(json, "rejected", suspect->rejected);
     put_nodes(json, marks, update, true);
     put_nodes(json, marks, update, false);
 }

@@ -41,6 +41,7 @@ struct op {
     struct cau_update *first_offer; /* SCAN: before suspects were left out, or NULL */
     struct strv unapproved; /* SCAN: the ids that the list of approved updates has left out */
     struct strv unrecorded; /* SCAN: with no_record, the ids that the run may have installed */
+    struct strv withdrawn;  /* SCAN: the ids of suspects that no repository has */
     char *suspect_states;   /* SCAN: its latest WIRE_NOTE_SUSPECTS */
     struct cau_mark_change *marks; /* LOCK_WRITE */
     struct wire_update *asked;     /* STAGE, INSTALL: what it is about */

@@ -22,6 +22,7 @@ static void op_free(struct op *op)
     real_child_end(&op->child);
     free(op->updates);
     strv_clear(&op->unapproved);
+    strv_clear(&op->withdrawn);
     strv_clear(&op->unrecorded);
     free(op->suspect_states);
     free(op->first_offer);

@@ -62,7 +62,8 @@ struct real_options {
      * restarted the node stands for the last one that updated it. May block, and may be NULL. */
     void (*add_suspects)(void *ctx, struct marks *marks, struct mark *mark, struct cau_guid run,
                          bool looks_back);
-    /* Adds the names of the packages that a service uses on a node. May be NULL. */
+    /* Adds the names of the packages that a service uses on a node or, without a service, whose
+     * installation has failed there. May be NULL. */
     void (*list_used)(void *ctx, const struct snapshot *snapshot, const char *node,
                       const char *service, struct strv *ret);
     const char *rolls_back;  /* the RunId that this run undoes, or NULL */

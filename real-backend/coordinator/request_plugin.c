@@ -173,7 +173,8 @@ void request_plugin_update(struct real_backend *backend, struct op *op,
                                .restart_required = update->restart,
                                .long_restart_hint = update->long_restart_hint,
                                .feature_set = update->feature_set,
-                               .cluster_stack = update->cluster_stack};
+                               .cluster_stack = update->cluster_stack,
+                               .unfinished = update->unfinished};
     for (uint32_t i = 0; i < op->update_count; i++) {
         if (op->updates[i].id == id) {
             if (scan && update->outcome == CAU_UPDATE_OFFERED) {
@@ -262,9 +263,10 @@ static bool refuse_rollback(struct real_backend *backend, struct op *op)
         return false;
     }
     char *why = unrecorded_check(backend, op);
-    /* An automatic rollback returns to the state before the run, whatever that was [SPEC 10.7]. */
-    bool is_manual = !options->plan->policy.auto_rollback;
-    for (uint32_t i = 0; is_manual && why == NULL && i < op->update_count; i++) {
+    /* A partial rollback returns to the state before the run, whatever that was [SPEC 10.6]. */
+    bool is_partial = options->plan->policy.auto_rollback ||
+                      (options->escapes != NULL && options->escapes->partial);
+    for (uint32_t i = 0; !is_partial && why == NULL && i < op->update_count; i++) {
         if (op->updates[i].outcome == CAU_UPDATE_OFFERED) {
             why = marks_check_restore(real_view_marks(backend->view),
                                       real_texts_get(options->texts, op->updates[i].id),

@@ -19,7 +19,7 @@ static char *append_debs(struct cau_text *lines, const struct strv *ids)
         const struct apt_package *now = apt_state_find(&state, strsep(&version, "="));
         enum wire_suspect found = WIRE_SUSPECT_UNDONE;
         if (apt_is_present(now) && streq(now->version, version)) {
-            found = WIRE_SUSPECT_INSTALLED;
+            found = dpkg_unfinished(now->status) ? WIRE_SUSPECT_UNFINISHED : WIRE_SUSPECT_INSTALLED;
         } else if (apt_is_present(now) && apt_older(wire_text(version), now->version)) {
             found = WIRE_SUSPECT_REPLACED;
         } else if (apt_is_present(now) && !apt_older(now->version, wire_text(version))) {
@@ -40,10 +40,13 @@ static char *append_rpms(struct cau_text *lines, const struct rpm_list *packages
         const struct rpm_package *suspect = &packages->list[i];
         const struct rpm_package *now = rpm_newest(&state.installed, suspect);
         int order = now != NULL ? rpm_compare(now->version, suspect->version) : -1;
-        bool unfinished = order < 0 && now != NULL && rpm_has(&state.unfinished, now->id);
-        enum wire_suspect found = order == 0 || unfinished ? WIRE_SUSPECT_INSTALLED
-                                  : order > 0              ? WIRE_SUSPECT_REPLACED
-                                                           : WIRE_SUSPECT_UNDONE;
+        bool unfinished = now != NULL && rpm_has(&state.unfinished, now->id);
+        enum wire_suspect found = WIRE_SUSPECT_REPLACED;
+        if (order == 0) {
+            found = unfinished ? WIRE_SUSPECT_UNFINISHED : WIRE_SUSPECT_INSTALLED;
+        } else if (order < 0) {
+            found = unfinished ? WIRE_SUSPECT_INSTALLED : WIRE_SUSPECT_UNDONE;
+        }
         cau_text_printf(lines, "%c%s\n", (char)found, suspect->id);
     }
     return error;

@@ -1,4 +1,4 @@
-/* The verb Uses: finds the packages that a failed service depends on.
+/* The verb Uses: finds the packages that a failed service depends on, or whose installation failed.
  *
  * The service is not running, so this reads files and starts none of them: the agent or unit, the
  * programs and files that it and its parameters name, their interpreters, and their libraries. ldd
@@ -401,6 +401,27 @@ static void list_rpm_owners(struct strv *ret, const struct strv *files)
     }
 }
 
+/* dpkg leaves the packages that need such a one unpacked, which is not their fault. */
+static void list_failed_debs(struct strv *ret)
+{
+    CAU_AT_END(apt_state_done) struct apt_state state = {0};
+    free(apt_state_read(&state));
+    for (uint32_t i = 0; i < state.count; i++) {
+        if (starts_with(state.list[i].status, "half-")) {
+            strv_add(ret, state.list[i].name);
+        }
+    }
+}
+
+static void list_failed_rpms(struct strv *ret)
+{
+    CAU_AT_END(rpm_state_done) struct rpm_state state = {0};
+    free(rpm_state_read(&state));
+    for (uint32_t i = 0; i < state.unfinished.count; i++) {
+        strv_add_once(ret, state.unfinished.list[i].key);
+    }
+}
+
 void node_uses(struct node_job *job)
 {
     alarm(job->request->limit_s); /* a parameter may name a file system that hangs */
@@ -414,7 +435,10 @@ void node_uses(struct node_job *job)
         read_file(&search, search.files.list[i]);
     }
     STRV packages = {0};
-    if (search.files.count > 0 && streq(node_package_manager(), "apt")) {
+    bool is_apt = streq(node_package_manager(), "apt");
+    if (job->request->agent_count == 0) {
+        (is_apt ? list_failed_debs : list_failed_rpms)(&packages);
+    } else if (search.files.count > 0 && is_apt) {
         list_deb_owners(&packages, &search.files, (cau_msec)job->request->limit_s * 1000);
     } else if (search.files.count > 0) {
         list_rpm_owners(&packages, &search.files);

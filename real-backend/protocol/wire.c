@@ -122,11 +122,13 @@ static const struct cau_field update_rows[] = {
     PLAIN(struct wire_update, firmware, BOOL),
     PLAIN(struct wire_update, feature_set, BOOL),
     PLAIN(struct wire_update, cluster_stack, BOOL),
+    PLAIN(struct wire_update, unfinished, BOOL),
 };
 const struct cau_fields wire_fields_update = WIRE_FIELDS(struct wire_update, "update", update_rows);
 
 static const struct cau_field packages_rows[] = {
     COUNTED(struct wire_packages, approved, TEXTS, approved_count),
+    COUNTED(struct wire_packages, suspects, TEXTS, suspect_count),
     PLAIN(struct wire_packages, only_approved, BOOL),
     PLAIN(struct wire_packages, allow_missing, BOOL),
     PLAIN(struct wire_packages, keep_old, BOOL),

@@ -76,7 +76,8 @@ enum wire_verb {
     WIRE_RELEASE,     /* key, node, node_id; releases; holds and bans, which are for that node */
     WIRE_MEASURE,     /* node (its own name), agents, limit_s: notes, see measure.h */
     WIRE_SCHEDULE,    /* arguments: CIBs; for each a note of its name, with crm_simulate's XML */
-    WIRE_USES,        /* agents, limit_s: note "packages", those that the agents use; see uses.c */
+    WIRE_USES,        /* agents, limit_s: note "packages", those that the agents use; see uses.c.
+                         Without agents, those whose own installation has failed */
     WIRE_VERBS
 };
 
@@ -96,7 +97,8 @@ enum wire_suspect {
     WIRE_SUSPECT_NONE = '-',
     WIRE_SUSPECT_UNCONFIRMED = '?', /* its installation may have begun */
     WIRE_SUSPECT_INSTALLED = 'i',
-    WIRE_SUSPECT_REPLACED = 'r', /* by a later version */
+    WIRE_SUSPECT_UNFINISHED = 'h', /* only reported, and stored as installed */
+    WIRE_SUSPECT_REPLACED = 'r',   /* by a later version */
     WIRE_SUSPECT_UNDONE = 'u',
 };
 
@@ -128,6 +130,7 @@ struct wire_update {
     bool firmware;      /* its restart has to go through the firmware */
     bool feature_set;   /* changes the cluster's software: the CRM feature set may rise */
     bool cluster_stack; /* replaces Corosync or Pacemaker, or a library that they run on */
+    bool unfinished;    /* this version is on the node in part, neither installed nor absent */
 };
 
 /* See node/cluster/hold.h. */
@@ -157,7 +160,8 @@ struct wire_agent {
 /* What only the built-in package plug-ins are asked. */
 struct wire_packages {
     const char *const *approved; /* see approval.h */
-    uint32_t approved_count;
+    const char *const *suspects; /* SCAN: ids for the note WIRE_NOTE_WITHDRAWN */
+    uint32_t approved_count, suspect_count;
     bool only_approved;  /* SCAN: offer no other versions */
     bool allow_missing;  /* SCAN: report approved versions that are unavailable, and go on */
     bool list_installed; /* SCAN: offer nothing, and only send the notes below */
@@ -168,6 +172,7 @@ extern const struct cau_fields wire_fields_packages;
 
 #define WIRE_NOTE_INSTALLED  "installed"  /* "installed: ID, ID" */
 #define WIRE_NOTE_UNFINISHED "unfinished" /* likewise */
+#define WIRE_NOTE_WITHDRAWN  "withdrawn"  /* likewise: suspects that no repository has */
 #define WIRE_NOTE_RESTART    "restart"    /* why installed packages are not in effect */
 
 struct wire_request {

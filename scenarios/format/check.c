@@ -92,6 +92,7 @@ void scn_check_coordinator(struct scn_reader *reader, const struct scn_at *at, v
     }
     one->resumes = one->predecessor != CAU_NO_NODE;
     one->automatic = one->undoes != CAU_NO_NODE;
+    one->options.policy.auto_rollback &= one->automatic || !one->options.policy.rollback;
     if (one->automatic && (triggered || one->start != SIM_NEVER || one->resumes)) {
         scn_fail_key(reader, at, "undoes", "cannot be combined with start, when or resumes");
     } else if (one->automatic && one->undoes >= (uint32_t)(one - scenario->coordinators)) {

@@ -18,7 +18,8 @@ static WORDS(soft_reboot, "soft_reboot", "ready", "missing", "opt_out");
 WORDS(scenario_fence_needs, "fence_needs", "unstated", "repair", "node_power", "site_power",
       "nothing");
 static WORDS(recovery, "on-fail", "restart", "fence", "block");
-static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills", "falls_back", "crashes");
+static WORDS(fate, "fate", "succeeds", "fails", "loops", "kills", "falls_back", "crashes",
+             "aborts");
 static WORDS(impairment, "impairment", "none", "hosting", "fencing", "qdevice", "units",
              "second_copy", "sbd_disk", "replication_query", "daemon");
 static WORDS(takeover, "takeover", "refuse", "expired", "now");
@@ -339,6 +340,7 @@ static const struct scn_row update_rows[] = {
     {"undone_on", UNLESS("[]", 0), .type = SCN_NODES,
      ARRAY(scenario_update, undone_on, undone_on_count)},
     KEY(scenario_update, former_suspect, BOOL, NO),
+    KEY(scenario_update, rejected, BOOL, NO),
 };
 static const struct scn_table updates = {ROWS("update", update_rows, scenario_update),
                                          .ref = SCN_REF_UPDATE, .expands = true,

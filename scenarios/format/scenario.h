@@ -275,6 +275,7 @@ enum scenario_update_fate {
     FATE_KILLS,      /* it is installed, and the node boots no more */
     FATE_FALLS_BACK, /* likewise, but the boot loader then starts the old kernel */
     FATE_CRASHES,    /* it is installed, and some time later the node dies for good */
+    FATE_ABORTS,     /* it fails too, but leaves the node as it was */
 };
 
 enum scenario_bad_kind { BAD_FAILS, BAD_BREAKS, BAD_KILLS, BAD_CRASHES, BAD_KINDS };
@@ -324,7 +325,7 @@ struct scenario_update {
     uint8_t undo;    /* enum scenario_undo */
     bool fails_gate; /* an outside gate stops the run for a node that has it */
     bool suspect;    /* of the marks that nodes have at the start */
-    bool likely, former_suspect;
+    bool likely, former_suspect, rejected;
     uint32_t incident;      /* of a suspect: its index */
     uint32_t *installed_on; /* if this and the next are empty, mark_state decides */
     uint32_t installed_on_count;

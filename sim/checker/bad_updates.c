@@ -184,6 +184,10 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
         }
         return false;
     }
+    if (harm->by_person) {
+        return false;
+    }
+    c->run.tried_suspect = true;
     if (harm->undone && c->run.lockings == 1 && !was_released(c, event->value) &&
         violates(c, RULE_S89, c->nodes[event->node].got_new_at > c->run.began_at)) {
         checker_violation(c, event->at, "S89: %s gets the suspect %s together with new updates",
@@ -202,7 +206,7 @@ static bool is_acquitted_elsewhere(const struct sim_checker *c, const struct sim
 {
     const struct scenario_update *u = &c->scenario->updates[update];
     bool is_sound = !scenario_update_is_bad(u) && !u->fails_gate && u->impairs == IMPAIRED_NONE;
-    if (!c->harms[update].undone || !is_sound) {
+    if (!c->harms[update].undone || c->harms[update].by_person || !is_sound) {
         return false;
     }
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
@@ -224,13 +228,13 @@ void check_bad_update(struct sim_checker *c, const struct sim_world *world,
         c->harms[event->value].installer = 1 + event->coordinator;
     }
     if (policy_of(c, event->coordinator)->rollback) {
-        if (tries > 0 && c->harms[event->value].node == 0 &&
-            !c->scenario->coordinators[event->coordinator].automatic) {
-            tries--; /* a try that a person ends has not failed */
-        }
+        bool by_person = !policy_of(c, event->coordinator)->auto_rollback;
         c->any_undone = true;
-        c->harms[event->value] = (struct known_harm){
-            .run = c->run.id, .node = 1 + event->node, .undone = true, .tries = tries};
+        c->harms[event->value] = (struct known_harm){.run = c->run.id,
+                                                     .node = 1 + event->node,
+                                                     .undone = true,
+                                                     .by_person = by_person,
+                                                     .tries = tries};
     } else if (use_try(c, world, event)) {
         c->harms[event->value] =
             (struct known_harm){.installer = 1 + event->coordinator,
@@ -317,8 +321,8 @@ static bool may_be_released_late(const struct sim_checker *c, const struct sim_w
     /* The failed service may be deleted, or move to a marked node because another has left. */
     limited |= (ended && c->judge.happened[SIM_RESOURCE_DELETED]) ||
                c->last_loss >= c->turns[node].scanned_at - SETTLED;
-    /* A try is kept apart from new updates [SPEC 10.9]. */
-    return ((ended || options->policy.auto_rollback) && limited) || c->run.lockings > 1;
+    /* A try is kept apart from new updates, whose further turn may be cut off [SPEC 10.9]. */
+    return ((ended || c->run.tried_suspect) && limited) || c->run.lockings > 1;
 }
 
 bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32_t node,

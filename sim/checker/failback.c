@@ -26,13 +26,15 @@ void check_failback_before_retry(struct sim_checker *c, uint32_t node)
     }
 }
 
-void check_resume_request(struct sim_checker *c, const struct sim_operation *op)
+void check_resume_request(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_operation *op)
 {
     struct attempt_state *attempt = &c->turns[op->node].attempt;
     uint8_t wanted = run_options(c)->policy.failback;
     bool withheld = op->mode == CAU_FAILBACK_LATER || op->mode == CAU_FAILBACK_NONE;
     bool may_defer = wanted == CAU_FAILBACK_KEEP_PROMOTED ||
-                     (wanted == CAU_FAILBACK_IMMEDIATE && c->has_replicas);
+                     (wanted == CAU_FAILBACK_IMMEDIATE && c->has_replicas) ||
+                     checker_has_unfinished_update(c, world, op->node);
     bool only_releases = op->mode == CAU_FAILBACK_LATER && op->request->hold == CAU_HOLD_RELEASE;
     if (op->mode == CAU_FAILBACK_KEEP_PROMOTED) {
         attempt->failed_before_failback = attempt->retryable_error || attempt->other_error;

@@ -179,6 +179,7 @@ static void on_accepted(struct sim_checker *c, const struct sim_event *event)
         event->coordinator == c->run.holder) {
         check_none_in_doubt(c, event);
         check_none_observed(c, event);
+        check_ready_to_begin(c, event);
     }
     if (event->code == CAU_ACT_INSTALL) {
         if (c->turns[event->node].worked && event->coordinator == c->run.holder) {
@@ -278,6 +279,7 @@ static void on_coordinator_ended(struct sim_checker *c, const struct sim_event *
     c->judge.has_result = false;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         check_mark(c, n, event->at);
+        check_unfinished_is_marked(c, n, event->at);
     }
 }
 
@@ -665,5 +667,6 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
     }
     idle_windows_record(c, record);
     incidents_record(c, record);
+    readiness_record(c, record);
     fencing_record(c, record);
 }

@@ -239,7 +239,7 @@ static void on_request(struct sim_checker *c, const struct sim_world *world,
         check_restart_request(c, op);
         break;
     case CAU_ACT_RESUME:
-        check_resume_request(c, op);
+        check_resume_request(c, world, op);
         break;
     case CAU_ACT_GATE:
         check_gate_request(c, world, op);

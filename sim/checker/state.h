@@ -53,6 +53,7 @@ struct known_harm {
     uint32_t installer;          /* 1 + the coordinator that installed it first, or 0 */
     struct cau_guid withheld_in; /* the last run that has left it out of a node that succeeded */
     bool undone;
+    bool by_person;    /* no automatic rollback has undone it */
     uint8_t tries;     /* runs that have installed it although it was known to be bad */
     bool failed_start; /* that is how it showed */
     bool was_suspect;  /* when the lock was last claimed */
@@ -210,6 +211,8 @@ struct run_state {
     uint32_t moved_back;  /* 1 + a role that should have stayed where it was, or 0 */
     uint32_t unretried;   /* 1 + a node that failed with retries left, or 0 */
     sim_nsec last_drain_at, paused_at, warned_at, moved_back_at; /* or 0 */
+    bool tried_suspect; /* with auto_rollback [SPEC 10.9] */
+    bool must_refuse;   /* a service kept failing when it got the lock [SPEC 10.10] */
     bool scanning_began, needed_retries, recovery_expired;
     bool targets_differ, any_turn;
     bool roles_may_move;   /* during the first scans */
@@ -258,6 +261,7 @@ struct judged_node {
         uint8_t status;             /* of its latest result */
         uint8_t false_blame;        /* a reason that it got while Pacemaker could start nothing */
         bool changed;               /* updated or restarted */
+        bool left_unfinished;       /* its coordinator has reported such a failed installation */
         bool unrecovered;           /* it has had the error ServiceNotRecovered */
         bool crash_is_known, was_shut_down, has_failed;
     } run;                        /* in the run that has the lock, or had it last */
@@ -410,6 +414,13 @@ void incidents_event(struct sim_checker *c, const struct sim_event *event);
 void takeover_remark(struct sim_checker *c, const struct cau_record *record);
 void incidents_record(struct sim_checker *c, const struct cau_record *record);
 
+/* services/readiness.c */
+bool checker_has_unfinished_update(const struct sim_checker *c, const struct sim_world *world,
+                                   uint32_t node);
+void readiness_record(struct sim_checker *c, const struct cau_record *record);
+void check_ready_to_begin(struct sim_checker *c, const struct sim_event *event);
+void check_unfinished_is_marked(struct sim_checker *c, uint32_t node, sim_nsec now);
+
 /* services/lost_writes.c */
 void lost_writes_event(struct sim_checker *c, const struct sim_event *event);
 void lost_writes_check_result(struct sim_checker *c, const struct cau_record *result);
@@ -525,7 +536,8 @@ void check_not_broken(struct sim_checker *c, const struct sim_world *world, uint
 void checker_note_failback(struct sim_checker *c, const struct sim_world *world,
                            const struct sim_event *event);
 void check_failback_before_retry(struct sim_checker *c, uint32_t node);
-void check_resume_request(struct sim_checker *c, const struct sim_operation *op);
+void check_resume_request(struct sim_checker *c, const struct sim_world *world,
+                          const struct sim_operation *op);
 void check_failback_done(struct sim_checker *c, const struct sim_world *world, uint32_t node);
 void checker_note_role_stop(struct sim_checker *c, const struct sim_world *world,
                             const struct sim_event *event);

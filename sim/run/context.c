@@ -54,7 +54,7 @@ static const char *const fault_texts[SCENARIO_FAULT_KINDS] = {
 static const char *const fate_texts[] = {
     [FATE_FAILS] = "fails to install",      [FATE_LOOPS] = "is offered again and again",
     [FATE_KILLS] = "does not boot",         [FATE_FALLS_BACK] = "does not boot",
-    [FATE_CRASHES] = "crashes nodes later",
+    [FATE_CRASHES] = "crashes nodes later", [FATE_ABORTS] = "fails to install",
 };
 
 static const char *const impairment_texts[SCENARIO_IMPAIRMENTS] = {
@@ -93,6 +93,8 @@ static bool can_cause(const struct scenario_update *update, uint8_t why)
     bool impairs = impairment_texts[update->impairs] != NULL;
     switch (why) {
     case CAU_WHY_UPDATE_FAILED:
+        return update->fate == FATE_FAILS || update->fate == FATE_ABORTS;
+    case CAU_WHY_INSTALL_UNFINISHED:
         return update->fate == FATE_FAILS;
     case CAU_WHY_UPDATE_RETURNED:
         return update->fate == FATE_LOOPS;
@@ -159,7 +161,8 @@ static void record_installation(struct sim_history *history, const struct scenar
                                 const struct sim_event *event)
 {
     const struct scenario_update *update = &scenario->updates[event->value];
-    if (update->fate == FATE_FAILS || (update->failure <= 0 && update->failures == 0)) {
+    if (update->fate == FATE_FAILS || update->fate == FATE_ABORTS ||
+        (update->failure <= 0 && update->failures == 0)) {
         return;
     }
     const char *node = scenario->nodes[event->node].name;
@@ -221,6 +224,7 @@ static void record_marks(struct sim_history *history, const struct sim_world *wo
                 /* A good update that the rollback had to keep is released by the next run. */
                 installed |= sim_world_update_harms(world, n, u) &&
                              (!rolled_back || scenario_update_is_bad(&scenario->updates[u]));
+                installed |= sim_world_update_unfinished(world, n, u);
             }
         }
         bool undone = !installed && json_count(suspects) > 0 &&

@@ -474,6 +474,9 @@ bool sim_world_digest(const struct sim_world *w, uint32_t coordinator, uint64_t 
         return false;
     }
     add_partitions(&reader);
+    for (uint32_t i = 0; i < CAU_INCIDENTS_MAX; i++) {
+        sim_time_shift(&incidents(copy)[i].blamed_at, w->now);
+    }
     for (uint32_t i = 0; i < s->node_count; i++) {
         rewrite_node(&reader, i);
     }

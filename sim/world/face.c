@@ -65,6 +65,11 @@ uint32_t sim_world_fail_count(const struct sim_world *w, uint32_t service, uint3
     return sim_fail_count(w, service, node);
 }
 
+cau_msec sim_world_failure_age(const struct sim_world *w, uint32_t service, uint32_t node)
+{
+    return sim_core_time(w) - sim_failures_on_record(w, service, node).last;
+}
+
 bool sim_world_is_banned(const struct sim_world *w, uint32_t service, uint32_t node)
 {
     return sim_is_banned(w, service, node);

@@ -322,7 +322,8 @@ static uint32_t list_updates(struct sim_world *w, uint32_t op)
                 s->restart && (how == OFFERED || (how == DONE_OK && o->kind == CAU_ACT_INSTALL)),
             .long_restart_hint = s->long_restart_hint,
             .feature_set = s->feature_set != 0,
-            .cluster_stack = s->cluster_stack};
+            .cluster_stack = s->cluster_stack,
+            .unfinished = sim_world_update_unfinished(w, o->node, u)};
         if (w->has_suspects && how == OFFERED) {
             sim_marks_flag(w, o, u, &updates(w)[count - 1]);
         }

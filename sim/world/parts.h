@@ -417,6 +417,8 @@ static inline uint32_t *sim_installed_in(const struct sim_world *w, uint32_t nod
 {
     return installed_in(w) + (size_t)node * w->scenario->update_count;
 }
+/* The operation has failed to install the update, and left a part of it on the node. */
+void sim_version_leave_unfinished(struct sim_world *w, const struct op *o, uint32_t update);
 /* The operation has installed the update, or undone it. */
 void sim_version_change(struct sim_world *w, const struct op *o, uint32_t update);
 /* If the node has an update with FATE_CRASHES, sets the time of its crash; and the crash. */
@@ -438,8 +440,8 @@ static inline bool sim_is_marked(const struct sim_world *w, uint32_t node)
     return marks(w)[node].cause.why != CAU_WHY_NONE;
 }
 struct cau_incidents sim_incidents(const struct sim_world *w);
-/* Applies keep_suspects, with the claim of the lock. */
-void sim_marks_release(struct sim_world *w, uint32_t coordinator);
+/* Applies keep_suspects and the failures since the last run, with the claim of the lock. */
+void sim_marks_on_claim(struct sim_world *w, uint32_t coordinator);
 /* Records in the node's mark whether the update is installed, undone or replaced now. */
 void sim_marks_on_version(struct sim_world *w, uint32_t node, uint32_t update);
 /* Records which suspects the scan still offers. */

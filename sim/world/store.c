@@ -257,7 +257,7 @@ static void lock_write(struct sim_world *w, uint32_t op)
                                      .code = o->kind});
     write_all(w, o->contact, &value);
     if (o->want.phase == CAU_LOCK_CLAIMED) {
-        sim_marks_release(w, o->coordinator);
+        sim_marks_on_claim(w, o->coordinator);
     }
     if (o->has_marks) {
         sim_marks_apply(w, o->coordinator); /* while the baselines still apply */

@@ -681,6 +681,7 @@ enum {
     HAVE_INSTALLED = 2,
     HAVE_WANTED = 4,
     HAVE_HALF = 8,          /* installed */
+    HAVE_UNFINISHED = 16,   /* the package manager reports that, and offers to finish it */
     HAVE_REPLACED = 32,     /* a later version is installed */
     HAVE_DAMAGE = 64,       /* it was rolled back, and its harm stays */
     HAVE_NO_WAY_BACK = 128, /* it cannot be rolled back */

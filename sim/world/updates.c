@@ -53,6 +53,9 @@ bool sim_update_wanted(const struct sim_world *w, uint32_t node, uint32_t update
     const struct scenario_update *s = &w->scenario->updates[update];
     uint16_t flags = have(w)[row(w, node) + update];
 
+    if ((flags & HAVE_UNFINISHED) && withdrawn_at(w)[update] == s->withdrawn) {
+        return true; /* finishing it needs no repository; a later version would take its place */
+    }
     return (flags & HAVE_WANTED) && w->now >= s->appears && w->now < withdrawn_at(w)[update] &&
            (!(flags & HAVE_INSTALLED) || s->fate == FATE_LOOPS);
 }
@@ -174,12 +177,19 @@ sim_nsec sim_updates_next(struct sim_world *w, uint32_t op)
     return -1;
 }
 
-static bool goes_well(struct sim_world *w, uint32_t node, uint32_t update)
+/* Commands of the plug-in exec leave no package behind. */
+static bool is_package(const struct scenario *s, uint32_t update)
+{
+    return strcmp(s->plugins[s->updates[update].plugin].name, "exec") != 0;
+}
+
+static bool goes_well(struct sim_world *w, const struct op *o, uint32_t update)
 {
     const struct scenario_update *s = &w->scenario->updates[update];
-    uint32_t try = *installs(w, node, update) - 1;
+    uint32_t node = o->node, try = *installs(w, node, update) - 1;
+    bool never_installs = s->fate == FATE_FAILS || s->fate == FATE_ABORTS;
 
-    if (s->fate == FATE_FAILS || try < s->failures) {
+    if ((never_installs && !sim_rolls_back(w, o->coordinator)) || try < s->failures) {
         return false;
     }
     return !sim_chance_happens(&w->chance, s->failure, node, SIM_FOR_INSTALL_FAILURE, update, try);
@@ -190,12 +200,20 @@ void sim_updates_installed(struct sim_world *w, uint32_t op)
     struct op *o = &ops(w)[op];
     uint32_t u = o->current;
     uint16_t *flags = &have(w)[row(w, o->node) + u];
-    bool well = !o->hindered && goes_well(w, o->node, u);
+    bool well = !o->hindered && goes_well(w, o, u);
+    uint8_t fate = w->scenario->updates[u].fate;
 
     sim_op_outcomes(w, op)[u] = well ? DONE_OK : DONE_FAILED;
     o->current = NONE;
-    *flags = (uint16_t)(well ? *flags & ~HAVE_HALF : *flags | HAVE_HALF);
+    if (!well && fate != FATE_ABORTS) {
+        *flags |= HAVE_HALF;
+    }
+    if (!well && fate == FATE_FAILS && is_package(w->scenario, u) &&
+        !coords(w)[o->coordinator].is_rival && !sim_rolls_back(w, o->coordinator)) {
+        sim_version_leave_unfinished(w, o, u);
+    }
     if (well) {
+        *flags &= (uint16_t) ~(HAVE_HALF | HAVE_UNFINISHED);
         sim_version_change(w, o, u);
         if (w->scenario->updates[u].feature_set > nodes(w)[o->node].feature_next) {
             nodes(w)[o->node].feature_next = w->scenario->updates[u].feature_set;
@@ -211,14 +229,12 @@ void sim_updates_installed(struct sim_world *w, uint32_t op)
     sim_happen_op(w, SIM_INSTALLED, o, u, well ? CAU_UPDATE_SUCCEEDED : CAU_UPDATE_FAILED);
 }
 
-/* Commands of the plug-in exec leave no package behind. */
 bool sim_updates_half_done(const struct sim_world *w, uint32_t node)
 {
     const struct scenario *s = w->scenario;
 
     for (uint32_t u = 0; u < s->update_count; u++) {
-        if ((have(w)[row(w, node) + u] & HAVE_HALF) &&
-            strcmp(s->plugins[s->updates[u].plugin].name, "exec") != 0) {
+        if ((have(w)[row(w, node) + u] & HAVE_HALF) && is_package(s, u)) {
             return true;
         }
     }
@@ -228,4 +244,9 @@ bool sim_updates_half_done(const struct sim_world *w, uint32_t node)
 bool sim_world_update_installed(const struct sim_world *w, uint32_t node, uint32_t update)
 {
     return have(w)[row(w, node) + update] & HAVE_INSTALLED;
+}
+
+bool sim_world_update_unfinished(const struct sim_world *w, uint32_t node, uint32_t update)
+{
+    return have(w)[row(w, node) + update] & HAVE_UNFINISHED;
 }

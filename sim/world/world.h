@@ -289,6 +289,8 @@ void sim_world_service(const struct sim_world *world, uint32_t service,
                        struct sim_service_truth *ret);
 /* Pacemaker's fail count; SCENARIO_INFINITY after a failed start. */
 uint32_t sim_world_fail_count(const struct sim_world *world, uint32_t service, uint32_t node);
+/* How long ago the latest of those failures occurred. */
+cau_msec sim_world_failure_age(const struct sim_world *world, uint32_t service, uint32_t node);
 /* Has an administrator banned the service from the node? */
 bool sim_world_is_banned(const struct sim_world *world, uint32_t service, uint32_t node);
 void sim_world_best(const struct sim_world *world, struct sim_best *ret);
@@ -318,6 +320,7 @@ bool sim_world_is_rolled_back(const struct sim_world *world, uint32_t node);
 /* Does the mark of the node have the update? */
 bool sim_world_is_suspect(const struct sim_world *world, uint32_t node, uint32_t update);
 bool sim_world_update_installed(const struct sim_world *world, uint32_t node, uint32_t update);
+bool sim_world_update_unfinished(const struct sim_world *world, uint32_t node, uint32_t update);
 /* Does the node suffer from whatever is wrong with the update? */
 bool sim_world_update_harms(const struct sim_world *world, uint32_t node, uint32_t update);
 /* Would this coordinator's rollback undo it there? */

@@ -14,7 +14,8 @@ CAUCUS=$tmp/bin/caucus
 
 # release NAME VERSION [broken [CLUSTERS]]: web cannot start on a node that has a broken version of app. CLUSTERS is a
 # pattern for those of paper_rings.sh. With $keeps_old, the other versions stay in the archive.
-# The package that $restarting names asks for a restart when it is updated.
+# The package that $restarting names asks for a restart when it is updated. Its script fails while PAPER/fails lists
+# NAME=VERSION.
 release() {
     rm -rf "$tmp/tree"
     [ -n "${keeps_old:-}" ] || rm -f "$paper/archive/$1"_*.deb
@@ -24,6 +25,7 @@ release() {
     {
         echo '#!/bin/sh'
         echo "echo \"\$(uname -n):$1=$2\" >>$paper/updated"
+        echo "! grep -qsx $1=$2 $paper/fails || exit 1"
         echo "paper=$paper; [ ! -e /etc/apt/paper ] || read -r paper </etc/apt/paper"
         [ "$1" != app ] || echo "sed -i \"/@\$(uname -n)=/d\" \$paper/broken"
         # shellcheck disable=SC2016 # for dpkg's shell

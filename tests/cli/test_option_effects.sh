@@ -80,6 +80,8 @@ keep_suspects                            suspects-are-withheld                  
 keep_old_packages                        rollback-removes-the-failed-kernel       false
 rollback                                 real-09-two-plugins                      true
 auto_rollback                            rollback-in-service                      true
+allow_failing_services                   failing-service-refuses-the-run          true
+partial                                  rollback-of-a-running-kernel             true
 END
 "$CAUCUS" policy explain | grep -o '^[a-z_]*' | sort >"$tmp/options"
 want "the table must have every option" [ "$(cut -d ' ' -f 1 "$tmp/table" | sort)" = "$(cat "$tmp/options")" ]
@@ -144,7 +146,7 @@ classify run ./missing.json
 lists unused 'enable_firewall_rules force_self_update clear_corrupt_reports'
 command=rollback
 classify rollback ./missing.json
-lists unused 'enable_firewall_rules force_self_update clear_corrupt_reports keep_old_packages auto_rollback'
+lists unused 'enable_firewall_rules force_self_update clear_corrupt_reports keep_old_packages auto_rollback allow_failing_services'
 
 no_run='force_pause_no_drain force_pause_and_drain force_pause_drain_and_reboot skip_update_checks force_self_update'
 command=recover

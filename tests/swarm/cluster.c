@@ -80,7 +80,7 @@ static const struct row update_rows[] = {
     {15, "failure", "0.<1-5>"},
     {6, "failures", "<1-2>"},
     {6, "stage_failure", "0.<1-5>|1"},
-    {6, "fate", "'fails'|'loops'|'kills'|'falls_back'"},
+    {6, "fate", "'fails'|'aborts'|'loops'|'kills'|'falls_back'"},
     {12, "nodes", "['@']|['@','@']"},
     {8, "size", "'<1-900>MB'"},
     {5, "firmware", "true"},
@@ -457,7 +457,7 @@ static void put_updates(struct draft *d)
         put(d, "},{'id':'app2',");
         put(d, d->services && chance(&d->dice, 70)
                    ? "'breaks':['db']|'breaks':['web']|'breaks':['pair']|'breaks':['r1']"
-                   : "'fails_gate':true|'fate':'falls_back','restart':true|"
+                   : "'fails_gate':true|'fate':'falls_back','restart':true|'fate':'fails'|"
                      "'fate':'kills','restart':true|'impairs':'units'|'impairs':'daemon'");
         put(d, "||||,'undo':'unavailable'|,'undo':'stays_broken'");
         put(d, "||,'used_by':['r1']|,'used_by':['db']|,'withdrawn':'<10-40>h'");
@@ -560,7 +560,9 @@ static void put_coordinators(struct draft *d)
         fprintf(d->file, ",{\"name\":\"night%u\",\"start\":\"%uh\"", i, 12 * i);
         put(d, "|,'cleanup':true");
         put(d, "}|}|}|}|}|,'policy':{'rollback':true}}|,'policy':{'rollback':true}}|"
-               ",'policy':{'retry_suspects':true}}|,'policy':{'keep_suspects':['app2']}}");
+               ",'policy':{'retry_suspects':true}}|,'policy':{'keep_suspects':['app2']}}|"
+               ",'policy':{'rollback':true,'partial':true}}|"
+               ",'policy':{'allow_failing_services':true}}");
     }
     put(d, "]");
 }

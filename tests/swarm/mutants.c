@@ -86,6 +86,7 @@ WITH_PLAN(any_target, plan.policy.os_rolling_upgrade = plan.policy.raise_level =
 WITH_PLAN(raises_level, plan.policy.os_rolling_upgrade = plan.policy.raise_level = true)
 WITH_PLAN(waits_for_storage, plan.policy.storage_repair_timeout_ms *= 100)
 WITH_PLAN(never_retries_suspects, plan.policy.retry_suspects = false)
+WITH_PLAN(allows_failing, plan.policy.allow_failing_services = true)
 WITH_PLAN(never_rolls_back, plan.policy.auto_rollback = false)
 WITH_PLAN(
     no_parallel_storage_wait, if (plan.policy.max_parallel_nodes > 1) {
@@ -126,6 +127,20 @@ static void step_withholds_all(void *state, const struct cau_event *event, struc
         for (uint32_t i = 0; i < event->result.update_count; i++) {
             updates[i] = event->result.updates[i];
             updates[i].left_out = false;
+        }
+        changed.result.updates = updates;
+    }
+    cau_step(state, &changed, ret);
+}
+
+static void step_no_unfinished(void *state, const struct cau_event *event, struct cau_actions *ret)
+{
+    struct cau_event changed = *event;
+    struct cau_update updates[16];
+    if (event->kind == CAU_EV_RESULT && event->result.update_count <= 16) {
+        for (uint32_t i = 0; i < event->result.update_count; i++) {
+            updates[i] = event->result.updates[i];
+            updates[i].unfinished = false;
         }
         changed.result.updates = updates;
     }
@@ -556,6 +571,8 @@ const struct mutant mutants[] = {
     {"stops for one failed monitor", "S78", init, step_blames_monitor, false},
     {"directs services to any node", "S79", init, step_directs_to_first_node, false},
     {"tries suspects together with new updates", "S89", init, step_mixes_try, false},
+    {"blind to unfinished packages", "S101", init, step_no_unfinished, false},
+    {"begins while a service keeps failing", "S102", init_allows_failing, step, false},
     {"soaks only nodes", "S90", init, step_no_services, false},
     {"blind to failed migrations", "S85", init, step_no_migration_failed, false},
     {"stops for an old failed migration", "S86", init, step_old_migration, false},

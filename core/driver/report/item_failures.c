@@ -151,6 +151,8 @@ static void add_node(const struct item_sources *from, const struct cau_report *r
     bool is_stop_reason =
         streq(node->error.id, report->error.id) ||
         (why == CAU_WHY_DRAIN_UNCLEAN && report->error.why == CAU_WHY_DRAIN_FENCED);
+    /* The stop has only cut its drain short; the service has failed on another node. */
+    bool is_bystander = is_stop_reason && why == CAU_WHY_SERVICE_FAILED && !node->changed;
     bool has_own_error =
         node->has_failed ||
         (is_stop_reason ? why == report->first_cause.why && cau_node_detail(report, node) != NULL
@@ -158,7 +160,8 @@ static void add_node(const struct item_sources *from, const struct cau_report *r
                               cau_sentence_canceled(node->status, node->error.id) == NULL);
     bool is_stated =
         why == CAU_WHY_RESTART_PENDING && (node->conditions & CAU_CONDITION_RESTART_NEEDED);
-    if (*node->error.id != '\0' && has_own_error && !is_stated && !is_plain_loss(from, node, why) &&
+    if (*node->error.id != '\0' && has_own_error && !is_stated && !is_bystander &&
+        !is_plain_loss(from, node, why) &&
         !(why == CAU_WHY_UPDATE_FAILED && add_failed_updates(from->items, node))) {
         add_failure(from, report, node->error);
     }

@@ -83,7 +83,8 @@ static char *find_move(const struct mark *mark, const struct snapshot *snapshot,
 void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
 {
     STRV names = {0};
-    if (mark_row(mark)->cause.why == CAU_WHY_SERVICE_FAILED) {
+    uint8_t why = mark_row(mark)->cause.why;
+    if (why == CAU_WHY_SERVICE_FAILED || why == CAU_WHY_UNCHECKED || cau_mark_names_culprit(why)) {
         strv_add(&names, mark->service);
     }
     strv_add_all(&names, &mark->also_failed);

@@ -110,6 +110,7 @@ void marks_clear(struct marks *marks)
     free(marks->updates);
     strv_clear(&marks->services);
     strv_clear(&marks->used);
+    strv_clear(&marks->asked_unfinished);
     free(marks->rollback);
     free(marks->selection);
     free(marks->approved);
@@ -126,10 +127,12 @@ bool mark_has_service(const struct mark *mark, const char *service)
 
 /* ---- states ---- */
 
-/* A later scan finds again that a suspect is withdrawn or half undone, so that is not stored. */
+/* A later scan finds again that a suspect is withdrawn, unfinished or half undone, so that is not
+ * stored. */
 static const char letters[] = {[CAU_SUSPECT_NONE] = WIRE_SUSPECT_NONE,
                                [CAU_SUSPECT_UNCONFIRMED] = WIRE_SUSPECT_UNCONFIRMED,
                                [CAU_SUSPECT_INSTALLED] = WIRE_SUSPECT_INSTALLED,
+                               [CAU_SUSPECT_UNFINISHED] = WIRE_SUSPECT_INSTALLED,
                                [CAU_SUSPECT_UNDOING] = WIRE_SUSPECT_INSTALLED,
                                [CAU_SUSPECT_UNDONE] = WIRE_SUSPECT_UNDONE,
                                [CAU_SUSPECT_REPLACED] = WIRE_SUSPECT_REPLACED,
@@ -142,6 +145,9 @@ enum wire_suspect mark_state(const struct mark *mark, uint32_t update)
 
 enum cau_suspect_state suspect_state_of(enum wire_suspect letter)
 {
+    if (letter == WIRE_SUSPECT_UNFINISHED) {
+        return CAU_SUSPECT_UNFINISHED;
+    }
     const char *found = memchr(letters, (int)letter, sizeof letters);
     return found != NULL ? (enum cau_suspect_state)(found - letters) : CAU_SUSPECT_NONE;
 }
@@ -368,4 +374,9 @@ void marks_judge_offer(struct marks *marks, struct cau_retry retry, const char *
 bool plugin_can_undo(const char *plugin)
 {
     return streq(plugin, "apt") || streq(plugin, "dnf") || streq(plugin, "zypper");
+}
+
+bool suspect_is_kernel(const struct suspect *suspect)
+{
+    return starts_with(suspect->name, "linux-") || strstr(suspect->name, "kernel") != NULL;
 }

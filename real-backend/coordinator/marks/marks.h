@@ -5,11 +5,11 @@
  *
  *     {"version": 1, "rollback": "RUNID NODE...", "selection": "Query=...;Exclude=...",
  *      "approved": "DIGEST", "plan": "DIGEST", "former": "NAME=VERSION...",
- *      "incidents": [{CAUSE, "run", "failures", "doubtful", "narrowed", "ruled_out"}],
- *      "updates": [{"plugin", "id", "name", "version", "incident", "used"}],
- *      "marks": [{"node", CAUSE, "run", "since", "has_fix", "undo_begun", "unknown", "baseline",
- *                 "states", "also_failed": "NAME...", "also_unpromoted": "NAME...",
- *                 "unscored": "NAME..."}]}
+ *      "incidents": [{CAUSE, "run", "since", "failures", "doubtful", "narrowed", "ruled_out"}],
+ *      "updates": [{"plugin", "id", "name", "version", "incident", "used", "rejected"}],
+ *      "marks": [{"node", CAUSE, "run", "since", "has_fix", "undo_begun", "undo_automatic",
+ *                 "unknown", "baseline", "states", "also_failed": "NAME...",
+ *                 "also_unpromoted": "NAME...", "unscored": "NAME..."}]}
  *
  * CAUSE is "reason", "service", "checks", "promotion" and "by_monitor". `states` has an enum
  * wire_suspect for each update. A value without "incidents" is migrated: see migrate.c. No string
@@ -61,6 +61,7 @@ struct marks {
     struct strv services; /* the names of those that causes are about */
     struct strv used;     /* the packages that this service uses, once its node was asked: */
     uint32_t used_by;
+    struct strv asked_unfinished; /* the nodes that were asked for their failed packages */
     char *rollback;  /* the run that an unfinished rollback undoes, and its nodes; or NULL */
     char *selection; /* the arguments that narrow it, or NULL */
     char *approved;  /* the digest of an unfinished run's approved updates, or NULL */
@@ -78,7 +79,7 @@ struct marks {
 void marks_parse(struct marks *marks, const char *value);
 
 /* The same with a snapshot's value, unless this process has written a later one. Sets `moves` and
- * `has_left`. */
+ * `has_left`, and takes the snapshot's failures into account. */
 void marks_adopt(struct marks *marks, const struct snapshot *snapshot);
 
 /* Returns the value to store, malloc'd. */
@@ -114,6 +115,7 @@ uint32_t mark_count_suspects(const struct mark *mark);
 enum cau_suspects mark_summarize(const struct mark *mark);
 
 bool plugin_can_undo(const char *plugin);
+bool suspect_is_kernel(const struct suspect *suspect);
 bool suspect_is_older(const struct suspect *suspect, const char *name, const char *version);
 
 /* These return the position of an update. The first returns update_count if there is none, and the

@@ -21,6 +21,26 @@ bool marks_read_changes(const struct real_options *options, const char *node, st
 
 /* ---- lock writes ---- */
 
+/* Notes which suspects of an incident have failed to install on the node. */
+static void find_unfinished(struct real_backend *backend, const struct mark *mark,
+                            const struct cau_incident *incident)
+{
+    const struct real_options *options = &backend->options;
+    const struct snapshot *snapshot = real_view_snapshot(backend->view);
+    struct marks *marks = real_view_marks(backend->view);
+    STRV failed = {0};
+    if (options->list_used == NULL || snapshot == NULL ||
+        strv_contains(&marks->asked_unfinished, mark->node)) {
+        return;
+    }
+    strv_add(&marks->asked_unfinished, mark->node);
+    options->list_used(options->ctx, snapshot, mark->node, NULL, &failed);
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        marks->store->suspects[i].used |= cau_incident_of(marks->store, i) == incident &&
+                                          strv_contains(&failed, marks->updates[i].name);
+    }
+}
+
 /* Notes which suspects of an incident are used by what has failed. The node is asked only once. */
 static void find_used(struct real_backend *backend, const struct mark *mark,
                       const struct cau_incident *incident)
@@ -39,11 +59,10 @@ static void find_used(struct real_backend *backend, const struct mark *mark,
     }
     for (uint32_t i = 0; i < marks->update_count; i++) {
         const char *name = marks->updates[i].name;
-        bool is_kernel = starts_with(name, "linux-") || strstr(name, "kernel") != NULL;
         marks->store->suspects[i].used |=
             cau_incident_of(marks->store, i) == incident &&
-            (strv_contains(&marks->used, name) ||
-             (incident->cause.why == CAU_WHY_KERNEL_FAILED && is_kernel));
+            (strv_contains(&marks->used, name) || (incident->cause.why == CAU_WHY_KERNEL_FAILED &&
+                                                   suspect_is_kernel(&marks->updates[i])));
     }
 }
 
@@ -76,7 +95,9 @@ static void add_suspects(struct real_backend *backend, struct mark *mark,
                           cau_suspect_state(changes.store, 0, i), change->op == CAU_MARK_BLAME);
     }
     mark_row(mark)->unknown |= mark_row(changed)->unknown || mark_count_suspects(mark) == 0;
-    if (change->op == CAU_MARK_BLAME) {
+    if (change->op == CAU_MARK_BLAME && incident->cause.why == CAU_WHY_INSTALL_UNFINISHED) {
+        find_unfinished(backend, mark, incident);
+    } else if (change->op == CAU_MARK_BLAME) {
         find_used(backend, mark, incident);
     }
 }
@@ -253,8 +274,15 @@ struct wire_pair *marks_prepare_scan(const struct real_backend *backend, const s
 
 bool marks_on_note(struct real_backend *backend, struct op *op, const struct wire_said *note)
 {
-    if (op->action.kind != CAU_ACT_SCAN || note->kind != WIRE_NOTE ||
-        !streq(note->name, WIRE_NOTE_SUSPECTS)) {
+    bool is_note = op->action.kind == CAU_ACT_SCAN && note->kind == WIRE_NOTE;
+    const char *withdrawn = is_note && streq(note->name, WIRE_NOTE_WITHDRAWN)
+                                ? skip_prefix(wire_text(note->text), WIRE_NOTE_WITHDRAWN ":")
+                                : NULL;
+    if (withdrawn != NULL) {
+        strv_split(&op->withdrawn, withdrawn, ", ");
+        return true;
+    }
+    if (!is_note || !streq(note->name, WIRE_NOTE_SUSPECTS)) {
         return false;
     }
     struct mark *mark = mark_of(backend, op->action.node);
@@ -285,7 +313,8 @@ void marks_on_result(struct real_backend *backend, const struct op *op, enum cau
         mark->rollback_failed = code == CAU_RC_FAILED;
     }
     for (uint32_t i = 0; i < op->update_count; i++) {
-        if (op->updates[i].outcome == CAU_UPDATE_SUCCEEDED) {
+        bool is_unpacked = install && !rollback && op->updates[i].unfinished;
+        if (op->updates[i].outcome == CAU_UPDATE_SUCCEEDED || is_unpacked) {
             marks_on_install(real_view_marks(backend->view), mark,
                              options->plugin_programs[op->action.plugin],
                              real_texts_get(options->texts, op->updates[i].id), rollback);

@@ -32,6 +32,7 @@ static bool parse_incident(struct marks *marks, const cJSON *json, struct cau_in
 {
     const char *run = json_get_string(json, "run", "");
     cau_guid_by_word(run, strlen(run), &ret->run);
+    ret->blamed_at = json_get_int(json, "since", 0);
     ret->failures = (uint8_t)json_get_int(json, "failures", 0);
     ret->doubtful = json_get_bool(json, "doubtful");
     ret->narrowed = json_get_bool(json, "narrowed");
@@ -51,8 +52,13 @@ static bool parse_update(struct marks *marks, const cJSON *json, size_t incident
         incident < 0 || incident >= (int64_t)incident_count) {
         return false;
     }
+    /* Up to 0.6.0, only the reason of an incident shows that a person has asked for a rollback. */
+    bool rejected = json_get(json, "rejected") != NULL
+                        ? json_get_bool(json, "rejected")
+                        : marks->store->list[incident].cause.why == CAU_WHY_ROLLED_BACK;
     marks->store->suspects[count] = (struct cau_suspect){.incident = (uint8_t)(1 + incident),
-                                                         .used = json_get_bool(json, "used")};
+                                                         .used = json_get_bool(json, "used"),
+                                                         .rejected = rejected};
     return true;
 }
 
@@ -78,6 +84,7 @@ static bool parse_mark(struct marks *marks, const cJSON *json)
     }
     mark_row(mark)->has_fix = json_get_bool(json, "has_fix");
     mark_row(mark)->undo_begun = json_get_bool(json, "undo_begun");
+    mark_row(mark)->undo_automatic = json_get_bool(json, "undo_automatic");
     mark_row(mark)->unknown = json_get_bool(json, "unknown");
     mark_row(mark)->released = true; /* it would be unknown if it had never had a suspect */
     return parse_cause(marks, json, &mark_row(mark)->cause);
@@ -94,6 +101,20 @@ static void parse_former(struct marks *marks, const char *text)
             marks, "", &(struct wire_update){.id = ids.list[i], .name = name, .version = version});
         if (index < MARKS_UPDATES_MAX) {
             marks->store->suspects[index].former = true;
+        }
+    }
+}
+
+/* Up to 0.6.0, only the marks have a time. */
+static void date_incidents(const struct cau_incidents *store)
+{
+    cau_msec latest = 0;
+    for (uint32_t i = 0; i < store->node_count; i++) {
+        latest = cau_msec_max(latest, store->marks[i].since);
+    }
+    for (uint32_t i = 0; i < CAU_INCIDENTS_MAX; i++) {
+        if (store->list[i].failures > 0 && store->list[i].blamed_at == 0) {
+            store->list[i].blamed_at = latest;
         }
     }
 }
@@ -121,6 +142,7 @@ static bool parse_store(struct marks *marks, const cJSON *json)
     if (incidents == NULL) {
         marks_migrate(marks, doubtful);
     }
+    date_incidents(marks->store);
     parse_former(marks, json_get_string(json, "former", ""));
     marks_settle(marks);
     return true;
@@ -169,6 +191,10 @@ void marks_adopt(struct marks *marks, const struct snapshot *snapshot)
     }
     for (uint32_t i = 0; i < marks->count; i++) {
         struct mark *mark = &marks->list[i];
+        const struct service *service = services_find(&snapshot->services, mark->service);
+        if (service != NULL) {
+            cau_incidents_on_failure(marks->store, i, guard_failures(service, mark->node).last);
+        }
         mark_find_moves(mark, snapshot);
         mark->has_left =
             snapshot->node_count > 0 && snapshot_find_node(snapshot, mark->node) == NULL;
@@ -207,6 +233,7 @@ static void put_incident(struct json_writer *json, const struct marks *marks,
     json_begin_object(json, NULL);
     put_cause(json, marks, &incident->cause);
     json_put_string(json, "run", cau_word_guid(incident->run, run));
+    json_put_int(json, "since", incident->blamed_at);
     json_put_uint(json, "failures", incident->failures);
     put_flag(json, "doubtful", incident->doubtful);
     put_flag(json, "narrowed", incident->narrowed);
@@ -229,6 +256,7 @@ static void put_mark(struct json_writer *json, const struct marks *marks, const 
     json_put_int(json, "since", mark_row(mark)->since);
     put_flag(json, "has_fix", mark_row(mark)->has_fix);
     put_flag(json, "undo_begun", mark_row(mark)->undo_begun);
+    put_flag(json, "undo_automatic", mark_row(mark)->undo_automatic);
     put_flag(json, "unknown", mark_row(mark)->unknown);
     json_put_string(json, "baseline", mark->baseline);
     json_put_string(json, "states", states.data);
@@ -248,6 +276,7 @@ static void put_update(struct json_writer *json, const struct suspect *update,
     json_put_string(json, "version", update->version);
     json_put_uint(json, "incident", suspect->incident - 1u);
     put_flag(json, "used", suspect->used);
+    json_put_bool(json, "rejected", suspect->rejected);
     json_end(json);
 }
 

@@ -6,9 +6,6 @@
 #include "real-backend/coordinator/backend.h"
 #include "real-backend/coordinator/marks/marks.h"
 
-#include <fnmatch.h>
-#include <strings.h>
-
 static const struct wire_update *describe(const struct real_backend *backend,
                                           const struct cau_update *update)
 {
@@ -200,43 +197,16 @@ static bool is_offered(const struct real_backend *backend, const struct op *op, 
     return is_unapproved(op, &marks->updates[suspect]);
 }
 
-/* May an argument of the scan have hidden the package? */
-static bool is_hidden(const struct real_backend *backend, const struct op *op, const char *name)
-{
-    const struct real_options *options = &backend->options;
-    uint8_t plugin = op->action.plugin;
-    STRV excluded = {0};
-    for (uint32_t i = 0; options->arguments != NULL && i < options->argument_counts[plugin]; i++) {
-        const struct wire_pair *argument = &options->arguments[plugin][i];
-        if (strcasecmp(argument->name, "Exclude") == 0) {
-            strv_split(&excluded, wire_text(argument->value), ", ");
-        } else if (*wire_text(argument->value) != '\0' &&
-                   (strcasecmp(argument->name, "Query") == 0 ||
-                    strcasecmp(argument->name, "Advisory") == 0)) {
-            return true;
-        }
-    }
-    for (uint32_t i = 0; i < excluded.count; i++) { /* a pattern may omit the architecture */
-        CAU_OWNED char *pattern =
-            xasprintf("%.*s*", (int)strcspn(excluded.list[i], "="), excluded.list[i]);
-        if (fnmatch(pattern, name, 0) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Records which of the node's own suspects are still offered. exec offers its command in every run.
  */
-static void record_offers(struct real_backend *backend, const struct op *op, bool is_complete)
+static void record_offers(struct real_backend *backend, const struct op *op)
 {
     struct marks *marks = real_view_marks(backend->view);
     const struct mark *own = marks_find(marks, backend->options.names->nodes[op->action.node]);
     const char *plugin = plugin_of(backend, op);
     for (uint32_t i = 0; own != NULL && !streq(plugin, "exec") && i < marks->update_count; i++) {
         bool offered = mark_state(own, i) != WIRE_SUSPECT_NONE && is_offered(backend, op, i);
-        bool is_gone = !offered && is_complete && streq(marks->updates[i].plugin, plugin) &&
-                       !is_hidden(backend, op, marks->updates[i].name);
+        bool is_gone = strv_contains(&op->withdrawn, marks->updates[i].id);
         /* A suspect is both installed and offered while a change of its package is unfinished. */
         CAU_OWNED char *installed =
             xasprintf("%c%s\n", WIRE_SUSPECT_INSTALLED, marks->updates[i].id);
@@ -250,11 +220,11 @@ static void record_offers(struct real_backend *backend, const struct op *op, boo
     }
 }
 
-static void judge_offers(struct real_backend *backend, struct op *op, bool succeeded)
+static void judge_offers(struct real_backend *backend, struct op *op)
 {
     struct marks *marks = real_view_marks(backend->view);
     const char *plugin = plugin_of(backend, op);
-    record_offers(backend, op, succeeded && op->first_offer == NULL);
+    record_offers(backend, op);
     struct cau_retry retry = cau_incidents_choose_retry(marks_store(marks));
     for (struct cau_update *update = op->updates; update < op->updates + op->update_count;
          update++) {
@@ -355,7 +325,7 @@ void withhold_pass_on(struct real_backend *backend, struct op *op, const struct 
     reply.n = op->first_offer != NULL ? op->first_n : said->n;
     bool ends_scan = op->action.kind == CAU_ACT_SCAN && said->kind == WIRE_END;
     if (ends_scan && !backend->options.plan->policy.rollback) {
-        judge_offers(backend, op, said->code == CAU_RC_OK);
+        judge_offers(backend, op);
     }
     if (ends_scan && said->code == CAU_RC_OK) {
         if (needs_second_scan(backend, op)) {

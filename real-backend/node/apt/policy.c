@@ -171,6 +171,12 @@ bool apt_policy_rejects(const struct apt_policy *policy, const char *name, const
     return found != NULL && !is_permitted(table, found);
 }
 
+bool apt_policy_has(const struct apt_policy *policy, const char *name, const char *version)
+{
+    const struct apt_version_table *table = find_table(policy, name);
+    return table != NULL && find_version(table, version) != NULL;
+}
+
 bool apt_policy_reaches(const struct apt_policy *policy, const char *name, const char *version)
 {
     const struct apt_version_table *table = find_table(policy, name);

@@ -47,6 +47,9 @@ char *apt_policy_read(struct apt_policy *policy, struct apt_options *options,
 char *apt_policy_extend(struct apt_policy *policy, struct apt_options *options,
                         const struct apt_changes *changes);
 
+/* Is the version installed or in some source, whatever the node's preferences? */
+bool apt_policy_has(const struct apt_policy *policy, const char *name, const char *version);
+
 /* Is the version available, and as welcome to the node's preferences as apt's candidate? */
 bool apt_policy_permits(const struct apt_policy *policy, const char *name, const char *version);
 

@@ -6,7 +6,7 @@
  *
  * The second simulation closes the set: an update may need others, and packages that are new here.
  * A package that dpkg left unfinished is offered again in the version it has, whatever the
- * arguments select: nothing can be installed before that is repaired. */
+ * arguments select; see pkg_skips_repair() for the exception. */
 #include "real-backend/node/apt/apt.h"
 
 #include "real-backend/node/apt/dpkg_state.h"
@@ -301,6 +301,32 @@ static void report_withheld(const struct scan *scan)
                   &phasing);
 }
 
+/* The policy has no table for a suspect that was new on the node, so this asks apt itself. */
+static void report_withdrawn(const struct scan *scan)
+{
+    const struct wire_packages *packages = &scan->request->packages;
+    CAU_AT_END(apt_policy_clear) struct apt_policy policy = {0};
+    STRV names = {0}, withdrawn = {0};
+    for (uint32_t i = 0; i < packages->suspect_count; i++) {
+        CAU_OWNED char *name = NULL, *version = NULL;
+        if (apt_id_scan(packages->suspects[i], &name, &version)) {
+            strv_add_once(&names, name);
+        }
+    }
+    CAU_OWNED char *output = NULL;
+    CAU_OWNED char *why =
+        names.count > 0 ? apt_cache_query(&output, &scan->options, "policy", &names) : NULL;
+    apt_parse_version_tables(&policy, wire_text(output));
+    for (uint32_t i = 0; why == NULL && i < packages->suspect_count; i++) {
+        CAU_OWNED char *name = NULL, *version = NULL;
+        if (apt_id_scan(packages->suspects[i], &name, &version) &&
+            !apt_policy_has(&policy, name, version)) {
+            strv_add(&withdrawn, packages->suspects[i]);
+        }
+    }
+    pkg_say_names(WIRE_NOTE_WITHDRAWN, "withdrawn", &withdrawn);
+}
+
 /* The policy has a table for each package that is installed or that the upgrade would add. So a
  * new kernel counts, whatever the name of the metapackage that needs it. */
 static void report_essentials(const struct scan *scan)
@@ -361,7 +387,9 @@ static void find_repairs(struct scan *scan)
 {
     for (uint32_t i = 0; i < scan->state.count; i++) {
         const struct apt_package *package = &scan->state.list[i];
+        CAU_OWNED char *id = xasprintf("%s=%s", package->name, package->version);
         if (*package->version != '\0' && dpkg_unfinished(package->status) &&
+            !pkg_skips_repair(&scan->options.common, scan->request, package->name, id) &&
             find_change(&scan->changes, package->name) == NULL) {
             strv_add(&scan->repairs, package->name);
         }
@@ -384,6 +412,7 @@ static void offer_repair(const struct apt_package *package)
         .description = description,
         .restart = apt_wants_restart(package->name),
         .cluster_stack = pkg_replaces_stack(package->name, package->version),
+        .unfinished = true,
     });
 }
 
@@ -548,6 +577,7 @@ static char *look(struct scan *scan)
     choose(scan);
     say_held(scan);
     report_withheld(scan);
+    report_withdrawn(scan);
     report_essentials(scan);
     say_unknown(scan);
     why = close_set(scan);

@@ -1,6 +1,8 @@
 /* What a staging and an installation of the plug-in apt have in common: see work.h. */
 #include "real-backend/node/apt/work.h"
 
+#include "real-backend/node/apt/dpkg_state.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -152,6 +154,8 @@ void apt_work_report(const struct apt_work *work, const struct apt_item *item, b
         text = describe_failure(work, item, &update.log);
         update.description = text;
     }
+    const struct apt_package *package = apt_state_find(&work->state, item->name);
+    update.unfinished = package != NULL && dpkg_unfinished(package->status);
     plugin_say_update(&update);
 }
 

@@ -44,6 +44,11 @@ void pkg_options_clear(struct pkg_options *options);
 bool pkg_is_queried(const struct pkg_options *options, const char *name);
 bool pkg_is_excluded(const struct pkg_options *options, const char *name);
 
+/* Is an unfinished package to stay so? Only if it is a suspect, which has failed in an earlier run,
+ * and Exclude names it. */
+bool pkg_skips_repair(const struct pkg_options *options, const struct plugin_request *request,
+                      const char *name, const char *id);
+
 /* Does Exclude reject this version, but not the whole package? */
 bool pkg_is_version_excluded(const struct pkg_options *options, const char *name,
                              const char *version);

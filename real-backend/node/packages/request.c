@@ -164,6 +164,17 @@ static bool names_version(const struct strv *patterns, const char *name, const c
     return false;
 }
 
+bool pkg_skips_repair(const struct pkg_options *options, const struct plugin_request *request,
+                      const char *name, const char *id)
+{
+    for (uint32_t i = 0; i < request->packages.suspect_count; i++) {
+        if (streq(request->packages.suspects[i], id)) {
+            return pkg_is_excluded(options, name);
+        }
+    }
+    return false;
+}
+
 bool pkg_is_version_excluded(const struct pkg_options *options, const char *name,
                              const char *version)
 {

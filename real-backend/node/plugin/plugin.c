@@ -258,6 +258,14 @@ void node_plugin_between(struct node_job *job, plugin_step *before, plugin_step 
         .packages = asked->packages,
     };
     request.packages.keep_earlier = asked->marked_runs != NULL;
+    STRV suspects = {0};
+    for (uint32_t i = 0; asked->marked && i < asked->suspect_count; i++) {
+        if (streq(asked->suspects[i].name, asked->plugin)) {
+            strv_add(&suspects, wire_text(asked->suspects[i].value));
+        }
+    }
+    request.packages.suspects = (const char *const *)suspects.list;
+    request.packages.suspect_count = suspects.count;
     struct plugin_order order = {
         .name = wire_text(asked->plugin),
         .request = &request,

@@ -90,7 +90,7 @@ void plugin_write_request(struct cau_text *text, const struct plugin_request *re
     }
     const struct wire_packages *packages = &request->packages;
     if (packages->only_approved || packages->keep_old || packages->keep_earlier ||
-        packages->list_installed) {
+        packages->list_installed || packages->suspect_count > 0) {
         json_put_key(&json, "packages");
         cau_fields_write(text, &wire_fields_packages, packages);
     }

@@ -139,7 +139,8 @@ static void report_failure(const struct work *work, uint32_t index)
     const char *script = rpm_script_failure(wire_text(work->said), package);
     bool there = rpm_has(&task->state.installed, package->id);
     struct wire_update update = {.id = task->request->updates[index].id,
-                                 .outcome = CAU_UPDATE_FAILED};
+                                 .outcome = CAU_UPDATE_FAILED,
+                                 .unfinished = rpm_has(&task->state.unfinished, package->id)};
     if (script != NULL) {
         report_script(update, work->said, script);
         return;

@@ -519,7 +519,35 @@ static void offer_repair(const struct rpm_state *state, const struct rpm_package
         .description = "its installation was interrupted, or one of its scripts failed",
         .restart = rpm_wants_restart(state, package->name),
         .cluster_stack = pkg_replaces_stack(package->name, package->version),
+        .unfinished = true,
     });
+}
+
+/* A repository that is dead, or that the arguments leave out, may still have the suspects. */
+static bool report_withdrawn(struct rpm_task *task)
+{
+    const struct wire_packages *packages = &task->request->packages;
+    RPM_LIST suspects = {0}, available = {0};
+    STRV names = {0}, withdrawn = {0}, repositories = {0};
+    pkg_argument_list(&repositories, task->request, "Repositories");
+    for (uint32_t i = 0; i < packages->suspect_count; i++) {
+        if (rpm_add_id(&suspects, packages->suspects[i])) {
+            strv_add_once(&names, suspects.list[suspects.count - 1].name);
+        }
+    }
+    if (names.count == 0 || task->dead.count > 0 || repositories.count > 0) {
+        return true;
+    }
+    if (!task->manager->unfiltered_versions(task, &names, &available)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < suspects.count; i++) {
+        if (!rpm_has(&available, suspects.list[i].id)) {
+            strv_add(&withdrawn, suspects.list[i].id);
+        }
+    }
+    pkg_say_names(WIRE_NOTE_WITHDRAWN, "withdrawn", &withdrawn);
+    return true;
 }
 
 static bool look(struct rpm_task *task, struct rpm_plan *ret)
@@ -528,7 +556,8 @@ static bool look(struct rpm_task *task, struct rpm_plan *ret)
     CAU_AT_END(pkg_drift_clear) struct pkg_drift drift = {0};
     if (!rpm_refresh(task) || !rpm_check(task, rpm_state_read(&task->state)) ||
         !plan_all(task, ret, &examined) || !say_held(task, ret, &examined, &held) ||
-        !check_approved(task, ret, &held) || !rpm_report_essentials(task)) {
+        !check_approved(task, ret, &held) || !rpm_report_essentials(task) ||
+        !report_withdrawn(task)) {
         return false;
     }
     RPM_LIST updates = {0};
@@ -588,8 +617,10 @@ void rpm_scan(struct rpm_task *task)
         offer_change(task, &plan, &plan.changes.list[i], &restart_fixes);
     }
     for (uint32_t i = 0; i < task->state.unfinished.count; i++) {
-        if (rpm_newest(&plan.changes, &task->state.unfinished.list[i]) == NULL) {
-            offer_repair(&task->state, &task->state.unfinished.list[i]);
+        const struct rpm_package *package = &task->state.unfinished.list[i];
+        if (rpm_newest(&plan.changes, package) == NULL &&
+            !pkg_skips_repair(&task->options, task->request, package->name, package->id)) {
+            offer_repair(&task->state, package);
         }
     }
     if (plan.changes.count == 0 && task->state.unfinished.count == 0 &&

@@ -32,6 +32,8 @@ static const struct {
     {"cau_plugin_arguments", FOR_ROLLBACK},
     {"keep_old_packages", FOR_ROLLBACK},
     {"auto_rollback", FOR_ROLLBACK},
+    {"allow_failing_services", FOR_ROLLBACK},
+    {"partial", FOR_ROLLBACK},
     {"os_rolling_upgrade", FOR_ROLLBACK},
     {"update_cluster_functional_level", FOR_ROLLBACK},
 };
@@ -266,6 +268,7 @@ char *run_rollback_command(const char *cluster, const cJSON *options,
         cau_text_word(&command, prefix);
     }
     append_flag(&command, "--nodes", scope.nodes);
+    cau_text_say(&command, " --partial"); /* only the nodes know whether they can undo everything */
     cau_text_say(&command, json_get_string(options, "Rollback", ""));
     cau_text_say(&arguments, json_get_string(options, "RollbackArguments", ""));
     if (scope.query != NULL) {

@@ -3,6 +3,7 @@
 
 #include "core/driver/exit.h"
 #include "core/driver/report/json_tree.h"
+#include "core/driver/words.h"
 #include "real-backend/run/account/commands.h"
 #include "real-backend/run/drive.h"
 #include "real-backend/run/history/history.h"
@@ -19,6 +20,19 @@
 const cJSON *past_node(const cJSON *past, const char *node)
 {
     return json_get_object(json_get(past, "Nodes"), node);
+}
+
+void past_set_last_run(cJSON *past, const struct cau_report *report)
+{
+    bool is_idle =
+        !report->rollback && (report->error.why == CAU_WHY_SUSPECT_UPDATE ||
+                              streq(report->status, cau_word_status(CAU_STATUS_SUCCEEDED)));
+    for (size_t i = 0; i < report->node_count; i++) {
+        is_idle &= report->nodes[i].succeeded == 0;
+    }
+    if (past != NULL) {
+        json_set(past, PAST_IDLE_RUN, cJSON_CreateBool(is_idle));
+    }
 }
 
 static cJSON *new_past(const struct snapshot *snapshot)
@@ -177,6 +191,7 @@ cJSON *past_gather(const struct run_request *request, const struct real_cluster 
         patched_add_report(past, &run->result, run->start);
         copies_add_report(past, &run->result, &marks);
         failing_add_report(past, &run->result, run->start);
+        past_set_last_run(past, &run->result);
     }
     failing_find(past, snapshot, &marks, &request->options);
     fetch_options(past, &source);

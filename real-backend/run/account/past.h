@@ -5,7 +5,8 @@
  *      "Nodes": {"n1": {State, LastComplete, RunId, Started, Reason, Message,
  *                       LockedOut, RollbackFailed, Before, LastUpdate}},
  *      "Failing": [{Node, Service, Last, RunId, Plugin}],
- *      "Copies": [{Node, RunId, UpdateId, Package, Installed}], "Former": [UpdateId]}
+ *      "Copies": [{Node, RunId, UpdateId, Package, Installed}], "Former": [UpdateId],
+ *      "IdleRun": the last run was an update that got through without installing anything}
  *
  * Only a run has "Command", which repeats it. "Before" has a LastComplete for each run that
  * installed something, to which a rollback returns. "Copies" are the suspects that nodes without a
@@ -27,7 +28,9 @@
 #include "real-backend/run/nodes.h"
 
 #define RUN_PAST_FILE "past.json"
+#define PAST_IDLE_RUN "IdleRun"
 
+struct cau_report;
 struct run;
 
 /* ---- past.c ---- */
@@ -36,6 +39,9 @@ struct run;
  * caller deletes the result. */
 cJSON *past_gather(const struct run_request *request, const struct real_cluster *cluster,
                    const struct real_answer *answer, const struct run_told *told);
+
+/* Sets PAST_IDLE_RUN. `past` may be NULL. */
+void past_set_last_run(cJSON *past, const struct cau_report *report);
 
 /* Sets run->past. The nodes are asked only if this run's advice or metrics need their reports. */
 void run_read_past(struct run *run, const struct real_answer *answer, const struct run_told *told);

@@ -141,9 +141,14 @@ static cJSON *get_before(cJSON *entry)
 }
 
 /* Returns whether the rollback has changed the node. */
-static bool add_rollback(cJSON *entry, const struct cau_node_result *node)
+static bool add_rollback(cJSON *entry, const struct cau_report *report,
+                         const struct cau_node_result *node)
 {
-    json_set(entry, "RollbackFailed", cJSON_CreateBool(node->succeeded == 0 && node->has_failed));
+    /* If a complete rollback was refused, a partial one can still be advised [SPEC 10.6]. */
+    bool is_refused = streq(node->error.id, cau_word_reason(CAU_WHY_ROLLBACK_REFUSED)) &&
+                      strstr(wire_text(report->command), " --partial") == NULL;
+    json_set(entry, "RollbackFailed",
+             cJSON_CreateBool(node->succeeded == 0 && node->has_failed && !is_refused));
     if (node->succeeded == 0) {
         return false;
     }
@@ -206,7 +211,7 @@ void patched_add_report(cJSON *past, const struct cau_report *report, const char
         if (*node->status == '\0' || streq(node->error.id, cau_word_reason(CAU_WHY_EXCLUDED))) {
             continue;
         }
-        if (report->rollback ? !add_rollback(entry, node)
+        if (report->rollback ? !add_rollback(entry, report, node)
                              : !add_update(entry, node, started, is_partial)) {
             continue;
         }

@@ -100,6 +100,7 @@ static void advise_on_marks(struct cau_items *advice, const struct run *run,
     CAU_REPORT report;
     cau_report_parse(&report, run->report);
     copies_add_report(past, &report, marks);
+    past_set_last_run(past, &report);
     marks_advise(advice, marks, request, past);
 }
 
@@ -133,6 +134,11 @@ int run_write_report(struct run *run)
                                           .locked_out = &locked_out,
                                           .replicated = &replicated,
                                           .failures = &failures};
+    if (status.why == CAU_WHY_SERVICE_KEEPS_FAILING) { /* as `caucus status` has it */
+        cau_items_set_commands(&advice, cluster, NULL, NULL);
+        failing_add_items(&advice, past);
+        failing_advise(&advice, past, marks);
+    }
     char *why = NULL;
     int code = fold_report(run, &findings, &why);
     /* During a run marks come and go, and the commands that clear them are refused. An automatic

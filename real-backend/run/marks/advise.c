@@ -1,5 +1,6 @@
 /* Advises how to clear the marks: first the rollback, if one can help, and then the next update. */
 #include "core/driver/report/account.h"
+#include "core/services/next_step.h"
 #include "real-backend/run/account/commands.h"
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/marks/marks.h"
@@ -19,15 +20,6 @@ static bool is_undone(const struct mark *mark)
     return mark_summarize(mark) == CAU_SUSPECTS_UNDONE;
 }
 
-/* The node has a fix that has not failed, so the next run judges it. */
-static bool awaits_check(const struct mark *mark)
-{
-    const struct cau_mark *row = mark_row(mark);
-    return !is_undone(mark) && mark_summarize(mark) != CAU_SUSPECTS_UNDOING &&
-           !(row->cause.checks & CAU_CHECK_AFTER_UNDO) &&
-           (row->has_fix || mark_summarize(mark) == CAU_SUSPECTS_REPLACED);
-}
-
 static bool has_several_packages(const struct marks *marks, const struct mark *mark,
                                  enum wire_suspect state)
 {
@@ -45,9 +37,7 @@ static void list_next_try(const struct marks *marks, const struct mark *mark, st
 {
     const struct cau_retry retry = cau_incidents_choose_retry(marks->store);
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        struct cau_update offer = {0};
-        cau_incidents_judge_offer(marks->store, retry, mark->index, i, &offer);
-        if (offer.undone && offer.retry) {
+        if (cau_suspect_is_tried_next(marks->store, retry, mark->index, i)) {
             strv_add(ret, marks->updates[i].id);
         }
     }
@@ -62,21 +52,41 @@ static bool has_rollback_failed(const struct adviser *adviser, const struct mark
             json_get_bool(past_node(adviser->past, mark->node), "RollbackFailed"));
 }
 
-/* Returns the plug-in with which a rollback would help this node, or NULL. */
-static const char *find_undoing_plugin(const struct adviser *adviser, const struct mark *mark)
+/* Returns the plug-in that can undo a suspect of this node, or NULL. A kernel that a rollback has
+ * left is the running one. */
+static const char *find_plugin(const struct marks *marks, const struct mark *mark)
 {
-    const struct marks *marks = adviser->marks;
-    if (is_undone(mark) || awaits_check(mark) || mark->has_left ||
-        has_rollback_failed(adviser, mark) ||
-        (mark_is_only_unchecked(mark) && !adviser->after_rollback)) {
-        return NULL;
-    }
-    for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (mark_state(mark, i) != WIRE_SUSPECT_NONE && plugin_can_undo(marks->updates[i].plugin)) {
+    for (uint32_t i = 0; !mark->has_left && i < marks->update_count; i++) {
+        enum cau_suspect_state state = cau_suspect_state(marks->store, mark->index, i);
+        bool is_kept = mark_row(mark)->undo_begun && mark_summarize(mark) == CAU_SUSPECTS_MIXED &&
+                       suspect_is_kernel(&marks->updates[i]);
+        if (state != CAU_SUSPECT_NONE && state < CAU_SUSPECT_UNDONE && !is_kept &&
+            plugin_can_undo(marks->updates[i].plugin)) {
             return marks->updates[i].plugin;
         }
     }
     return NULL;
+}
+
+static struct cau_mark_situation describe(const struct adviser *adviser, const struct mark *mark)
+{
+    return (struct cau_mark_situation){.can_undo = find_plugin(adviser->marks, mark) != NULL,
+                                       .rollback_failed = has_rollback_failed(adviser, mark),
+                                       .after_rollback = adviser->after_rollback,
+                                       .others_failed = mark->also_failed.count > 0,
+                                       .can_move = mark->moves.count > 0,
+                                       .run_was_idle = json_get_bool(adviser->past, PAST_IDLE_RUN),
+                                       .auto_rollback =
+                                           json_get_bool(adviser->options, "AutoRollback")};
+}
+
+/* Returns the plug-in with which a rollback would help this node, or NULL. */
+static const char *find_undoing_plugin(const struct adviser *adviser, const struct mark *mark)
+{
+    const struct cau_mark_situation situation = describe(adviser, mark);
+    return cau_mark_needs_rollback(mark->store, mark->index, &situation)
+               ? find_plugin(adviser->marks, mark)
+               : NULL;
 }
 
 /* Returns whether it has advised one. */
@@ -121,28 +131,26 @@ static void advise_on_copies(const struct adviser *adviser, const struct copy_gr
 
 static enum cau_item_id choose_update(const struct adviser *adviser, const struct mark *mark)
 {
-    bool failed_since = (mark_row(mark)->cause.checks & CAU_CHECK_AFTER_UNDO) != 0;
     if (mark->has_left) {
         return CAU_ADVICE_NODE_HAS_LEFT;
     }
-    if (has_rollback_failed(adviser, mark)) {
+    const struct cau_mark_situation situation = describe(adviser, mark);
+    switch (cau_mark_next_run(mark->store, mark->index, &situation)) {
+    case CAU_NEXT_RUN_AFTER_FAILED_ROLLBACK:
         return CAU_ADVICE_ROLLBACK_FAILED;
-    }
-    bool is_rolled_back = cau_mark_is_rolled_back(mark->store, mark->index);
-    if ((mark_is_only_unchecked(mark) || awaits_check(mark)) && !adviser->after_rollback &&
-        !is_rolled_back) {
+    case CAU_NEXT_RUN_WITH_SERVICE:
+        return mark->moves_primary ? CAU_ADVICE_PROVE_PROMOTION : CAU_ADVICE_PROVE_REPAIR;
+    case CAU_NEXT_RUN_AFTER_REPAIR:
+        return CAU_ADVICE_AFTER_REPAIR;
+    case CAU_NEXT_RUN_TRIES:
+        return CAU_ADVICE_TRY_AGAIN;
+    case CAU_NEXT_RUN_CHECKS:
         return CAU_ADVICE_CHECK_AGAIN;
-    }
-    if (!is_rolled_back || failed_since) {
-        return mark->moves_primary     ? CAU_ADVICE_PROVE_PROMOTION
-               : mark->moves.count > 0 ? CAU_ADVICE_PROVE_REPAIR
-                                       : CAU_ADVICE_AFTER_REPAIR;
+    case CAU_NEXT_RUN_WITH_NEWER:
+        break;
     }
     STRV tried = {0};
     list_next_try(adviser->marks, mark, &tried);
-    if (tried.count > 0 && json_get_bool(adviser->options, "AutoRollback")) {
-        return CAU_ADVICE_TRY_AGAIN;
-    }
     return tried.count == 0 && has_several_packages(adviser->marks, mark, WIRE_SUSPECT_UNDONE)
                ? CAU_ADVICE_AFTER_ROLLBACK_OF_SEVERAL
                : CAU_ADVICE_AFTER_ROLLBACK;

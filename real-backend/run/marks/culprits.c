@@ -30,7 +30,8 @@ void run_list_used_packages(struct run *run, const struct snapshot *snapshot, co
         const struct service *member = services_find(&snapshot->services, resource->id);
         /* The programs of a bundle come from its image, not from the node's packages. */
         if (member == NULL || resource->kind != CIB_PRIMITIVE ||
-            resource->top->kind == CIB_BUNDLE || !cib_is_within(resource, service)) {
+            resource->top->kind == CIB_BUNDLE || service == NULL ||
+            !cib_is_within(resource, service)) {
             continue;
         }
         struct wire_agent *agent = ARRAY_APPEND(calls.list, calls.count);
@@ -50,7 +51,7 @@ void run_list_used_packages(struct run *run, const struct snapshot *snapshot, co
                                .request_count = 1,
                                .said = on_reply,
                                .ctx = ret};
-    if (calls.count > 0) {
+    if (calls.count > 0 || service == NULL) {
         real_ask_each(&run->cluster, &asked, 1, (cau_msec)TIMEOUT_S * 1000);
     }
 }

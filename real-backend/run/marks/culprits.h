@@ -6,7 +6,8 @@
 
 struct run;
 
-/* Adds the names of the packages that a service uses on a node. Adds none if that is not known. */
+/* Adds the names of the packages that a service uses on a node or, if `service` is NULL, whose
+ * installation has failed there. Adds none if that is not known. */
 void run_list_used_packages(struct run *run, const struct snapshot *snapshot, const char *node,
                             const char *service, struct strv *ret);
 

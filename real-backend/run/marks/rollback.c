@@ -442,7 +442,7 @@ static int set_plugin(struct rollback *rollback, const struct strv *plugin)
         cau_table_add(&table, rollback->inherited.pairs[i].name,
                       rollback->inherited.pairs[i].value);
     }
-    if (!rollback->continues && cau_auto_rollback_is(&options->policy)) {
+    if (!rollback->continues && (cau_auto_rollback_is(&options->policy) || options->partial)) {
         cau_table_add(&table, UNDO_PARTLY, "true");
     }
     add_runs(rollback, &table);

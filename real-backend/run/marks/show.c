@@ -1,5 +1,6 @@
 /* Renders marks for `status`, `check`, the end of a run and its notices. */
 #include "core/driver/report/account.h"
+#include "core/services/next_step.h"
 #include "core/util/plain.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/marks/marks.h"
@@ -13,8 +14,7 @@ static bool is_undone(const struct mark *mark)
 
 bool mark_is_only_unchecked(const struct mark *mark)
 {
-    return mark_row(mark)->cause.why == CAU_WHY_UNCHECKED && !is_undone(mark) &&
-           mark->also_failed.count == 0;
+    return cau_mark_is_only_unchecked(mark->store, mark->index, mark->also_failed.count > 0);
 }
 
 char *marks_join_ids(const struct strv *ids)

@@ -438,6 +438,9 @@ static int check_flags(const struct run_request *request)
         return wrong(request, request->approved != NULL ? "--approved" : "--retry-suspects",
                      "cannot be combined with a rollback");
     }
+    if (given->partial && !given->policy.rollback) {
+        return wrong(request, "--partial", "applies only to a rollback");
+    }
     if (given->keep_suspect_count > 0 && (given->policy.rollback || given->policy.retry_suspects)) {
         return wrong(request, "--keep-suspects",
                      given->policy.rollback ? "cannot be combined with a rollback"

@@ -69,7 +69,7 @@ void tb_add_install(struct cau_text *text, const struct scenario_update *update,
 {
     cau_text_printf(text, "%s ", package);
     tb_add_seconds(text, update->install.a);
-    if (update->fate == FATE_FAILS) {
+    if (update->fate == FATE_FAILS || update->fate == FATE_ABORTS) {
         cau_text_say(text, " always");
     } else {
         cau_text_printf(text, " %u", update->failures);

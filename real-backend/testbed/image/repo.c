@@ -62,10 +62,13 @@ static int write_contents(const struct tb_tree *tree, const struct scenario_upda
                           const char *name, char **reterr_why)
 {
     CAU_TEXT(text);
-    cau_text_say(&text, "#!/bin/sh\n[ \"$1\" != configure ] || exec /" TB_LIB "/update ");
+    bool aborts = u->fate == FATE_ABORTS;
+    cau_text_printf(&text, "#!/bin/sh\n[ \"$1\" != %s ] || exec /" TB_LIB "/update ",
+                    aborts ? "upgrade" : "configure");
     tb_add_install(&text, u, name, "file");
     cau_text_say(&text, "\n");
-    int r = tb_tree_put_text(tree, "DEBIAN/postinst", 0755, &text, reterr_why);
+    int r = tb_tree_put_text(tree, aborts ? "DEBIAN/preinst" : "DEBIAN/postinst", 0755, &text,
+                             reterr_why);
     CAU_OWNED char *path = xasprintf("usr/share/%s/version", name);
     r = r < 0 ? r : tb_tree_put(tree, path, 0644, TB_NEW "\n", sizeof TB_NEW "\n" - 1, reterr_why);
     if (r < 0 || u->size == 0) {

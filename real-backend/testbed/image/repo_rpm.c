@@ -80,7 +80,8 @@ static int build_update(struct build *build, const struct scenario_update *updat
                         update->size < TB_PADDING_MAX ? update->size : TB_PADDING_MAX);
     }
     if (is_new) {
-        cau_text_say(&body, "%post\nexec /" TB_LIB "/update ");
+        cau_text_printf(&body, "%s\nexec /" TB_LIB "/update ",
+                        update->fate == FATE_ABORTS ? "%pre" : "%post");
         tb_add_install(&body, update, package, "none");
     }
     cau_text_printf(&body, "\n%%files\n/usr/share/%s\n", package);

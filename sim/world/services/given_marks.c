@@ -54,6 +54,7 @@ static void add_given_suspects(struct sim_world *w, uint32_t update)
     const struct scenario_update *given = &s->updates[update];
 
     suspects(w)[update].used = given->likely;
+    suspects(w)[update].rejected = given->rejected;
     for (uint32_t i = 0; i < given->installed_on_count; i++) {
         add_given_suspect(w, given->installed_on[i], update, true);
     }

@@ -148,9 +148,15 @@ static bool has_failed_monitor(const struct sim_world *w, const struct cau_mark_
     return false;
 }
 
-static bool is_used(const struct scenario *s, const struct scenario_update *update,
+static bool is_used(const struct sim_world *w, uint32_t node, uint32_t index,
                     const struct cau_cause *cause)
 {
+    const struct scenario *s = w->scenario;
+    const struct scenario_update *update = &s->updates[index];
+
+    if (cause->why == CAU_WHY_INSTALL_UNFINISHED) {
+        return sim_world_update_unfinished(w, node, index);
+    }
     for (uint32_t i = 0; i < update->used_by_count; i++) {
         if (s->services[update->used_by[i]].id == cause->service) {
             return true;
@@ -181,21 +187,23 @@ static void add_suspects(struct sim_world *w, uint32_t coordinator,
     bool blames = change->op == CAU_MARK_BLAME;
 
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        uint16_t flags = sim_have_of(w, node)[u];
         bool adds = change->op == CAU_MARK_ROLL_BACK
                         ? sim_world_undo_offered(w, coordinator, node, u)
-                        : adds_last && sim_world_update_installed(w, node, u) &&
+                        : adds_last && (flags & (HAVE_INSTALLED | HAVE_UNFINISHED)) &&
                               sim_installed_in(w, node)[u] == last;
 
         if (adds) {
             cau_incidents_add(&store, incident, node, u,
-                              sim_have_of(w, node)[u] & HAVE_REPLACED ? CAU_SUSPECT_REPLACED
-                                                                      : CAU_SUSPECT_INSTALLED,
+                              flags & HAVE_REPLACED     ? CAU_SUSPECT_REPLACED
+                              : flags & HAVE_UNFINISHED ? CAU_SUSPECT_UNFINISHED
+                                                        : CAU_SUSPECT_INSTALLED,
                               blames);
         } else if (is_being_installed(w, node, u)) {
             cau_incidents_add(&store, incident, node, u, CAU_SUSPECT_UNCONFIRMED, false);
         }
         if (blames && cau_incident_of(&store, u) == incident) {
-            suspects(w)[u].used |= is_used(w->scenario, &w->scenario->updates[u], &incident->cause);
+            suspects(w)[u].used |= is_used(w, node, u, &incident->cause);
         }
     }
 }
@@ -260,13 +268,30 @@ static bool is_released(const struct sim_world *w, uint32_t coordinator, uint32_
     return options->keep_suspect_count > 0;
 }
 
-void sim_marks_release(struct sim_world *w, uint32_t coordinator)
+/* Like a real coordinator, this sees only the failures that the cluster still has on record. */
+static void read_failures(struct sim_world *w, const struct cau_incidents *store)
+{
+    for (uint32_t n = 0; n < w->scenario->node_count; n++) {
+        for (uint32_t i = 0; !nodes(w)[n].as_given && i < w->scenario->service_count; i++) {
+            cau_msec last = marks(w)[n].cause.service == w->scenario->services[i].id
+                                ? sim_failures_on_record(w, i, n).last
+                                : 0;
+
+            if (last != 0) {
+                cau_incidents_on_failure(store, n, w->now - MS(sim_core_time(w) - last + 1));
+            }
+        }
+    }
+}
+
+void sim_marks_on_claim(struct sim_world *w, uint32_t coordinator)
 {
     const struct cau_incidents store = sim_incidents(w);
 
     if (w->marked_nodes == 0) {
         return;
     }
+    read_failures(w, &store);
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         const struct cau_incident *incident = cau_incident_of(&store, u);
 
@@ -288,7 +313,10 @@ void sim_marks_on_version(struct sim_world *w, uint32_t node, uint32_t update)
     const struct cau_incidents store = sim_incidents(w);
     uint16_t flags = sim_have_of(w, node)[update];
 
-    if ((flags & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED) {
+    if (flags & HAVE_UNFINISHED) {
+        cau_incidents_on_install(&store, node, update);
+        cau_incidents_set_state(&store, node, update, CAU_SUSPECT_UNFINISHED);
+    } else if ((flags & (HAVE_INSTALLED | HAVE_REPLACED)) == HAVE_INSTALLED) {
         cau_incidents_on_install(&store, node, update);
     } else {
         cau_incidents_set_state(&store, node, update,
@@ -304,7 +332,8 @@ void sim_marks_on_scan(struct sim_world *w, const struct op *o)
         return;
     }
     for (uint32_t u = 0; sim_is_marked(w, o->node) && u < w->scenario->update_count; u++) {
-        if (sim_world_is_suspect(w, o->node, u) && w->scenario->updates[u].plugin == o->plugin) {
+        if (sim_world_is_suspect(w, o->node, u) && w->scenario->updates[u].plugin == o->plugin &&
+            !sim_world_update_unfinished(w, o->node, u)) {
             bool offered = sim_update_wanted(w, o->node, u);
 
             if (offered && sim_world_update_installed(w, o->node, u)) {
@@ -333,6 +362,9 @@ static void judge_offer(const struct sim_world *w, const struct op *o, uint32_t 
     bool released = w->scenario->coordinators[o->coordinator].options.what_if &&
                     is_released(w, o->coordinator, update);
 
+    if (sim_world_update_unfinished(w, o->node, update)) {
+        return; /* it is only finished */
+    }
     cau_incidents_judge_offer(&store, retry, sim_is_marked(w, o->node) ? o->node : CAU_NO_NODE,
                               released ? store.update_count : update, ret);
 }

@@ -52,10 +52,22 @@ static bool restores_former_suspect(const struct sim_world *w, uint32_t node, ui
     return false;
 }
 
+static bool is_on_node(const struct sim_world *w, uint32_t node, uint32_t update)
+{
+    return (sim_have_of(w, node)[update] & (HAVE_INSTALLED | HAVE_UNFINISHED)) != 0;
+}
+
+static bool is_partial(const struct sim_world *w, uint32_t coordinator)
+{
+    const struct scenario_coordinator *who = &w->scenario->coordinators[coordinator];
+
+    return who->automatic || who->options.partial;
+}
+
 /* Is the suspect installed, or replaced only by suspects, whose rollback would restore it? */
 static bool is_suspect_in_effect(const struct sim_world *w, uint32_t node, uint32_t index)
 {
-    if (!sim_world_is_suspect(w, node, index) || !(sim_have_of(w, node)[index] & HAVE_INSTALLED)) {
+    if (!sim_world_is_suspect(w, node, index) || !is_on_node(w, node, index)) {
         return false;
     }
     for (uint32_t u = index + 1; u < w->scenario->update_count; u++) {
@@ -80,7 +92,7 @@ static bool is_to_undo(const struct sim_world *w, uint32_t coordinator, uint32_t
     const uint32_t *runs = sim_installed_in(w, node);
     bool has_suspect = false;
 
-    if ((sim_have_of(w, node)[update] & HAVE_INSTALLED) == 0) {
+    if (!is_on_node(w, node, update)) {
         return false;
     }
     if ((sim_have_of(w, node)[update] & HAVE_REPLACED) != 0) {
@@ -104,7 +116,7 @@ static bool cannot_be_undone(const struct sim_world *w, uint32_t node, uint32_t 
            (sim_have_of(w, node)[index] & HAVE_NO_WAY_BACK) || is_running_kernel(w, node, update);
 }
 
-/* An automatic rollback keeps what cannot be undone, and what that requires or has replaced
+/* A partial rollback keeps what cannot be undone, and what that requires or has replaced
  * [SPEC 10.7]. */
 static bool is_kept(const struct sim_world *w, uint32_t coordinator, uint32_t node, uint32_t index)
 {
@@ -129,14 +141,13 @@ bool sim_world_undo_offered(const struct sim_world *w, uint32_t coordinator, uin
                             uint32_t update)
 {
     return is_to_undo(w, coordinator, node, update) &&
-           !(w->scenario->coordinators[coordinator].automatic &&
-             is_kept(w, coordinator, node, update));
+           !(is_partial(w, coordinator) && is_kept(w, coordinator, node, update));
 }
 
 bool sim_undo_is_refused(const struct sim_world *w, const struct op *o)
 {
     bool any_kept = false, any_offered = false;
-    bool is_manual = !w->scenario->coordinators[o->coordinator].automatic;
+    bool is_exact = !is_partial(w, o->coordinator);
 
     for (uint32_t u = 0; sim_rolls_back(w, o->coordinator) && u < w->scenario->update_count; u++) {
         if (w->scenario->updates[u].plugin != o->plugin ||
@@ -146,7 +157,7 @@ bool sim_undo_is_refused(const struct sim_world *w, const struct op *o)
         if (!sim_world_undo_offered(w, o->coordinator, o->node, u)) {
             any_kept = true;
         } else if (cannot_be_undone(w, o->node, u) ||
-                   (is_manual && restores_former_suspect(w, o->node, u))) {
+                   (is_exact && restores_former_suspect(w, o->node, u))) {
             return true;
         } else {
             any_offered = true;
@@ -230,7 +241,7 @@ static void install(struct sim_world *w, const struct op *o, uint32_t index)
             end_harm(w, o->node, &w->scenario->updates[update->replaces[i]]);
         }
         flags[update->replaces[i]] |= HAVE_REPLACED;
-        flags[update->replaces[i]] &= (uint16_t)~HAVE_HALF;
+        flags[update->replaces[i]] &= (uint16_t) ~(HAVE_HALF | HAVE_UNFINISHED);
     }
     n->last_run = sim_installed_in(w, o->node)[index] = coords(w)[o->coordinator].run;
     flags[index] |= HAVE_INSTALLED;
@@ -245,6 +256,9 @@ static void undo(struct sim_world *w, uint32_t node, uint32_t index)
     const struct scenario_update *update = &w->scenario->updates[index];
     uint16_t *flags = sim_have_of(w, node);
 
+    if (!(flags[index] & HAVE_INSTALLED)) {
+        return; /* it was unfinished, and has replaced nothing */
+    }
     flags[index] &= (uint16_t)~HAVE_INSTALLED;
     if (update->undo == UNDO_STAYS_BROKEN) {
         flags[index] |= HAVE_DAMAGE;
@@ -258,6 +272,22 @@ static void undo(struct sim_world *w, uint32_t node, uint32_t index)
         if (flags[update->replaces[i]] & HAVE_INSTALLED) {
             begin_harm(w, node, &w->scenario->updates[update->replaces[i]]);
         }
+    }
+}
+
+void sim_version_leave_unfinished(struct sim_world *w, const struct op *o, uint32_t update)
+{
+    struct node *n = &nodes(w)[o->node];
+    uint16_t *flags = &sim_have_of(w, o->node)[update];
+
+    if (!(*flags & HAVE_UNFINISHED)) {
+        n->last_run = sim_installed_in(w, o->node)[update] = coords(w)[o->coordinator].run;
+        n->as_given = false;
+        *flags |= HAVE_UNFINISHED;
+        if (!w->scenario->coordinators[o->coordinator].options.keep_old_packages) {
+            *flags |= HAVE_NO_WAY_BACK;
+        }
+        sim_marks_on_version(w, o->node, update);
     }
 }
 

@@ -32,7 +32,9 @@ ends 64 status root@n1 --notify journal
 echo "n2 fails before any update, and n1 only once"
 crashes n2 n2
 offer 2 1
-night 0 --out "$tmp/first"
+night 1
+printed ServiceKeepsFailing
+night 0 --out "$tmp/first" --allow-failing-services
 first=$(jq -r .ClusterResult.RunId "$tmp/first/report.json")
 crashes n1 n2
 status_has '["Healthy"]'
@@ -54,7 +56,7 @@ cp "$tmp/cib" "$paper/cib"
 
 echo "a run writes the metrics too, and so does the role between runs"
 rm "$metrics"
-coordinate root@n1 --force --no-forecast --cau-plugin-name zypper --notify "metrics=$tmp"
+coordinate root@n1 --force --no-forecast --cau-plugin-name zypper --notify "metrics=$tmp" --allow-failing-services
 await [ -e "$metrics" ]
 exits 0
 failing_are "n1 $first"
@@ -66,9 +68,17 @@ role_kill
 role remove
 failing_are "n1 $first"
 
-echo "a later update may be the fix; if it is not, the first one is still named"
+echo "no run begins; it blames no update, and prints what status prints [SPEC 10.10]"
 offer 2 2
-night 0
+night 1
+printed "^Now  *web .* n1 .*$(printf %.8s "$first")"
+printed '^Next .*--allow-failing-services'
+printed "^Next .*caucus rollback root@n1 $(printf %.8s "$first") --partial"
+versions_are tls '1 1'
+status_has '["FailingSinceUpdate","RollBackLate"]'
+
+echo "a later update may be the fix; if it is not, the first one is still named"
+night 0 --allow-failing-services
 status_has '["Healthy"]'
 crashes n1
 status_has '["FailingSinceUpdate","RollBackLate"]'

@@ -1,6 +1,8 @@
 #!/bin/sh
 # An automatic rollback keeps the running kernel and undoes the rest, also after a takeover. Uses real apt.
 . tests/cli/paper_apt.sh
+. tests/cli/advice.sh
+caucus() { "$CAUCUS" "$@" --force --no-forecast; }
 
 cluster_with_apt 2
 mkdir -p "$tmp/kernel/DEBIAN" "$tmp/kernel/boot"
@@ -17,6 +19,13 @@ ends 1 rollback root@n1 --force
 want "the selection is wanted: $(cat "$tmp/out" "$tmp/err")" grep -q "cau-plugin-arguments 'Exclude=image'" "$tmp/out" "$tmp/err"
 versions_are app '2 1'
 ends 64 rollback root@n1 --force --cau-plugin-arguments UndoPartly=true
+
+echo "the rollback that status advises keeps the kernel"
+ends 0 status root@n1
+cp "$tmp/out" "$tmp/status"
+want "the advice must work" follow ROLL_BACK "$tmp/status" 0
+versions_are app '1 1'
+ends 64 run root@n1 --force --partial
 
 echo "an automatic rollback is interrupted, and its successor keeps the kernel too"
 cluster_with_apt 2

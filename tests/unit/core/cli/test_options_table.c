@@ -90,6 +90,8 @@ static const char *const ours[] = {
     "rollback",
     "auto_rollback",
     "keep_suspects",
+    "allow_failing_services",
+    "partial",
 };
 
 /* MaxFailedNodes -> max_failed_nodes */

@@ -1,0 +1,99 @@
+/* Rules about a cluster that is not ready for further updates: S101 and S102 [SPEC 10.1, 10.10].
+ * They are part of the judge, which keeps the world. */
+#include "sim/checker/state.h"
+
+#define RECENT_MS ((cau_msec)12 * 3600 * 1000)
+
+bool checker_has_unfinished_update(const struct sim_checker *c, const struct sim_world *world,
+                                   uint32_t node)
+{
+    for (uint32_t u = 0; u < c->scenario->update_count; u++) {
+        if (sim_world_update_unfinished(world, node, u)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_left_unfinished(const struct sim_checker *c, uint32_t node)
+{
+    return c->judged[node].run.left_unfinished &&
+           checker_has_unfinished_update(c, c->judge.world, node);
+}
+
+/* The facts of a node name only the service that has failed last, so this looks at that one. */
+static bool keeps_failing_on(const struct sim_checker *c, uint32_t node)
+{
+    cau_msec latest = CAU_NEVER;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < c->scenario->service_count; i++) {
+        uint32_t failures = sim_world_fail_count(c->judge.world, i, node);
+        if (failures > 0 && sim_world_failure_age(c->judge.world, i, node) < latest) {
+            latest = sim_world_failure_age(c->judge.world, i, node);
+            count = c->scenario->services[i].guarded ? failures : 0;
+        }
+    }
+    /* The coordinator may have missed the latest failure, and its clock may differ. */
+    return count > 2 && count < SCENARIO_INFINITY && latest < RECENT_MS / 2;
+}
+
+static bool must_refuse(const struct sim_checker *c)
+{
+    const struct cau_policy *policy = &run_options(c)->policy;
+    bool is_failing = false;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        is_failing |= keeps_failing_on(c, n) && !checker_is_excluded(c, c->run.holder, n);
+    }
+    return is_failing && !c->any_marked && !policy->allow_failing_services && !policy->rollback &&
+           policy->recover_limit_ms > 0;
+}
+
+static void check_refusal(struct sim_checker *c)
+{
+    bool has_repeated = c->scenario->fail_count_count > 0 || c->judge.failed_monitors > 1 ||
+                        c->judge.happened[SIM_MIGRATION_FAILED];
+    if (violates(c, RULE_S102, !has_repeated || run_options(c)->policy.allow_failing_services)) {
+        checker_violation(c, c->now, "S102: the run is refused although no service keeps failing");
+    }
+}
+
+void readiness_record(struct sim_checker *c, const struct cau_record *record)
+{
+    if (record->type == CAU_REC_ACTIVITY_ID_MAP) {
+        c->run.must_refuse = c->run.lockings == 1 && must_refuse(c);
+    } else if (record->type == CAU_REC_CLUSTER_RESULT &&
+               record->why == CAU_WHY_SERVICE_KEEPS_FAILING) {
+        check_refusal(c);
+    } else if (record->transient && record->why == CAU_WHY_UPDATE_FAILED &&
+               !run_options(c)->policy.rollback) {
+        c->judged[record->node].run.left_unfinished =
+            checker_has_unfinished_update(c, c->judge.world, record->node);
+    }
+}
+
+void check_ready_to_begin(struct sim_checker *c, const struct sim_event *event)
+{
+    if (violates(c, RULE_S102, c->run.must_refuse)) {
+        checker_violation(c, event->at, "S102: %s starts although a service keeps failing",
+                          node_name(c, event->node));
+    }
+    /* In parallel, a node may have begun its turn long before its drain. A successor knows only
+     * what its predecessor could store. */
+    bool is_judged = run_options(c)->policy.max_parallel_nodes == 1 && c->run.lockings == 1;
+    for (uint32_t n = 0; is_judged && n < c->scenario->node_count; n++) {
+        if (c->judged[n].run.left_unfinished &&
+            violates(c, RULE_S101, n != event->node && is_left_unfinished(c, n))) {
+            checker_violation(c, event->at, "S101: %s starts although %s has unfinished packages",
+                              node_name(c, event->node), node_name(c, n));
+        }
+    }
+}
+
+void check_unfinished_is_marked(struct sim_checker *c, uint32_t node, sim_nsec now)
+{
+    if (c->run.lockings == 1 && is_left_unfinished(c, node) &&
+        violates(c, RULE_S101, !cau_mark_names_cause(actual_node(c->judge.world, node).mark))) {
+        checker_violation(c, now, "S101: %s has unfinished packages, but is not blamed",
+                          node_name(c, node));
+    }
+}
