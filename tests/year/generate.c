@@ -18,8 +18,8 @@
  */
 #define MONTH  (6 * DAY)
 
-const char *const year_series_names[YEAR_SERIES] = {"noise", "bad", "rollback", "canary",
-                                                    "typical"};
+const char *const year_series_names[YEAR_SERIES] = {"noise",  "bad",     "rollback",
+                                                    "canary", "typical", YEAR_WITH_ADMIN};
 
 /* The pool of packages: the kernel, the shared libraries, one for each service, and the rest. */
 #define KERNEL         0u
@@ -450,12 +450,16 @@ static char *assume_typical(const char *text)
 char *year_generate(enum year_series series, uint64_t number)
 {
     static const unsigned sizes[] = {2, 2, 2, 2, 2, 2, 3, 3, 3, 4, 5, 8};
+    const char *name = series == YEAR_OBEDIENT ? YEAR_WITH_ADMIN : "year";
+    if (series == YEAR_OBEDIENT) {
+        series = number % 2 == 0 ? YEAR_BAD : YEAR_ROLLBACK;
+    }
     struct draft draft = {.dice = {.state = number * 0xD1342543DE82EF95u + 1}, .series = series};
     struct draft *d = &draft;
 
     cau_text_init(&d->text);
     d->nodes = sizes[roll(&d->dice) % ARRAY_SIZE(sizes)];
-    PUT("{'caucus':1,'name':'year','seed':%u", (unsigned)(number % 1000000));
+    PUT("{'caucus':1,'name':'%s','seed':%u", name, (unsigned)(number % 1000000));
     put_cluster(d);
     put_roles(d);
     put_updates(d);

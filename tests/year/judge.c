@@ -4,6 +4,8 @@
 #include "core/util/json.h"
 #include "core/util/owned.h"
 #include "sim/run/run.h"
+#include "tests/year/admin.h"
+#include "tests/year/generate.h"
 
 #include <string.h>
 
@@ -21,12 +23,13 @@ const char *const year_finding_names[YEAR_FINDINGS] = {
     [YEAR_BANNED] = "a service is banned",
     [YEAR_DEAD_NODE] = "a node is dead",
     [YEAR_IRREVERSIBLE] = "a bad update cannot be undone",
-    [YEAR_NO_INSTALL] = "an update does not install",
     [YEAR_UNNOTICED] = "a bad update went unnoticed in its first run",
     [YEAR_TRIES_USED] = "the tries are used up",
     [YEAR_STUCK] = "the cluster is stuck",
     [YEAR_BROKEN] = "a node stays broken",
     [YEAR_TOO_OFTEN] = "an update broke a service TOO OFTEN",
+    [YEAR_REFUSED] = "an advised step was REFUSED",
+    [YEAR_NO_EFFECT] = "an advised step had NO EFFECT",
     [YEAR_MISSED] = "MISSED a repeated failure",
     [YEAR_ENDLESS] = "ENDLESS"};
 const char *const year_defect_names[YEAR_DEFECTS] = {
@@ -61,6 +64,7 @@ struct history {
 struct year {
     const struct scenario *scenario;
     struct year_verdict *verdict;
+    struct admin *admin; /* or NULL */
     struct month month;
     struct history *updates;
     uint32_t *bad, bad_count; /* the indexes of the bad updates */
@@ -300,8 +304,12 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
 
 static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *record)
 {
-    struct month *month = &((struct year *)ctx)->month;
+    struct year *year = ctx;
+    struct month *month = &year->month;
 
+    if (year->admin != NULL) {
+        admin_record(year->admin, coordinator, record);
+    }
     if (coordinator == month->coordinator && record->type == CAU_REC_CLUSTER_RESULT) {
         month->status = record->status;
         month->cause = record->cause != CAU_WHY_NONE ? record->cause : record->why;
@@ -379,7 +387,8 @@ static enum year_defect defect_of(const struct scenario_update *update)
     static const enum year_defect by_fate[] = {[FATE_FAILS] = YEAR_FAILS,
                                                [FATE_FALLS_BACK] = YEAR_FALLS_BACK,
                                                [FATE_KILLS] = YEAR_KILLS,
-                                               [FATE_CRASHES] = YEAR_CRASHES};
+                                               [FATE_CRASHES] = YEAR_CRASHES,
+                                               [FATE_ABORTS] = YEAR_FAILS};
 
     return update->break_count > 0         ? YEAR_BREAKS
            : update->destabilize_count > 0 ? YEAR_DESTABILIZES
@@ -475,9 +484,6 @@ static enum year_finding find_obstacle(const struct year *year, const struct sim
 
         if (history->unnoticed && on_any_node(world, year->bad[i], sim_world_update_harms)) {
             return YEAR_UNNOTICED;
-        }
-        if (year->scenario->updates[year->bad[i]].fate == FATE_FAILS && history->tried_on != 0) {
-            return YEAR_NO_INSTALL;
         }
     }
     return YEAR_FINE;
@@ -579,7 +585,7 @@ static void judge_month(struct year *year, const struct sim_world *world)
                               on_any_node(world, year->bad[i], sim_world_update_harms) &&
                               !on_any_node(world, year->bad[i], sim_world_is_suspect);
         count_spread(year, year->bad[i]);
-        year->verdict->uncovered |= history->unnoticed || counts->spread[YEAR_FAILS].updates > 0;
+        year->verdict->uncovered |= history->unnoticed;
         count_break(year, history);
         if (history->breaks > YEAR_BREAKS_MOST && !history->unnoticed &&
             year->scenario->coordinators[month->coordinator].options.policy.auto_rollback) {
@@ -605,6 +611,17 @@ static void begin_month(struct year *year, const struct sim_world *world, uint32
     }
 }
 
+static void follow_advice(struct year *year, struct sim_play *simulation)
+{
+    enum admin_outcome outcome = admin_follow_advice(year->admin, simulation);
+
+    year->verdict->counts.steps = year->admin->steps;
+    if (outcome != ADMIN_DONE) {
+        year->month.cause = year->admin->reason;
+        report(year, outcome == ADMIN_REFUSED ? YEAR_REFUSED : YEAR_NO_EFFECT);
+    }
+}
+
 static void simulate_months(struct year *year, struct sim_play *simulation)
 {
     const struct scenario *scenario = year->scenario;
@@ -623,6 +640,9 @@ static void simulate_months(struct year *year, struct sim_play *simulation)
         begin_month(year, world, i);
         sim_play_until(simulation, start + 2 * DAY);
         judge_month(year, world);
+        if (year->admin != NULL) {
+            follow_advice(year, simulation);
+        }
     }
     close_incident(year);
 }
@@ -638,13 +658,19 @@ bool year_judge(const char *text, struct year_verdict *ret, char **reterr_why)
     CAU_OWNED struct history *updates = xcalloc(scenario->update_count, sizeof *updates);
     CAU_OWNED uint32_t *bad = xcalloc(scenario->update_count, sizeof *bad);
     CAU_OWNED uint32_t *drained_from = xcalloc(scenario->role_count, sizeof *drained_from);
+    CAU_AT_END(admin_clear) struct admin admin = {0};
+    bool has_admin = streq(scenario->name, YEAR_WITH_ADMIN);
+    if (has_admin) {
+        admin_init(&admin, scenario);
+    }
     struct year year = {.scenario = scenario,
+                        .admin = has_admin ? &admin : NULL,
                         .verdict = ret,
                         .updates = updates,
                         .bad = bad,
                         .drained_from = drained_from};
     const struct sim_watch watch = {.ctx = &year, .event = on_event, .record = on_record};
-    const struct sim_run_options options = {.scenario = scenario,
+    const struct sim_run_options options = {.scenario = has_admin ? &admin.scenario : scenario,
                                             .seed = scenario->seed,
                                             .engine = ENGINE_HEAP,
                                             .watch = &watch,

@@ -14,15 +14,16 @@ enum year_finding {
     YEAR_DEAD_NODE,
     YEAR_IRREVERSIBLE,
     /* An incident needs a person for another reason: */
-    YEAR_NO_INSTALL, /* an update fails to install, which stops each run until it is excluded */
     YEAR_UNNOTICED,  /* the run that installed a bad update has not seen it fail */
     YEAR_TRIES_USED, /* two tries of suspects have failed, and a good update is still withheld */
     YEAR_STUCK,  /* three runs without a fault have left a node behind, and none has caught up */
     YEAR_BROKEN, /* after two runs in a row, a node has an update that made a service fail there */
     YEAR_TOO_OFTEN, /* with auto_rollback, a suspect broke a service in too many runs */
     /* Never acceptable: */
-    YEAR_MISSED,  /* exit code 0, although an update's failures repeated during the run */
-    YEAR_ENDLESS, /* a run did not end within two days */
+    YEAR_REFUSED,   /* Caucus has refused a step that it had advised */
+    YEAR_NO_EFFECT, /* or it advises one again that has changed nothing */
+    YEAR_MISSED,    /* exit code 0, although an update's failures repeated during the run */
+    YEAR_ENDLESS,   /* a run did not end within two days */
     YEAR_FINDINGS
 };
 extern const char *const year_finding_names[YEAR_FINDINGS];
@@ -49,6 +50,7 @@ struct year_spread {
 /* Only numbers, so that years can be added up. */
 struct year_counts {
     uint32_t runs;
+    uint32_t steps;        /* that the administrator has taken */
     uint32_t blames;       /* runs that marked a node */
     uint32_t false_blames; /* those of them in which no marked node had a bad update */
     uint32_t lost_first;   /* false blames of a node that died before another had its updates */
@@ -66,7 +68,7 @@ struct year_counts {
 struct year_verdict {
     struct year_counts counts;
     uint32_t month;      /* of the finding, from 1 */
-    bool uncovered;      /* a bad update did not install, or was left unnoticed */
+    bool uncovered;      /* a bad update was left unnoticed */
     uint8_t finding;     /* enum year_finding: the first of the gravest kind */
     uint8_t reason;      /* enum cau_reason that this run reported */
     uint8_t false_blame; /* enum cau_reason of the first mark without a bad update, or none */

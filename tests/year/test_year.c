@@ -26,7 +26,7 @@
 #define YEARS_LEAST         500
 #define MEAN_BREAKS_PERCENT 170
 #define TIMELY_PERCENT      80
-#define PERSON_PERCENT      6   /* apart from updates that do not install or went unnoticed */
+#define PERSON_PERCENT      6   /* apart from updates that went unnoticed */
 #define TOO_OFTEN_YEARS     100 /* one in so many years, rounded up, may have that finding */
 
 /* Years with the same outcome. */
@@ -81,6 +81,7 @@ static void add_to_group(struct group *group, uint64_t year)
 static void add_counts(struct year_counts *sum, const struct year_counts *counts)
 {
     sum->runs += counts->runs;
+    sum->steps += counts->steps;
     sum->blames += counts->blames;
     sum->false_blames += counts->false_blames;
     sum->lost_first += counts->lost_first;
@@ -183,7 +184,7 @@ static void print_outcomes(const struct year_counts *counts)
     printf("  incidents: %u\n", count_incidents(counts, YEAR_FINE, YEAR_BROKEN));
     print_needs(counts, "for a ban, a dead node or an update that cannot be undone", YEAR_BANNED,
                 YEAR_IRREVERSIBLE);
-    print_needs(counts, "for another reason", YEAR_NO_INSTALL, YEAR_BROKEN);
+    print_needs(counts, "for another reason", YEAR_UNNOTICED, YEAR_BROKEN);
 }
 
 static void print_series(const struct series *series)
@@ -192,6 +193,9 @@ static void print_series(const struct series *series)
 
     printf("%s: %u years, %u runs\n", year_series_names[series->kind], series->years, counts->runs);
     print_outcomes(counts);
+    if (series->kind == YEAR_OBEDIENT) {
+        printf("  advised steps that the administrator took: %u\n", counts->steps);
+    }
     printf("  runs that blamed an update: %u, of which %u had no bad one\n", counts->blames,
            counts->false_blames);
     printf("    of those, after the first node with the updates had died: %u\n",
@@ -218,7 +222,7 @@ static void print_series(const struct series *series)
     }
     print_group(&series->crashes, "CRASHED", CAU_WHY_NONE);
     if (series->covered.runs < counts->runs) {
-        printf("without the years in which an update did not install or went unnoticed: %u runs\n",
+        printf("without the years in which an update went unnoticed: %u runs\n",
                series->covered.runs);
         print_outcomes(&series->covered);
     }
@@ -268,8 +272,9 @@ static bool has_passed(const struct series *series)
 
     for (unsigned reason = 0; reason < REASONS; reason++) {
         too_often += series->findings[YEAR_TOO_OFTEN][reason].years;
-        failed += series->findings[YEAR_MISSED][reason].years +
-                  series->findings[YEAR_ENDLESS][reason].years;
+        for (enum year_finding finding = YEAR_REFUSED; finding < YEAR_FINDINGS; finding++) {
+            failed += series->findings[finding][reason].years;
+        }
     }
     if (checks_rates && too_often > (series->years + TOO_OFTEN_YEARS - 1) / TOO_OFTEN_YEARS) {
         failed += too_often;
@@ -356,6 +361,7 @@ int main(int argc, char **argv)
     if (has_year && argc == 4 && parse_number(argv[3], &last) && first <= last) {
         return !run_series(kind, first, (uint32_t)(last - first + 1));
     }
-    fprintf(stderr, "usage: %s [noise|bad|rollback|canary|typical FIRST [LAST]]\n", argv[0]);
+    fprintf(stderr, "usage: %s [noise|bad|rollback|canary|typical|obedient FIRST [LAST]]\n",
+            argv[0]);
     return 64;
 }
