@@ -115,7 +115,7 @@ static bool is_wrong(const struct link *link, const char *name)
  * clock says it, within what is certain. */
 static cau_msec taken_at(struct link *link, const struct wire_look *look, cau_msec now)
 {
-    if (look->asked != 0 && look->asked == link->look_n) {
+    if (link->look_n != 0 && look->asked >= link->look_n) { /* it answers earlier requests too */
         link->look_n = 0;
         link->floor = link->look_sent;
         link->offset = link->look_sent - look->at;
@@ -297,6 +297,18 @@ static cau_msec first_view_limit(const struct real_backend *backend)
     return backend->born + real_view_patience(backend->view, FIRST_MS);
 }
 
+/* Asks again a speaker whose snapshot is too old, and each node whose report on replication is. */
+static void renew_outdated_looks(struct real_backend *backend)
+{
+    for (uint32_t i = 0; i < backend->link_count; i++) {
+        bool is_behind = i == real_view_speaker(backend->view) && real_view_behind(backend->view);
+        if (backend->links[i].look_n == 0 &&
+            (is_behind || real_view_needs_report(backend->view, i))) {
+            look_at(&backend->links[i]);
+        }
+    }
+}
+
 static bool take_view(struct real_backend *backend, cau_msec now, struct cau_event *ret)
 {
     if (!backend->started) {
@@ -317,10 +329,7 @@ static bool take_view(struct real_backend *backend, cau_msec now, struct cau_eve
     bool news = real_view_take(backend->view, whole, now, &ret->view);
     pass_snapshot(backend, news);
     needed_move(backend);
-    uint32_t speaker = real_view_speaker(backend->view);
-    if (real_view_behind(backend->view) && backend->links[speaker].look_n == 0) {
-        look_at(&backend->links[speaker]);
-    }
+    renew_outdated_looks(backend);
     if (whole && backend->observe_again) {
         begin_observe(backend);
     }

@@ -20,6 +20,10 @@ struct guard_rules {
     /* wire_node.replication of a node; NULL if the node does not answer. Without the function,
      * only scores count. */
     const char *(*replication)(const void *ctx, const char *node);
+    /* Was the report of `reporter` requested before the running instance on `node` had started?
+     * The function may be NULL. */
+    bool (*predates_start)(const void *ctx, const char *reporter, const char *service,
+                           const char *node);
     /* See capabilities.h. The function and its result may be NULL. */
     const struct measurements *(*measurements)(const void *ctx, const char *node);
     const struct marks *marks;         /* for the baselines of marked nodes; may be NULL */

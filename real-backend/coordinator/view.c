@@ -7,6 +7,7 @@
 #include "real-backend/coordinator/guard_hold.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/services/copies.h"
+#include "real-backend/coordinator/services/starts.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/coordinator/watch/departure.h"
 
@@ -25,6 +26,7 @@ struct seen {
     cau_msec snapshot_at;               /* not taken before this */
     cau_msec votes_before, votes_after; /* its quorum became so between these two */
     cau_msec node_at;                   /* of its last look */
+    cau_msec requested_at;              /* ... and of the last that was requested */
     cau_msec look_ms;                   /* how long its last look at the cluster took */
     cau_msec bad_since; /* without a snapshot although it watches; CAU_NEVER: it is fine */
     char *boot;
@@ -52,6 +54,7 @@ struct real_view {
     struct guard_rules rules;
     struct marks marks;
     struct copy_tracker copies;
+    struct starts starts;
     struct seen *seen;
     struct cau_node_facts *facts, *told, *listed;
     struct cau_view last; /* the view told last */
@@ -75,6 +78,18 @@ static const char *replication_at(const void *ctx, const char *name)
     return NULL;
 }
 
+static bool predates_start(const void *ctx, const char *reporter, const char *service,
+                           const char *node)
+{
+    const struct real_view *view = ctx;
+    for (uint32_t i = 0; i < view->names->node_count; i++) {
+        if (streq(view->names->nodes[i], reporter)) {
+            return view->seen[i].requested_at < starts_seen_at(&view->starts, service, node);
+        }
+    }
+    return false;
+}
+
 static const struct measurements *measurements_at(const void *ctx, const char *name)
 {
     const struct real_view *view = ctx;
@@ -94,6 +109,7 @@ struct real_view *real_view_new(const struct cau_names *names, const char *const
     view->names = names;
     view->sites = sites;
     view->rules = (struct guard_rules){.replication = replication_at,
+                                       .predates_start = predates_start,
                                        .measurements = measurements_at,
                                        .marks = &view->marks,
                                        .copies = &view->copies,
@@ -133,6 +149,7 @@ void real_view_free(struct real_view *view)
     }
     marks_clear(&view->marks);
     copy_tracker_clear(&view->copies);
+    starts_clear(&view->starts);
     free(view->seen);
     free(view->facts);
     free(view->told);
@@ -237,6 +254,9 @@ void real_view_look(struct real_view *view, uint32_t node, const struct wire_loo
         seen->lock_mark = cau_lock_mark(&lock);
     }
     seen->node_at = cau_msec_max(seen->node_at, seen_at);
+    if (look->asked != 0) { /* only such a look runs the probes again */
+        seen->requested_at = cau_msec_max(seen->requested_at, seen_at);
+    }
     if (!look->has_cluster || !real_view_watches(view, node)) {
         return;
     }
@@ -413,6 +433,13 @@ void real_view_mark_late(struct real_view *view, cau_msec since)
     }
 }
 
+bool real_view_needs_report(const struct real_view *view, uint32_t node)
+{
+    const struct seen *seen = &view->seen[node];
+    return real_view_reachable(view, node) && *wire_text(seen->replication) != '\0' &&
+           seen->requested_at < view->starts.latest;
+}
+
 /* ---- the view ---- */
 
 /* The strictest of what two members of one partition say: they can disagree for good. */
@@ -528,6 +555,7 @@ static void join_facts(struct real_view *view, struct cau_view *fresh, cau_msec 
     CAU_AT_END(guard_clear) struct guard guard = {0};
     if (real_view_snapshot(view) != NULL) {
         marks_adopt(&view->marks, real_view_snapshot(view));
+        starts_update(&view->starts, &real_view_snapshot(view)->services, now);
         real_view_init_guard(view, &guard, now);
         guard_describe_outages(&guard, fresh);
     } else {

@@ -79,6 +79,9 @@ void real_view_expire(struct real_view *view, cau_msec since);
 /* Treats the replication report of each node not seen since then as unknown, until it answers. */
 void real_view_mark_late(struct real_view *view, cau_msec since);
 
+/* Does the node report on replication, and has an instance started since it was last asked? */
+bool real_view_needs_report(const struct real_view *view, uint32_t node);
+
 /* True when a fact differs from the view told last, or `whole` is wanted. Its array is valid until
  * the next call. */
 bool real_view_take(struct real_view *view, bool whole, cau_msec now, struct cau_view *ret);

@@ -113,14 +113,15 @@ static char *problem_of_member(const struct guard *guard, const struct service *
                            : xasprintf(PROBE_UNABLE "its server was not found on %s", node);
 }
 
-/* Returns the PROBLEM of the instance on that node, malloc'd. */
-static char *find_problem(const struct guard *guard, const struct service *service,
-                          const char *node)
+/* Returns the reported PROBLEM of the instance on that node, malloc'd, and the reporting node. */
+static char *find_reported_problem(const struct guard *guard, const struct service *service,
+                                   const char *node, const char **ret_reporter)
 {
     const struct service_guest *guest = services_find_guest(&guard->snapshot->services, node);
     const struct service_instance *primary = service_primary(service);
     const char *host = guest != NULL ? guest->host : node;
     char *problem = find_line(guard_report_of(guard, host), service, PROBE_USER);
+    *ret_reporter = host;
     if (problem != NULL) {
         return problem;
     }
@@ -138,8 +139,32 @@ static char *find_problem(const struct guard *guard, const struct service *servi
     if (problem != NULL) {
         return problem;
     }
-    return primary != NULL ? problem_by_primary(guard, service, primary->node, node)
-                           : xstrdup(PROBE_UNKNOWN "there is no primary");
+    if (primary == NULL) {
+        return xstrdup(PROBE_UNKNOWN "there is no primary");
+    }
+    *ret_reporter = primary->node;
+    return problem_by_primary(guard, service, primary->node, node);
+}
+
+/* Returns the PROBLEM of the instance on that node, malloc'd. "In sync" counts only if it was
+ * measured after the instance had started. */
+static char *find_problem(const struct guard *guard, const struct service *service,
+                          const char *node)
+{
+    const struct guard_rules *rules = guard->rules;
+    const char *reporter;
+    char *problem = find_reported_problem(guard, service, node, &reporter);
+    bool is_running = false;
+    for (uint32_t i = 0; i < service->instance_count; i++) {
+        is_running |= streq(service->instances[i].node, node) &&
+                      service->instances[i].role != SERVICE_INACTIVE;
+    }
+    if (*problem == '\0' && is_running && service->kind != SERVICE_PLAIN &&
+        rules->predates_start != NULL &&
+        rules->predates_start(rules->ctx, reporter, service->name, node)) {
+        cau_replace(&problem, xstrdup(PROBE_UNKNOWN "it has not been measured since it started"));
+    }
+    return problem;
 }
 
 static enum cau_fact fact_of(const char *problem)

@@ -4,24 +4,23 @@
 . tests/cli/advice.sh
 mask_wording 's/^[0-9:]{8} +//; s/[0-9-]{10}T[0-9:]{8}Z/TIME/; s/ban\.[0-9]+/ban.SECONDS/'
 
-caucus() { "$CAUCUS" "$@" --force --no-forecast; }
+caucus() { timeout 300 "$CAUCUS" "$@" --force --no-forecast; }
 keep_score() { crm_attribute --node "$1" --name master-db --update "$2" && converge; } # it survives a crash, as PAF's does
 
 # pair AGENT [META=VALUE]: the primary and its address are on n2, and so is web. An installation lasts until $tmp/go exists,
-# and the replica on n1 then lags while $tmp/lag exists. The probe needs a moment to see that the replica has stopped.
+# and the replica on n1 then lags while $tmp/lag exists. Before that, its probe answers "in sync".
 pair() {
     cluster 2 "$(clone db "$@" promotable=true)$(primitive address)$(primitive web)" "$(location web n2 1000)
         <rsc_colocation id='with' rsc='address' with-rsc='db-clone' with-rsc-role='Promoted' score='INFINITY'/>"
     rm -f "$tmp/lag" "$tmp/go" "$tmp/notices"
     for node in n1 n2; do
         mkdir -p "$paper/$node/etc/caucus/replica-probes"
-        printf '#!/bin/sh\n[ ! -e "%s/lag" ] && ! tail -n 1 "%s/history" | grep -q standby@%s\n' "$tmp" "$paper" "$node" \
-            >"$paper/$node/etc/caucus/replica-probes/db"
+        printf '#!/bin/sh\n[ ! -e "%s/lag" ]\n' "$tmp" >"$paper/$node/etc/caucus/replica-probes/db"
         chmod 755 "$paper/$node/etc/caucus/replica-probes/db"
     done
     keep_score n2 100
     keep_score n1 50
-    echo "touch '$tmp/lag'; sleep 3; until [ -e '$tmp/go' ]; do sleep 0.1; done" >"$paper/installer"
+    echo "touch '$tmp/lag'; until [ -e '$tmp/go' ]; do sleep 0.1; done" >"$paper/installer"
 }
 install_on_replica() { # OPTION...
     start --nodes n1 "$@"
@@ -31,6 +30,8 @@ kill_coordinator() {
     kill -KILL "$coordinator"
     wait "$coordinator" || :
 }
+has_ended() { ! kill -0 "$coordinator" 2>/dev/null; }
+run_exits() { await has_ended && exits "$1"; } # CODE: the wait has a limit
 primary_returns() {
     echo n2 >>"$paper/members"
     converge --node-up n2
@@ -52,7 +53,7 @@ keep_score n1 3600 # a hold has replaced the ban
 never ' db\*n1'
 keep_score n1 50
 rm "$tmp/lag"
-wait "$coordinator" || :
+await has_ended
 is_placed 'db*n2'
 cib_lacks caucus-hold-
 report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
@@ -64,7 +65,7 @@ chmod 755 "$tmp/notify"
 install_on_replica --recover-limit 3s --notify "command=$tmp/notify"
 dies n2
 touch "$tmp/go"
-exits 1
+run_exits 1
 never ' db\*n1'
 report_is '.BannedCopies | map([.Service, .Node, .OutdatedSince != null]) == [["db", "n1", true]]'
 report_is 'any(.Items[]; .Id == "Unchecked") and all(.Items[]; .Id != "MarkedSuspect")'
@@ -82,11 +83,11 @@ primary_returns
 is_placed 'db*n2'
 ends 0 status root@n1
 expect_wording "$tmp/out" '^Now .* db .* on n1'
-"$CAUCUS" check root@n1 >"$tmp/log" 2>&1 || :
+timeout 300 "$CAUCUS" check root@n1 >"$tmp/log" 2>&1 || :
 expect_log_wording ' db on n1.*\[holds]'
 rm "$tmp/lag" "$paper/installer"
 start
-exits 0
+run_exits 0
 cib_lacks caucus-hold-
 
 echo "a successor knows that the copy is outdated, and stops when a person has it promoted"
@@ -103,7 +104,7 @@ never ' db\*n1'
 ends 0 status root@n1
 expect_match "$tmp/out" 'db on n1 .* since 20'
 want "the advice must work" follow ACCEPT_LOSS "$tmp/out" 0
-exits 1
+run_exits 1
 expect_log_wording '^Cause'
 cib_lacks caucus-hold-
 
@@ -113,7 +114,7 @@ install_on_replica
 kill_coordinator
 dies n2
 touch "$tmp/go"
-"$CAUCUS" recover root@n1 --force >"$tmp/log" 2>&1
+timeout 300 "$CAUCUS" recover root@n1 --force >"$tmp/log" 2>&1
 grep '^ *crm_attribute' "$tmp/log" | sh -e
 converge
 is_placed web@n1
@@ -121,6 +122,9 @@ never ' db\*n1'
 
 echo "a crash during the catch-up loses writes, so no further node is drained"
 pair Stateful
+# This probe is wrong about a stopped replica, so every answer from before the start is "in sync".
+printf '#!/bin/sh\n[ ! -e "%s/lag" ] || ! tail -n 1 "%s/history" | grep -q " db.n1 "\n' "$tmp" "$paper" \
+    >"$paper/n1/etc/caucus/replica-probes/db"
 start
 touch "$tmp/go"
 await recorded n1 ReplicaBehind
@@ -128,7 +132,7 @@ dies n2
 await grep -qrs --include=trace.txt LaggingPromoted "$tmp/runs"
 rm "$tmp/lag"
 primary_returns
-exits 1
+run_exits 1
 updated n1
 report_is '.Items[0].Id == "LostWrites"'
 
@@ -142,14 +146,14 @@ await recorded n1 ReplicaBehind
 always ' db\*n2'
 rm "$tmp/lag"
 await runs address@n1
-wait "$coordinator" || :
+await has_ended
 report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
 
 echo "a drained primary that nobody has replaced returns without a ban"
 pair Stateful
 echo '--op-fail=db_promote_0@n1=1' >"$paper/broken"
 start --nodes n2
-exits 1
+run_exits 1
 is_placed 'db*n2'
 expect_no_match "$tmp/log" 'db on n2 is outdated'
 
@@ -160,7 +164,7 @@ for exception in galera 'Stateful caucus-stateless=true'; do
     install_on_replica --recover-limit 3s
     dies n2
     touch "$tmp/go"
-    wait "$coordinator" || :
+    await has_ended
     is_placed 'db*n1'
     report_is 'all(.Notes[]; .Id != "LaggingPromoted")'
 done

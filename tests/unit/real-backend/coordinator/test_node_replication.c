@@ -2,6 +2,7 @@
  * tests/cli/test_replication*.sh have a node make such reports of real databases. */
 #include "core/util/owned.h"
 #include "real-backend/coordinator/replication.h"
+#include "real-backend/coordinator/services/starts.h"
 #include "tests/lib/unit.h"
 
 #define SIXTY                "a123456789b123456789c123456789d123456789e123456789f123456789"
@@ -102,6 +103,54 @@ static void test_replicas(void)
     CU_ASSERT(replication_names_match(SIXTY "abc", SIXTY "abcdef"));
 }
 
+static const char *stale_reporter;
+
+static bool predates_start(const void *ctx, const char *reporter, const char *service,
+                           const char *node)
+{
+    (void)ctx;
+    return streq(reporter, stale_reporter) && streq(service, "db") && streq(node, "n2");
+}
+
+static void test_answer_from_before_the_start(void)
+{
+    static const struct {
+        const char *agent, *reports[2], *reporter, *other;
+    } rows[] = {{"pgsql", {LINE("n2", ""), ""}, "n1", "n2"},
+                {"redis", {PRIMARY, SERVER("")}, "n2", "n1"},
+                {"other", {LINE("!", ""), LINE("!", "")}, "n2", "n1"}};
+    for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+        const struct service *db = load(rows[i].agent, rows[i].reports, "");
+        rules.predates_start = predates_start;
+        stale_reporter = rows[i].reporter;
+        CU_ASSERT_EQUAL(guard_replica_fact(&guard, db, "n2"), CAU_FACT_UNKNOWN);
+        CU_ASSERT(guard_is_behind(&guard, db, "n2", NULL));
+        stale_reporter = rows[i].other;
+        CU_ASSERT_EQUAL(guard_replica_fact(&guard, db, "n2"), CAU_FACT_GOOD);
+        unload();
+    }
+}
+
+static void test_times_of_starts(void)
+{
+    const char *const reports[] = {"", ""};
+    CAU_AT_END(starts_clear) struct starts starts = {0};
+    load("other", reports, "");
+    struct service_instance *replica = &snapshot.services.list[0].instances[1];
+    starts_update(&starts, &snapshot.services, 10);
+    CU_ASSERT_EQUAL(starts_seen_at(&starts, "db", "n2"), 0);
+    replica->role = SERVICE_INACTIVE;
+    starts_update(&starts, &snapshot.services, 20);
+    CU_ASSERT_EQUAL(starts_seen_at(&starts, "db", "n2"), CAU_NEVER);
+    replica->role = SERVICE_UNPROMOTED;
+    starts_update(&starts, &snapshot.services, 30);
+    starts_update(&starts, &snapshot.services, 40);
+    CU_ASSERT_EQUAL(starts_seen_at(&starts, "db", "n1"), 0);
+    CU_ASSERT_EQUAL(starts_seen_at(&starts, "db", "n2"), 30);
+    CU_ASSERT_EQUAL(starts.latest, 30);
+    unload();
+}
+
 static void test_synchronous_standbys(void)
 {
     static const struct {
@@ -186,12 +235,15 @@ static void test_agents(void)
     CU_ASSERT(!cau_agent_has("pgsqlms", CAU_AGENT_LOCK_FILE));
 }
 
-static const struct unit_test tests[] = {{"replicas", test_replicas},
-                                         {"synchronous standbys", test_synchronous_standbys},
-                                         {"synchronous successor", test_synchronous_successor},
-                                         {"unknown minimum", test_unknown_minimum},
-                                         {"unused probes", test_unused_probes},
-                                         {"agents", test_agents}};
+static const struct unit_test tests[] = {
+    {"replicas", test_replicas},
+    {"an answer from before the start", test_answer_from_before_the_start},
+    {"times of starts", test_times_of_starts},
+    {"synchronous standbys", test_synchronous_standbys},
+    {"synchronous successor", test_synchronous_successor},
+    {"unknown minimum", test_unknown_minimum},
+    {"unused probes", test_unused_probes},
+    {"agents", test_agents}};
 
 int main(void)
 {
