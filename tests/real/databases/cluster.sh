@@ -14,6 +14,9 @@ cluster_up() { # COUNT: that many members, which need updates, and one more node
     outside cibadmin --delete --xml-text '<primitive id="ip"/>'
     outside cibadmin --delete --xml-text '<clone id="everywhere"/>'
     outside crm_attribute --type rsc_defaults --name resource-stickiness --update 10
+    # With this token, Corosync's links are up about 9 s after a boot. The testbed's own value lets a node become a DC
+    # without quorum before then, which stops a crashed primary. Under PAF that stop fails, and the node fences itself.
+    outside crm_attribute --name dc-deadtime --update 30s
 }
 outside() { on "${nodes[-1]}" "$@"; } # COMMAND...: on the client's node
 ip_of() { echo "10.77.0.1${1#node}"; }
