@@ -84,7 +84,8 @@ crm_resource --quiet --move --promoted --resource db-clone --node n2
 converge
 await has_no_hold
 rm "$tmp/lag"
-exits 0
+exits 1
+want "the replica was behind" jq -e '.ClusterResult.Items[0].Id == "LostWrites"' "$tmp"/runs/*/report.json
 want "the switchover is unexpected" jq -e '.ClusterResult.Services[0].Unexpected' "$tmp"/runs/*/report.json
 has_logged ' db .*[0-9].*: .*promoted'
 
