@@ -30,7 +30,8 @@ static struct primaries count_primaries(const struct cau_copy *copies, uint32_t 
 static enum cau_copy_state infer_state(const struct cau_copy *copy,
                                        const struct cau_service *service)
 {
-    bool was_awaited = copy->noted && (copy->has_hold || copy->ban == CAU_BAN_WAIVED);
+    /* A hold of any run counts. Who has waived a ban after its run knows of the loss. */
+    bool was_awaited = copy->ban == CAU_BAN_WAIVED ? copy->noted : copy->has_hold;
     if (was_awaited || cau_ban_is_in_force(copy->ban)) {
         return CAU_COPY_OUTDATED;
     }
@@ -106,7 +107,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         return;
     }
     const struct primaries primaries = count_primaries(copies, count);
-    bool in_switchover = false, any_dropped_out = false;
+    bool in_switchover = false, answers_for_primary = false;
     for (uint32_t i = 0; i < count; i++) {
         bool was_current = records[i].state == CAU_COPY_CURRENT;
         update_state(&records[i], &copies[i], service, &primaries);
@@ -115,7 +116,10 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].stopped_by_run =
             copies[i].suspended ||
             (records[i].stopped_by_run && !(copies[i].instance & CAU_INSTANCE_RUNNING));
-        any_dropped_out |= records[i].dropped_out;
+        bool is_primary = (copies[i].instance & CAU_INSTANCE_PROMOTED) != 0;
+        records[i].returned_alone = (copies[i].drained || records[i].returned_alone) &&
+                                    (is_primary || primaries.online == 0);
+        answers_for_primary |= copies[i].has_hold || (is_primary && records[i].returned_alone);
         in_switchover |= copies[i].drained && records[i].state == CAU_COPY_CURRENT;
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -130,9 +134,14 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].promotion_waits =
             copies[i].ban == CAU_BAN_PROMOTION && copies[i].in_service && primaries.staying > 0;
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
-        records[i].keeps_hold = outdated || any_dropped_out;
-        records[i].hold_is_stale = copies[i].has_hold && records[i].state == CAU_COPY_CURRENT &&
-                                   in_switchover && primaries.staying == 0;
+        records[i].lacks_hold = records[i].dropped_out && !copies[i].has_hold &&
+                                answers_for_primary && primaries.staying > 0;
+        records[i].held_for_failure =
+            records[i].lacks_hold ||
+            (records[i].held_for_failure && copies[i].has_hold && !copies[i].suspended);
+        records[i].hold_is_stale =
+            copies[i].has_hold && records[i].state == CAU_COPY_CURRENT &&
+            (records[i].held_for_failure || (in_switchover && primaries.staying == 0));
     }
 }
 

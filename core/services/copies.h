@@ -57,10 +57,12 @@ struct cau_copy_record {
     bool promotion_waits;   /* it can catch up, and is banned from promotion until then */
     bool promoted_outdated; /* at some time */
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
-    bool hold_is_stale;     /* it has caught up, and the run drains the primary that was held */
+    bool hold_is_stale;     /* it has caught up, and no return of its node will release the hold */
     bool stopped_by_run;    /* and it has not run since */
-    bool dropped_out;       /* it became outdated outside a standby, so it has no hold */
-    bool keeps_hold; /* it is outdated, or its hold also guards against a copy that dropped out */
+    bool returned_alone;    /* the run has drained it, and no other has been the primary since */
+    bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
+    bool lacks_hold;        /* that, and the run answers for the primary that it could displace */
+    bool held_for_failure;  /* it has, or is about to get, that hold */
 };
 
 /* Updates the records of all `count` copies of a service from a view that has quorum. */

@@ -19,10 +19,10 @@ bool cau_hold_is_needed(const struct cau_service *service, const struct cau_serv
            ((note->own & CAU_INSTANCE_RUNNING) || outdated) && cau_service_is_guarded(&managed);
 }
 
-bool cau_hold_may_end(uint8_t own, bool keeps_hold)
+bool cau_hold_may_end(uint8_t own, bool outdated)
 {
     const uint8_t lagging = CAU_INSTANCE_RUNNING | CAU_INSTANCE_BEHIND;
-    return ((own & lagging) != lagging && !keeps_hold) || (own & CAU_INSTANCE_PROMOTED);
+    return ((own & lagging) != lagging && !outdated) || (own & CAU_INSTANCE_PROMOTED);
 }
 
 bool cau_hold_is_obsolete(uint8_t own, enum cau_fact in_sync, bool measurable)

@@ -127,8 +127,8 @@ bool cau_failback_returns(enum cau_failback mode, enum cau_failback policy, bool
 bool cau_hold_is_needed(const struct cau_service *service, const struct cau_service_note *note,
                         bool outdated);
 
-/* `own` is the returned node's instance now, and `keeps_hold` is from its record. */
-bool cau_hold_may_end(uint8_t own, bool keeps_hold);
+/* `own` is the returned node's instance now, and `outdated` is from its record. */
+bool cau_hold_may_end(uint8_t own, bool outdated);
 
 /* May a later run release a hold? It has no note of the replica, so it needs proof: a measurement
  * or, for an agent that cannot be measured, a score. */

@@ -1,5 +1,5 @@
 /* Writes and lifts the bans of outdated copies in the background, one node at a time [SPEC 9.24].
- * See backend.h. */
+ * The same request gives a copy that has failed its hold [SPEC 9.12]. See backend.h. */
 #include "real-backend/coordinator/backend.h"
 
 #include "real-backend/coordinator/guard_hold.h"
@@ -36,7 +36,12 @@ static void send_changes(struct real_backend *backend, const struct guard *guard
         if (guard_ban_differs(guard, node, i)) {
             guard_ban_change(&changes, guard, host, i);
             log_change(backend, guard, node, i);
+        } else if (guard_hold_is_missing(guard, node, i)) {
+            guard_hold_add(&changes, guard, host, i);
         }
+    }
+    if (changes.ban_count + changes.hold_count == 0) {
+        return;
     }
     struct wire_request request = {
         .verb = WIRE_RELEASE, .key = backend->key, .node = host->name, .node_id = host->id};
@@ -57,9 +62,7 @@ void bans_move(struct real_backend *backend, cau_msec now)
     CAU_AT_END(guard_clear) struct guard guard;
     real_view_init_guard(backend->view, &guard, now);
     for (uint32_t i = 0; backend->ban_n == 0 && i < guard.snapshot->node_count; i++) {
-        if (guard_any_ban_differs(&guard, i)) {
-            send_changes(backend, &guard, i);
-        }
+        send_changes(backend, &guard, i);
     }
 }
 

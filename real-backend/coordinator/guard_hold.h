@@ -23,6 +23,13 @@ void hold_changes_fill(const struct hold_changes *changes, struct wire_request *
 void guard_hold_set(struct hold_changes *changes, const struct guard *guard,
                     const struct snapshot_node *node);
 
+/* Does a copy that has failed need a hold, and can that be written? */
+bool guard_hold_is_missing(const struct guard *guard, uint32_t node, uint32_t index);
+
+/* Adds the hold for the node's copy of the service with this index. */
+void guard_hold_add(struct hold_changes *changes, const struct guard *guard,
+                    const struct snapshot_node *node, uint32_t index);
+
 /* Makes the request depend on the primaries of the node's outdated copies still being members. */
 void guard_require_primaries(struct hold_changes *changes, const struct guard *guard,
                              const struct snapshot_node *node);

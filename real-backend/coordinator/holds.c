@@ -91,8 +91,17 @@ char *hold_removal(const struct hold *hold)
     return xasprintf("cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", hold->id);
 }
 
-char *hold_describe(const struct hold *hold, cau_msec now)
+char *hold_describe(const struct hold *hold, const struct services *services, cau_msec now)
 {
+    const struct service *service = services_find(services, hold->service);
+    const struct service_instance *primary = service != NULL ? service_primary(service) : NULL;
+    if (primary != NULL && streq(primary->node, hold->replica)) {
+        return xasprintf(
+            "the replica of %s on %s has become the primary, and was not seen to catch "
+            "up before that. Compare it with the copy on %s, which may have the only "
+            "record of some writes; then delete the constraint %s",
+            hold->service, hold->replica, hold->primary, hold->id);
+    }
     char time[32];
     cau_word_time(hold->expires, time);
     if (now >= hold->expires) {

@@ -40,7 +40,7 @@ char *ban_format_id(const char *service, const char *node_id, cau_msec outdated_
 bool hold_can_keep(const struct service *service, const struct service_instance *instance);
 
 /* Returns a malloc'd message about a hold that outlives its run: its risk and removal. */
-char *hold_describe(const struct hold *hold, cau_msec now);
+char *hold_describe(const struct hold *hold, const struct services *services, cau_msec now);
 
 /* Returns the command that removes it, malloc'd. */
 char *hold_removal(const struct hold *hold);

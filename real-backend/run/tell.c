@@ -112,7 +112,8 @@ char *run_tell_holder(void *ctx)
 void run_print_holds(FILE *file, const struct snapshot *snapshot)
 {
     for (uint32_t i = 0; snapshot->lock.phase == CAU_LOCK_FREE && i < snapshot->holds.count; i++) {
-        CAU_OWNED char *message = hold_describe(&snapshot->holds.list[i], run_now());
+        CAU_OWNED char *message =
+            hold_describe(&snapshot->holds.list[i], &snapshot->services, run_now());
         fprintf(file, "Leftover  %s\n", message);
     }
 }

@@ -2,6 +2,7 @@
 #include "real-backend/coordinator/services/copies.h"
 
 #include "core/util/strv.h"
+#include "real-backend/coordinator/guard_hold.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
 /* Snapshots fail for a moment whenever the membership changes. A promotion, the loss of that node
@@ -175,7 +176,8 @@ static void update_service(struct copy_tracker *tracker, const struct guard *gua
             tracked->outdated_at[i] =
                 date_outdated(guard->snapshot, i, index, was_watched ? now : 0);
         }
-        tracker->bans_differ |= tracked->records[i].ban != copies[i].ban;
+        tracker->bans_differ |=
+            tracked->records[i].ban != copies[i].ban || guard_hold_is_missing(guard, i, index);
     }
 }
 

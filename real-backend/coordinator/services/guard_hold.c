@@ -173,6 +173,22 @@ void guard_hold_set(struct hold_changes *changes, const struct guard *guard,
     }
 }
 
+bool guard_hold_is_missing(const struct guard *guard, uint32_t node, uint32_t index)
+{
+    CAU_AT_END(hold_changes_clear) struct hold_changes changes = {0};
+    if (guard_copy(guard, node, index)->lacks_hold) {
+        add_hold(&changes, guard, &guard->snapshot->nodes[node], index);
+    }
+    return changes.hold_count > 0;
+}
+
+void guard_hold_add(struct hold_changes *changes, const struct guard *guard,
+                    const struct snapshot_node *node, uint32_t index)
+{
+    add_hold(changes, guard, node, index);
+    guard_require_primaries(changes, guard, node);
+}
+
 /* ---- bans ---- */
 
 void guard_require_primaries(struct hold_changes *changes, const struct guard *guard,
@@ -205,8 +221,7 @@ void guard_ban_change(struct hold_changes *changes, const struct guard *guard,
                           .promotion_only = record->ban == CAU_BAN_PROMOTION,
                           .lift = record->ban == CAU_BAN_NONE};
     if (record->needs_hold) {
-        add_hold(changes, guard, node, index);
-        guard_require_primaries(changes, guard, node);
+        guard_hold_add(changes, guard, node, index);
     }
 }
 
@@ -225,7 +240,7 @@ void guard_hold_release(struct hold_changes *changes, const struct guard *guard,
         uint32_t index = (uint32_t)(service - snapshot->services.list);
         uint32_t position = (uint32_t)(node - snapshot->nodes);
         if (cau_hold_may_end(guard_instance(guard, position, index),
-                             guard_copy(guard, position, index)->keeps_hold)) {
+                             is_outdated(guard, node, index))) {
             strv_add(&changes->releases, hold->id);
         }
     }

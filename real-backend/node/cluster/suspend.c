@@ -516,14 +516,14 @@ void node_release(struct node_job *job)
     }
     say_place(&xpath, request);
     enum cib_answer answer = hold_delete(xpath.data, request);
-    if (answer != CIB_SILENT && request->ban_count > 0) {
+    if (answer != CIB_SILENT && request->ban_count + request->hold_count > 0) {
         answer = hold_write_markers(xpath.data, request, &why);
         if (answer == CIB_DONE && refuse_without_primary(job)) {
             return;
         }
         answer = answer == CIB_DONE ? change_bans(&xpath, request, &why) : answer;
         if (answer != CIB_DONE && answer != CIB_SILENT) {
-            say_refused(job, "the cluster refused to change the ban of a copy on %s");
+            say_refused(job, "the cluster refused to change the ban or hold of a copy on %s");
             return;
         }
     }

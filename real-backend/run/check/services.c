@@ -335,7 +335,8 @@ void check_holds(struct check *check)
     const struct holds *holds = &check->snapshot->holds;
     for (uint32_t i = 0; check->snapshot->lock.phase == CAU_LOCK_FREE && i < holds->count; i++) {
         const struct hold *hold = &holds->list[i];
-        CAU_OWNED char *message = hold_describe(hold, run_now()), *removal = hold_removal(hold);
+        CAU_OWNED char *message = hold_describe(hold, &check->snapshot->services, run_now());
+        CAU_OWNED char *removal = hold_removal(hold);
         if (guard_hold_is_obsolete(&check->guard.guard, hold)) {
             check_find(check, NULL, removal,
                        "the hold on the primary of %s is no longer needed for the replica on %s; "

@@ -54,13 +54,14 @@ static int report_moves(struct run *run, const struct snapshot *snapshot)
 }
 
 /* Records the holds whenever they change, for the report's notes. Returns 0 or -errno. */
-static int record_holds(struct run *run, const struct holds *holds)
+static int record_holds(struct run *run, const struct snapshot *snapshot)
 {
+    const struct holds *holds = &snapshot->holds;
     struct strv *recorded = &run->downtime.tracker.holds;
     STRV messages = {0};
     bool changed = holds->count != recorded->count;
     for (uint32_t i = 0; i < holds->count; i++) {
-        CAU_OWNED char *message = hold_describe(&holds->list[i], run_now());
+        CAU_OWNED char *message = hold_describe(&holds->list[i], &snapshot->services, run_now());
         strv_add(&messages, message);
         changed |= !strv_contains(recorded, message);
     }
@@ -95,7 +96,7 @@ void run_downtime_look(void *ctx, const struct guard *guard, cau_msec seen_at)
         rc = report_moves(run, guard->snapshot);
     }
     if (rc == 0 && seen_at == downtime->tracker.seen_at) {
-        rc = record_holds(run, &guard->snapshot->holds);
+        rc = record_holds(run, guard->snapshot);
     }
     if (rc == 0) {
         rc = run->live.services.sink.sync(&run->live.services.sink);

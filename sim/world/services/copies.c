@@ -112,6 +112,39 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
             (instance & CAU_INSTANCE_PROMOTED) && sim_promotion_strands_follower(w, role)};
 }
 
+/* A later run, which has erased the replica's note, releases its hold once it has caught up. */
+static bool is_hold_obsolete(const struct sim_world *w, uint32_t role)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+    const struct role *r = &roles(w)[role];
+    enum cau_fact measured = r->instance & CAU_INSTANCE_BEHIND ? CAU_FACT_BAD : CAU_FACT_GOOD;
+
+    return nodes(w)[s->node].noted_at == 0 &&
+           cau_hold_is_obsolete(r->instance, s->probed ? measured : CAU_FACT_UNKNOWN, s->probed);
+}
+
+/* Returns whether the replica has a hold that is obsolete, or whose primary has moved. */
+static bool is_hold_void(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    uint32_t primary =
+        sim_find_primary(w, &w->scenario->services[w->scenario->roles[role].service]);
+
+    return r->has_hold && primary != NONE &&
+           (primary == role || is_hold_obsolete(w, role) ||
+            (r->held_primary != primary &&
+             nodes(w)[roles(w)[primary].node].standby == CAU_STANDBY_NO));
+}
+
+static bool can_hold(const struct sim_world *w, uint32_t coordinator, uint32_t role,
+                     const struct cau_service *row)
+{
+    const struct scenario_role *s = &w->scenario->roles[role];
+    const struct cau_service_note *note = sim_baseline_note(w, coordinator, s->service, s->node);
+
+    return cau_hold_is_needed(row, note != NULL ? note : &(struct cau_service_note){0}, true);
+}
+
 static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t observer,
                            uint32_t service)
 {
@@ -130,10 +163,11 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
     sim_baseline_describe(w, coordinator, service, &row);
     cau_copies_update(records, copies(w), s->role_count, &row);
     for (uint32_t i = 0; i < s->role_count; i++) {
-        bool has_moved = copies(w)[i].has_hold && (copies(w)[i].instance & CAU_INSTANCE_PROMOTED);
-
-        if (may_write && (has_moved || records[i].hold_is_stale)) {
+        if (may_write && (is_hold_void(w, s->roles[i]) || records[i].hold_is_stale)) {
             sim_hold_delete(w, s->roles[i]);
+        }
+        if (may_write && records[i].lacks_hold && can_hold(w, coordinator, s->roles[i], &row)) {
+            sim_hold_primary(w, s->roles[i]);
         }
         if (may_write && records[i].ban != copies(w)[i].ban) {
             if (records[i].needs_hold) {

@@ -50,7 +50,7 @@ static bool may_release(const struct sim_world *w, uint32_t coordinator, uint32_
 {
     return roles(w)[role].has_hold && w->scenario->roles[role].node == node &&
            cau_hold_may_end(roles(w)[role].instance,
-                            sim_copy_record(w, coordinator, role)->keeps_hold);
+                            sim_copy_record(w, coordinator, role)->state == CAU_COPY_OUTDATED);
 }
 
 void sim_holds_set(struct sim_world *w, const struct op *o)
@@ -81,17 +81,6 @@ bool sim_holds_releasable(const struct sim_world *w, uint32_t coordinator, uint3
     return false;
 }
 
-/* A later run, which has erased the replica's note, releases its hold once it has caught up. */
-static bool is_obsolete(const struct sim_world *w, uint32_t role)
-{
-    const struct scenario_role *s = &w->scenario->roles[role];
-    const struct role *r = &roles(w)[role];
-    enum cau_fact measured = r->instance & CAU_INSTANCE_BEHIND ? CAU_FACT_BAD : CAU_FACT_GOOD;
-
-    return nodes(w)[s->node].noted_at == 0 &&
-           cau_hold_is_obsolete(r->instance, s->probed ? measured : CAU_FACT_UNKNOWN, s->probed);
-}
-
 bool sim_primary_is_held(const struct sim_world *w, uint32_t primary)
 {
     const struct scenario_service *s = &w->scenario->services[w->scenario->roles[primary].service];
@@ -99,7 +88,7 @@ bool sim_primary_is_held(const struct sim_world *w, uint32_t primary)
     for (uint32_t i = 0; i < s->role_count; i++) {
         const struct role *r = &roles(w)[s->roles[i]];
 
-        if (r->has_hold && r->held_primary == primary && !is_obsolete(w, s->roles[i])) {
+        if (r->has_hold && r->held_primary == primary) {
             return true;
         }
     }

@@ -136,6 +136,39 @@ run_exits 1
 updated n1
 report_is '.Items[0].Id == "LostWrites"'
 
+echo "after the run has ended, status and the next run report such a crash, and only once"
+pair Stateful
+install_on_replica
+touch "$tmp/go"
+await recorded n1 ReplicaBehind
+kill_coordinator
+ends 0 recover root@n1 --force
+dies n2
+ends 0 status root@n1
+expect_wording "$tmp/out" '^Leftover .* db on n1 .* n2'
+rm "$tmp/lag" "$paper/installer"
+primary_returns
+start
+run_exits 1
+updated n1
+report_is '.Items[0].Id == "LostWrites"'
+start
+run_exits 0
+
+echo "a primary that the run has returned is held while the failed one is outdated"
+pair Stateful
+# n2 fails as soon as n1 is drained, so n1 has missed nothing.
+cat >"$paper/agent" <<END
+case \$1 in *standby@n1*) crm_attribute --node n2 --lifetime reboot --name fail-count-db#start_0 --update INFINITY ;; esac
+END
+start --nodes n1
+await has_ended
+is_placed 'db*n1'
+touch "$tmp/lag"
+crm_attribute --node n2 --lifetime reboot --name fail-count-db#start_0 --delete
+keep_score n2 3600
+is_placed 'db*n1' db@n2
+
 echo "a primary that cannot have its address is replaced only when the copy has caught up"
 pair Stateful
 install_on_replica

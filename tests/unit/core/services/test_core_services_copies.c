@@ -116,8 +116,31 @@ static void promotion_counts_until_measured(void)
     CU_ASSERT_FALSE(records[0].promoted_outdated);
 
     start_coordinator();
-    see(UP(PRIMARY, .noted = true, .has_hold = true), DOWN);
+    see(UP(PRIMARY, .has_hold = true), DOWN); /* also the hold of an earlier run */
     CU_ASSERT_TRUE(records[0].promoted_outdated);
+
+    start_coordinator();
+    see(UP(PRIMARY, .has_hold = true, .ban = CAU_BAN_WAIVED), DOWN);
+    CU_ASSERT_FALSE(records[0].promoted_outdated);
+}
+
+static void failed_copy_gets_a_hold_beside_a_returned_primary(void)
+{
+    start_coordinator();
+    see(UP(PRIMARY), UP(REPLICA));
+    see(UP(0), DRAINED);
+    see(UP(0), UP(PRIMARY));
+    CU_ASSERT_TRUE(records[0].lacks_hold);
+    see(UP(LAGGING, .has_hold = true), UP(PRIMARY));
+    CU_ASSERT_FALSE(records[0].lacks_hold || records[0].hold_is_stale);
+    see(UP(REPLICA, .has_hold = true), UP(PRIMARY));
+    CU_ASSERT_TRUE(records[0].hold_is_stale);
+
+    start_coordinator(); /* an ordinary failover is not the run's doing */
+    see(UP(PRIMARY), DRAINED);
+    see(UP(PRIMARY), UP(REPLICA));
+    see(UP(0), UP(PRIMARY));
+    CU_ASSERT_FALSE(records[0].lacks_hold);
 }
 
 static void intended_lack_of_a_primary_is_no_obstacle(void)
@@ -139,6 +162,8 @@ static const struct unit_test tests[] = {
     {"a successor uses the note", successor_uses_the_note},
     {"an absent copy is banned only in a switchover", absent_copy_is_banned_only_in_a_switchover},
     {"a promotion counts until the copy is measured", promotion_counts_until_measured},
+    {"a failed copy gets a hold beside a returned primary",
+     failed_copy_gets_a_hold_beside_a_returned_primary},
     {"an intended lack of a primary is no obstacle", intended_lack_of_a_primary_is_no_obstacle},
 };
 
