@@ -33,7 +33,8 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
             c->judge.writes_lost_at = 0;
         }
     }
-    if (copy->lags && role.in_sync) {
+    bool lags_from_start = !c->scenario->roles[index].in_sync && copy->caught_up_at == 0;
+    if ((copy->lags || lags_from_start) && role.in_sync) {
         copy->caught_up_at = event->at;
         copy->drained = false;
     }
