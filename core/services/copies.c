@@ -30,8 +30,7 @@ static struct primaries count_primaries(const struct cau_copy *copies, uint32_t 
 static enum cau_copy_state infer_state(const struct cau_copy *copy,
                                        const struct cau_service *service)
 {
-    /* A hold of any run counts. Who has waived a ban after its run knows of the loss. */
-    bool was_awaited = copy->ban == CAU_BAN_WAIVED ? copy->noted : copy->has_hold;
+    bool was_awaited = copy->noted && (copy->has_hold || copy->ban == CAU_BAN_WAIVED);
     if (was_awaited || cau_ban_is_in_force(copy->ban)) {
         return CAU_COPY_OUTDATED;
     }

@@ -91,11 +91,16 @@ char *hold_removal(const struct hold *hold)
     return xasprintf("cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'", hold->id);
 }
 
-char *hold_describe(const struct hold *hold, const struct services *services, cau_msec now)
+bool hold_replica_is_primary(const struct hold *hold, const struct services *services)
 {
     const struct service *service = services_find(services, hold->service);
     const struct service_instance *primary = service != NULL ? service_primary(service) : NULL;
-    if (primary != NULL && streq(primary->node, hold->replica)) {
+    return primary != NULL && streq(primary->node, hold->replica);
+}
+
+char *hold_describe(const struct hold *hold, const struct services *services, cau_msec now)
+{
+    if (hold_replica_is_primary(hold, services)) {
         return xasprintf(
             "the replica of %s on %s has become the primary, and was not seen to catch "
             "up before that. Compare it with the copy on %s, which may have the only "

@@ -39,6 +39,8 @@ char *ban_format_id(const char *service, const char *node_id, cau_msec outdated_
  * "ID:N", could all be drawn to the held node. */
 bool hold_can_keep(const struct service *service, const struct service_instance *instance);
 
+bool hold_replica_is_primary(const struct hold *hold, const struct services *services);
+
 /* Returns a malloc'd message about a hold that outlives its run: its risk and removal. */
 char *hold_describe(const struct hold *hold, const struct services *services, cau_msec now);
 

@@ -337,7 +337,8 @@ void check_holds(struct check *check)
         const struct hold *hold = &holds->list[i];
         CAU_OWNED char *message = hold_describe(hold, &check->snapshot->services, run_now());
         CAU_OWNED char *removal = hold_removal(hold);
-        if (guard_hold_is_obsolete(&check->guard.guard, hold)) {
+        if (guard_hold_is_obsolete(&check->guard.guard, hold) &&
+            !hold_replica_is_primary(hold, &check->snapshot->services)) {
             check_find(check, NULL, removal,
                        "the hold on the primary of %s is no longer needed for the replica on %s; "
                        "a run removes it",

@@ -136,7 +136,7 @@ run_exits 1
 updated n1
 report_is '.Items[0].Id == "LostWrites"'
 
-echo "after the run has ended, status and the next run report such a crash, and only once"
+echo "after the run has ended, status and the next run warn of such a crash"
 pair Stateful
 install_on_replica
 touch "$tmp/go"
@@ -149,11 +149,9 @@ expect_wording "$tmp/out" '^Leftover .* db on n1 .* n2'
 rm "$tmp/lag" "$paper/installer"
 primary_returns
 start
-run_exits 1
-updated n1
-report_is '.Items[0].Id == "LostWrites"'
-start
 run_exits 0
+has_logged 'db on n1 has become the primary'
+cib_lacks caucus-hold-
 
 echo "a primary that the run has returned is held while the failed one is outdated"
 pair Stateful

@@ -116,11 +116,11 @@ static void promotion_counts_until_measured(void)
     CU_ASSERT_FALSE(records[0].promoted_outdated);
 
     start_coordinator();
-    see(UP(PRIMARY, .has_hold = true), DOWN); /* also the hold of an earlier run */
+    see(UP(PRIMARY, .noted = true, .has_hold = true), DOWN);
     CU_ASSERT_TRUE(records[0].promoted_outdated);
 
     start_coordinator();
-    see(UP(PRIMARY, .has_hold = true, .ban = CAU_BAN_WAIVED), DOWN);
+    see(UP(PRIMARY, .has_hold = true), DOWN); /* it may have caught up since an earlier run */
     CU_ASSERT_FALSE(records[0].promoted_outdated);
 }
 
