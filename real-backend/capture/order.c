@@ -115,7 +115,9 @@ static void follow_back(const struct graph *graph, const struct action *action, 
             follow_back(graph, input, role);
         } else {
             bool in_place = graph->before[role] == graph->after[role];
-            add_order(graph->table, (struct scenario_order){input->starts, role, in_place});
+            add_order(graph->table, (struct scenario_order){.first = input->starts,
+                                                            .then = role,
+                                                            .restarts = in_place});
             graph->restarts[role] = false;
         }
     }

@@ -126,24 +126,6 @@ static void append_move(struct cau_text *text, const struct table *table, uint32
     json_end(&json);
 }
 
-static void append_order(struct cau_text *text, const struct table *table)
-{
-    for (uint32_t i = 0; i < table->order_count; i++) {
-        const struct scenario_order *order = &table->order[i];
-        CAU_OWNED char *first = capture_role_name(table->snapshot, order->first);
-        CAU_OWNED char *then = capture_role_name(table->snapshot, order->then);
-        if (first != NULL && then != NULL) {
-            struct json_writer json = capture_begin_row(text);
-            json_put_string(&json, "first", first);
-            json_put_string(&json, "then", then);
-            if (order->restarts) {
-                json_put_bool(&json, "restarts", true);
-            }
-            json_end(&json);
-        }
-    }
-}
-
 char *table_json(const struct table *table, bool *ret_promoted)
 {
     CAU_TEXT(text);
@@ -158,9 +140,8 @@ char *table_json(const struct table *table, bool *ret_promoted)
     for (uint32_t i = 0; i < table->move_count; i++) {
         append_move(&text, table, i);
     }
-    cau_text_say(&text, "],\n  \"order\": [");
-    append_order(&text, table);
     cau_text_say(&text, "]");
+    table_append_dependencies(&text, table);
     if (table->limits == LIMITS_CONTENTION) {
         cau_text_printf(&text, ",\n  \"blocked_nodes\": %u",
                         capture_count_blocked_nodes(&table->snapshot->cib));

@@ -1,4 +1,5 @@
-/* The scheduler's answers, each asked for once: used by placement*.c, apart.c and order.c.
+/* The scheduler's answers, each asked for once: used by placement*.c, apart.c, order.c and
+ * config/dependencies.c.
  *
  * An answer belongs to where everything was before as well as to who is out: after a node has left
  * and returned, less than half of the clusters are again what they were. So places are numbered,
@@ -84,6 +85,9 @@ uint32_t capture_count_blocked_nodes(const struct cib *cib);
  * nodes `before` to those `after` (or NULL). Returns the `restarts` of that move, malloc'd. */
 bool *table_learn_order(struct table *table, const char *text, const uint32_t *before,
                         const uint32_t *after);
+
+/* Appends the members "order", "colocations" and "ignored_constraints" of the key "placement". */
+void table_append_dependencies(struct cau_text *text, const struct table *table);
 
 /* The value of a scenario's key "placement"; malloc'd. Sets each role in `ret_promoted` that is a
  * primary in some place. */

@@ -177,12 +177,26 @@ static void append_failure_limits(struct writer *writer, const struct role *role
     append_duration(&writer->json, "failure_timeout", timeout);
 }
 
+/* Returns the longest time until a recurring monitor reports that the resource hangs. */
+static cau_msec time_to_notice(const struct cib_resource *resource)
+{
+    cau_msec longest = 0;
+    CIB_EACH(operation, resource->operations)
+    {
+        if (capture_is_recurring_monitor(operation)) {
+            longest =
+                cau_msec_max(longest, cau_msec_add(operation->interval_ms, operation->timeout_ms));
+        }
+    }
+    return longest;
+}
+
 /* Of the members of a group, the one counts whose failure costs most. */
 static void append_failure_handling(struct writer *writer, const struct role *role)
 {
     static const char *const words[] = {[RECOVERY_FENCE] = "fence", [RECOVERY_BLOCK] = "block"};
     struct scenario_on_fail on_fail = {0};
-    cau_msec stop = 0, start = 0, promote = 0, demote = 0;
+    cau_msec stop = 0, start = 0, promote = 0, demote = 0, notice = 0;
     for (uint32_t i = 0; i < role->part_count; i++) {
         const struct service *part = role->parts[i];
         const struct cib_resource *resource = cib_find_resource(
@@ -195,8 +209,10 @@ static void append_failure_handling(struct writer *writer, const struct role *ro
         }
         if (resource != NULL) {
             capture_merge_on_fail(&on_fail, resource);
+            notice = cau_msec_max(notice, time_to_notice(resource));
         }
     }
+    append_duration(&writer->json, "noticed_after", notice);
     append_duration(&writer->json, "stop_timeout", stop);
     append_duration(&writer->json, "start_timeout", start);
     append_duration(&writer->json, "promote_timeout", promote);

@@ -135,6 +135,13 @@ static const struct scn_table network = {ROWS("network", network_rows, scenario)
 #define NO         UNLESS("false", 0)
 #define IMPAIRMENT UNLESS("\"none\"", IMPAIRED_NONE), .words = &impairment_words
 
+static const struct scn_row fence_fallback_rows[] = {
+    SPAN(scenario_fence_fallback, node_power, SECONDS(0)),
+    SPAN(scenario_fence_fallback, site_power, SECONDS(0)),
+};
+static const struct scn_table fence_fallback = {
+    ROWS("list of waits", fence_fallback_rows, scenario_fence_fallback)};
+
 static WORDS(mark_state, "state of a mark", "broken", "repaired", "undone", "unproven");
 static const struct scn_row node_rows[] = {
     NEEDED(scenario_node, name, NAME),
@@ -167,6 +174,8 @@ static const struct scn_row node_rows[] = {
     KEY(scenario_node, fencing_delay, SPAN, SECONDS(0), .max = SIM_NEVER),
     KEY(scenario_node, fence_needs, WORD, OR_NONE(FENCE_NEEDS_UNSTATED),
         .words = &scenario_fence_needs_words, .min = FENCE_NEEDS_REPAIR),
+    PERHAPS(fence_fallback, IN(scenario_node, fence_fallback),
+            IN(scenario_node, fence_fallback.given)),
     KEY(scenario_node, mark, WORD, OR_NONE(CAU_WHY_NONE), .words = &cau_words_reason,
         .min = CAU_WHY_NONE + 1),
     KEY(scenario_node, mark_service, TEXT, OR_EMPTY),
@@ -214,6 +223,7 @@ static const struct scn_row role_rows[] = {
     KEY(scenario_role, guarded, BOOL, YES),
     SPAN(scenario_role, migrate, SECONDS(0)),
     SPAN(scenario_role, monitor, SECONDS(10)),
+    SPAN(scenario_role, noticed_after, SECONDS(0)),
     SPAN(scenario_role, timeout, OR_NONE(0), .min = 1),
     PERHAPS(unknown, IN(scenario_role, unknown), IN(scenario_role, unknown.given)),
     SPAN(scenario_role, stop_timeout, OR_NONE(0), .min = 1),
@@ -260,11 +270,23 @@ static const struct scn_row move_rows[] = {
 };
 static const struct scn_table moves = {ROWS("move", move_rows, scenario_move)};
 static const struct scn_row order_rows[] = {
-    NEEDED(scenario_order, first, ROLE),
-    NEEDED(scenario_order, then, ROLE),
-    KEY(scenario_order, restarts, BOOL, "false"),
+    NEEDED(scenario_order, first, ROLE),          NEEDED(scenario_order, then, ROLE),
+    KEY(scenario_order, restarts, BOOL, "false"), KEY(scenario_order, mandatory, BOOL, NO),
+    KEY(scenario_order, interleave, BOOL, NO),
 };
 static const struct scn_table order = {ROWS("order", order_rows, scenario_order)};
+static const struct scn_row colocation_rows[] = {
+    NEEDED(scenario_colocation, role, ROLE),
+    NEEDED(scenario_colocation, with, ROLE),
+};
+static const struct scn_table colocations = {
+    ROWS("colocation", colocation_rows, scenario_colocation)};
+static const struct scn_row ignored_constraint_rows[] = {
+    NEEDED(scenario_ignored_constraint, id, TEXT),
+    SEVERAL(scenario_ignored_constraint, roles, role_count, ROLES),
+};
+static const struct scn_table ignored_constraints = {
+    ROWS("constraint", ignored_constraint_rows, scenario_ignored_constraint)};
 static const struct scn_row placement_rows[] = {
     KEY_OF(scenario, placement_limits, limits, WORD, UNLESS("\"unknown\"", LIMITS_UNKNOWN),
            .words = &limits_words),
@@ -272,6 +294,8 @@ static const struct scn_row placement_rows[] = {
     LIST(scenario, places, place_count, "[]", .max = UINT16_MAX),
     LIST(scenario, moves, move_count, "[]", .max = 1000000),
     LIST(scenario, order, order_count, "[]", .max = 100000),
+    LIST(scenario, colocations, colocation_count, UNLESS("[]", 0), .max = 100000),
+    LIST(scenario, ignored_constraints, ignored_constraint_count, UNLESS("[]", 0), .max = 100000),
 };
 static const struct scn_table placement = {ROWS("placement", placement_rows, scenario),
                                            .check = scn_check_placement};

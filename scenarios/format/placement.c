@@ -1,6 +1,7 @@
-/* The key "placement": the texts of its places as numbers. */
+/* The key "placement": the texts of its places as numbers, and what its constraints imply. */
 #include "scenarios/format/read.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* "ROLE=NODE", or "ROLE=" for nowhere. */
@@ -41,6 +42,110 @@ bool scenario_order_is_circular(const struct scenario_order *order, uint32_t cou
     return deepest > roles;
 }
 
+struct sort_key {
+    const char *service;
+    uint32_t node, role;
+};
+
+static int compare_keys(const void *left, const void *right)
+{
+    const struct sort_key *a = left, *b = right;
+    int by_service = strcmp(a->service, b->service);
+
+    if (by_service != 0) {
+        return by_service;
+    }
+    return a->node != b->node ? (a->node > b->node) - (a->node < b->node)
+                              : (a->role > b->role) - (a->role < b->role);
+}
+
+static void tie_service(struct scenario *scenario, uint32_t role)
+{
+    const struct scenario_service *service = &scenario->services[scenario->roles[role].service];
+
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        scenario->roles[service->roles[i]].is_tied = true;
+    }
+}
+
+static void mark_tied_roles(struct scenario *scenario)
+{
+    for (uint32_t i = 0; i < scenario->order_count; i++) {
+        if (scenario->order[i].mandatory) {
+            tie_service(scenario, scenario->order[i].first);
+            tie_service(scenario, scenario->order[i].then);
+        }
+    }
+    for (uint32_t i = 0; i < scenario->colocation_count; i++) {
+        tie_service(scenario, scenario->colocations[i].role);
+        tie_service(scenario, scenario->colocations[i].with);
+    }
+}
+
+/* Sorts the roles by name, so that the order of the resources in a CIB decides nothing. */
+static void rank_roles(struct scenario *scenario)
+{
+    uint32_t count = scenario->role_count;
+    CAU_OWNED struct sort_key *keys = xcalloc(count + 1, sizeof *keys);
+    bool is_sorted = true;
+
+    for (uint32_t i = 0; i < count; i++) {
+        const struct scenario_role *role = &scenario->roles[i];
+
+        keys[i] = (struct sort_key){scenario->services[role->service].name, role->node, i};
+    }
+    qsort(keys, count, sizeof *keys, compare_keys);
+    for (uint32_t rank = 0; rank < count; rank++) {
+        is_sorted &= keys[rank].role == rank;
+        scenario->roles[keys[rank].role].name_rank = rank;
+        if (scenario->roles[keys[rank].role].is_tied) {
+            *ARRAY_APPEND(scenario->tied_roles, scenario->tied_count) = keys[rank].role;
+        }
+    }
+    if (is_sorted) {
+        return;
+    }
+    scenario->roles_by_name = xcalloc(count, sizeof *scenario->roles_by_name);
+    for (uint32_t rank = 0; rank < count; rank++) {
+        scenario->roles_by_name[rank] = keys[rank].role;
+    }
+}
+
+static bool check_constraints(struct scn_reader *reader, const struct scn_at *at,
+                              const struct scenario *scenario)
+{
+    const struct scenario_role *roles = scenario->roles;
+
+    for (uint32_t i = 0; i < scenario->order_count; i++) {
+        const struct scenario_order *order = &scenario->order[i];
+        const struct scenario_role *first = &roles[order->first], *then = &roles[order->then];
+
+        if (order->mandatory && first->service == then->service) {
+            scn_fail_key(reader, at, "order", "[%u]: mandatory needs two different services", i);
+            return false;
+        }
+        if (order->interleave && !(order->mandatory && first->clone && then->clone)) {
+            scn_fail_key(reader, at, "order", "[%u]: interleave needs mandatory and two clones", i);
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < scenario->colocation_count; i++) {
+        const struct scenario_colocation *colocation = &scenario->colocations[i];
+
+        if (roles[colocation->role].service == roles[colocation->with].service) {
+            scn_fail_key(reader, at, "colocations",
+                         "[%u]: role and with must be of different services", i);
+            return false;
+        }
+    }
+    if (scenario_order_is_circular(scenario->order, scenario->order_count, scenario->role_count)) {
+        scn_fail_key(reader, at, "order",
+                     "must not contain a cycle of roles that wait for each other");
+        return false;
+    }
+    return true;
+}
+
 void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, void *element)
 {
     struct scenario *scenario = element;
@@ -54,11 +159,11 @@ void scn_check_placement(struct scn_reader *reader, const struct scn_at *at, voi
             return;
         }
     }
-    if (scenario_order_is_circular(scenario->order, scenario->order_count, roles)) {
-        scn_fail_key(reader, at, "order",
-                     "must not contain a cycle of roles that wait for each other");
+    if (!check_constraints(reader, at, scenario)) {
         return;
     }
+    mark_tied_roles(scenario);
+    rank_roles(scenario);
     if (!can_allocate((uint64_t)roles * count * sizeof *scenario->place_nodes)) {
         scn_fail_key(reader, at, "places",
                      "%u places of %u roles need more memory than is available", count, roles);

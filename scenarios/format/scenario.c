@@ -105,6 +105,8 @@ void scenario_free(struct scenario *scenario)
     free(scenario->services);
     free(scenario->service_roles);
     free(scenario->place_nodes);
+    free(scenario->tied_roles);
+    free(scenario->roles_by_name);
     free(scenario->trace.all.list);
     free(scenario->platform.source);
     free(scenario->platform.loaded);

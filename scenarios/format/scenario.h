@@ -93,6 +93,13 @@ enum scenario_fence_needs {
 
 enum scenario_mark_state { MARK_BROKEN, MARK_REPAIRED, MARK_UNDONE, MARK_UNPROVEN };
 
+/* How long fence levels take to fail before one is tried that works. */
+struct scenario_fence_fallback {
+    sim_nsec node_power; /* while the node has no power */
+    sim_nsec site_power; /* while its site has none, or is cut off */
+    bool given;
+};
+
 struct scenario_node {
     char *name;
     uint32_t site;
@@ -125,6 +132,7 @@ struct scenario_node {
     uint8_t fence_needs;     /* enum scenario_fence_needs; see scenario_fence_needs() */
     sim_nsec eligible_after; /* each return to service: it can host nothing for so long */
     sim_nsec fencing_delay;  /* added to the cluster's; SIM_NEVER: nothing can fence it */
+    struct scenario_fence_fallback fence_fallback;
     struct scenario_dist shutdown, boot, soft_boot, startup;
     cau_msec turn_ms;     /* in no file: what sim_turns_estimate found last, */
     uint64_t turn_policy; /* and a digest of the policy and engine that it is for */
@@ -195,7 +203,11 @@ struct scenario_role {
     sim_nsec timeout;             /* 0: not given; see scenario_role_timeout */
     sim_nsec client_recovery;     /* as written; -1: that of its agent */
     sim_nsec failure_timeout;     /* 0: failures do not expire */
+    sim_nsec noticed_after;       /* from a hang to the failure of its monitor */
     uint32_t migration_threshold; /* 0: none */
+    /* Derived by the reader from the key "placement": */
+    uint32_t name_rank; /* its index in the scenario's roles_by_name, if that exists */
+    bool is_tied;       /* a colocation or a mandatory order names its service */
 };
 
 /* Made by the reader from the roles, in the order of their first roles. */
@@ -253,8 +265,28 @@ enum scenario_limits {
 /* One role stops before another one and starts after it. */
 struct scenario_order {
     uint32_t first, then;
-    bool restarts; /* `then` is restarted whenever `first` starts, even if it stays where it is */
+    bool restarts;   /* `then` is restarted whenever `first` starts, even if it stays where it is */
+    bool mandatory;  /* both stand for their services, and `then` cannot run without `first` */
+    bool interleave; /* of a mandatory order: only the instances on one node are related */
 };
+
+/* The service of `role` runs only on nodes that the service of `with` is assigned to. */
+struct scenario_colocation {
+    uint32_t role, with;
+};
+
+/* A constraint that holds in the scheduler's answers, but that the model cannot apply by itself. */
+struct scenario_ignored_constraint {
+    char *id;
+    uint32_t *roles; /* they stand for their services */
+    uint32_t role_count;
+};
+
+/* In an order, the replica that is promoted at the start stands for the promotion. */
+static inline bool scenario_role_means_promotion(const struct scenario_role *role)
+{
+    return role->promotable && role->promoted;
+}
 
 /* Would some of `roles` roles wait for each other for ever? */
 bool scenario_order_is_circular(const struct scenario_order *order, uint32_t count, uint32_t roles);
@@ -623,6 +655,12 @@ struct scenario {
     struct scenario_order *order;
     uint32_t *place_nodes; /* what the places' `at` point into */
     struct scenario_plugin *plugins;
+    struct scenario_colocation *colocations;
+    struct scenario_ignored_constraint *ignored_constraints;
+    uint32_t colocation_count, ignored_constraint_count;
+    uint32_t *tied_roles; /* derived: those with is_tied, by name */
+    uint32_t tied_count;
+    uint32_t *roles_by_name; /* derived; NULL: roles act in the order in which they are listed */
     struct scenario_incident *incidents;
     uint32_t incident_count;
     struct scenario_update *updates;

@@ -450,6 +450,7 @@ static void clear_unread(struct sim_world *copy)
     CLEAR(scratch(copy), 6 * s->node_count + s->site_count);
     CLEAR(left(copy), s->node_count);
     CLEAR(summary(copy), 1);
+    CLEAR(prospects(copy), s->tied_count > 0 ? s->role_count : 0);
     copy->counts = (struct sim_counts){0};
     copy->stamp = copy->membership = 0;
     copy->ahead = false;

@@ -485,7 +485,7 @@ static bool affects_role(const struct sim_world *w, const struct scenario_fault 
 static bool may_fail_monitor(const struct sim_world *w, const struct scenario_fault *f,
                              uint32_t role)
 {
-    return affects_role(w, f, role) && sim_role_is_monitored(w, role);
+    return affects_role(w, f, role) && sim_role_is_monitored(w, role) && !roles(w)[role].hung;
 }
 
 /* A fault that names no service affects the roles of the node in turn. */
@@ -505,7 +505,7 @@ static void fail_monitor(struct sim_world *w, uint32_t fault, uint32_t node, boo
     for (uint32_t i = nodes(w)[node].first_role; i != NONE; i = roles(w)[i].next) {
         if (may_fail_monitor(w, f, i) &&
             (f->service_count > 0 || position++ == *occurrences(w, fault, node) % count)) {
-            sim_monitor_fails(w, i);
+            sim_role_hangs(w, i);
         }
     }
 }

@@ -98,14 +98,14 @@ static void set_state(struct sim_world *w, uint32_t node, enum fence_state state
     sim_offer(w, node);
 }
 
-/* Would the node's fence device obey the strongest partition now? */
-static bool device_works(const struct sim_world *w, uint32_t node)
+/* Would a fence device of the node that has these needs obey the strongest partition now? */
+static bool meets_needs(const struct sim_world *w, uint32_t node, enum scenario_fence_needs needs)
 {
     const struct scenario_node *all = w->scenario->nodes;
     uint32_t fencer = parts(w)[w->strongest].first;
     bool in_reach = sites(w)[all[node].site] == sites(w)[all[fencer].site];
 
-    switch (scenario_fence_needs(&all[node])) {
+    switch (needs) {
     case FENCE_NEEDS_REPAIR:
         return false;
     case FENCE_NEEDS_NODE_POWER:
@@ -117,6 +117,26 @@ static bool device_works(const struct sim_world *w, uint32_t node)
         break;
     }
     return true;
+}
+
+static bool device_works(const struct sim_world *w, uint32_t node)
+{
+    return meets_needs(w, node, scenario_fence_needs(&w->scenario->nodes[node]));
+}
+
+/* Returns how long the node's earlier fence levels take to fail now. */
+static sim_nsec fallback_time(const struct sim_world *w, uint32_t node)
+{
+    const struct scenario_fence_fallback *fallback = &w->scenario->nodes[node].fence_fallback;
+
+    if (!fallback->given || w->strongest == NONE || !device_works(w, node) ||
+        meets_needs(w, node, FENCE_NEEDS_NODE_POWER)) {
+        return 0;
+    }
+    bool is_site_lost = !meets_needs(w, node, FENCE_NEEDS_SITE_POWER);
+
+    return is_site_lost && fallback->site_power > fallback->node_power ? fallback->site_power
+                                                                       : fallback->node_power;
 }
 
 /* Pacemaker tries failed fencing again in every transition. Only a try that can work matters. */
@@ -246,7 +266,7 @@ void sim_fencing_begin(struct sim_world *w)
     for (uint32_t i = 0; i < w->scenario->node_count; i++) {
         if (nodes(w)[i].fence_state == FENCE_WAITING &&
             !(w->scenario->serial_fencing && w->fencing[FENCE_RUNNING] > 0)) {
-            set_state(w, i, FENCE_RUNNING, fencing_time(w, i));
+            set_state(w, i, FENCE_RUNNING, sim_later(fallback_time(w, i), fencing_time(w, i)));
         }
     }
 }

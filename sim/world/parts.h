@@ -177,12 +177,32 @@ bool sim_role_has_sibling(const struct sim_world *w, uint32_t role, uint32_t nod
 uint32_t sim_role_start_node(struct sim_world *w, uint32_t role);
 /* Where a running role should go, or NONE to let it be, unless it is to stop. */
 uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop);
+/* Where a role would end up if it depended on no other, or NONE. */
+uint32_t sim_role_own_destination(struct sim_world *w, uint32_t role);
+/* Roles act in the order of their ranks. */
+static inline uint32_t sim_role_rank(const struct sim_world *w, uint32_t role)
+{
+    return w->scenario->roles_by_name != NULL ? w->scenario->roles[role].name_rank : role;
+}
 bool sim_role_stuck(struct sim_world *w, uint32_t node); /* some role there cannot leave */
 
 /* order.c */
 void sim_order_restart(struct sim_world *w); /* marks the roles that have to */
 bool sim_order_may_stop(struct sim_world *w, uint32_t role);
 bool sim_order_may_start(struct sim_world *w, uint32_t role);
+
+/* services/dependencies.c */
+/* The cluster as it is, or as it would be with one node more in standby, or one less. */
+struct sim_outlook {
+    const uint32_t *wishes; /* of the placement, in that case */
+    uint32_t out, in;       /* the node that would leave service, or return to it; or NONE */
+    bool patient;           /* a score that is sure to come counts already */
+    bool others_out;        /* as in cau_action */
+};
+/* Sets `node` in the prospects of all tied roles. The caller has set `own`. */
+void sim_dependencies_resolve(const struct sim_world *w, const struct sim_outlook *outlook);
+/* Sets the destinations of all tied roles, before roles are looked at. */
+void sim_dependencies_renew(struct sim_world *w);
 
 /* load.c */
 bool sim_eligible(const struct sim_world *w, uint32_t node); /* it may be given something to run */
@@ -207,6 +227,8 @@ bool sim_role_may_act(const struct sim_world *w, uint32_t node); /* one more act
 void sim_role_begin(struct sim_world *w, uint32_t role, sim_nsec takes,
                     enum scenario_fault_kind failure);
 void sim_role_set_away(struct sim_world *w, uint32_t role, uint32_t from); /* NONE: no longer */
+bool sim_role_awaits_fencing(const struct sim_world *w, uint32_t role);    /* it may still run */
+bool sim_role_migrates(const struct sim_world *w, uint32_t role, uint32_t target);
 void sim_role_note(struct sim_world *w, uint32_t role);
 /* An operation has failed, and the role stays on its node until its recovery. */
 void sim_role_fail(struct sim_world *w, uint32_t role, enum scenario_recovery recovery);
@@ -246,7 +268,7 @@ void sim_failures_init(struct sim_world *w);
 void sim_failures_expire(struct sim_world *w, uint32_t service, uint32_t node);
 /* Does the role run, and would Pacemaker notice and repair its failure now? */
 bool sim_role_is_monitored(const struct sim_world *w, uint32_t role);
-void sim_monitor_fails(struct sim_world *w, uint32_t role);     /* of a role that is monitored */
+void sim_role_hangs(struct sim_world *w, uint32_t role);        /* one that is monitored */
 void sim_role_change_fails(struct sim_world *w, uint32_t role); /* a promotion or demotion */
 /* If an update destabilizes the role on its node, sets the time of its next failure. */
 /* Records a start or stop of a role that takes one over, and ignores any other role. */
@@ -342,6 +364,21 @@ enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint3
 void sim_what_if_in(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts);
 struct cau_counts sim_what_if_planned_counts(const struct sim_world *w, uint32_t service);
 uint32_t sim_what_if_planned_node(const struct sim_world *w, uint32_t role); /* or NONE */
+/* The node of the primary that the role follows, now or once it is promoted; or NONE. */
+uint32_t sim_what_if_follower_node(const struct sim_world *w, uint32_t role);
+/* The instance that would be the service's primary, or NONE. */
+uint32_t sim_what_if_primary(const struct sim_world *w, const struct sim_outlook *outlook,
+                             uint32_t service);
+static inline struct sim_outlook sim_what_if_no_change(const struct sim_world *w)
+{
+    return (struct sim_outlook){.wishes = wishes(w), .out = NONE, .in = NONE};
+}
+static inline bool sim_what_if_may_use(const struct sim_world *w, const struct sim_outlook *outlook,
+                                       uint32_t role, uint32_t node)
+{
+    return (node == outlook->in || (node != outlook->out && sim_eligible(w, node))) &&
+           sim_role_allowed(w, role, node);
+}
 void sim_what_if_renew(struct sim_world *w); /* after the roles were looked at */
 
 /* baseline.c */
@@ -526,7 +563,7 @@ void sim_gates_node_back(struct sim_world *w, uint32_t node);
 
 /* ---- wish.c: roles that wait for a node ---- */
 
-/* Before the restless roles are looked at in ascending order, and after each of them. */
+/* Before the restless roles are looked at in the order of their ranks, and after each of them. */
 void sim_waiting_begin(struct sim_world *w);
 void sim_waiting_looked_at(struct sim_world *w, uint32_t role);
 

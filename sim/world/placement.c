@@ -203,14 +203,22 @@ static uint32_t next_wish(const struct sim_world *w, const struct scenario_move 
                : to;
 }
 
+/* A guess reads all wishes, so none of them may change before the last guess is made. */
+static void suppose_move(struct sim_world *w, const struct scenario_move *move, bool exact)
+{
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        supposed(w)[i] = next_wish(w, move, exact, i);
+    }
+    w->supposed_place = move != NULL ? move->to : NONE;
+}
+
 static void follow(struct sim_world *w, const struct scenario_move *move, bool exact)
 {
-    w->place = move != NULL ? move->to : NONE;
+    suppose_move(w, move, exact);
+    w->place = w->supposed_place;
     for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        uint32_t node = next_wish(w, move, exact, i);
-
-        if (wishes(w)[i] != node) {
-            wishes(w)[i] = node;
+        if (wishes(w)[i] != supposed(w)[i]) {
+            wishes(w)[i] = supposed(w)[i];
             sim_set_add(restless(w), i);
         }
         if (w->scenario->roles[i].with_promoted) {
@@ -264,10 +272,7 @@ void sim_placement_suppose(struct sim_world *w, uint32_t node, bool out)
     set_absent(w, node, out);
     const struct scenario_move *move = nearest(w, CAU_NO_NODE, &apart);
 
-    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
-        supposed(w)[i] = next_wish(w, move, apart == 0, i);
-    }
-    w->supposed_place = move != NULL ? move->to : NONE;
+    suppose_move(w, move, apart == 0);
     set_absent(w, node, !out);
 }
 

@@ -69,7 +69,8 @@ void sim_role_set_state(struct sim_world *w, uint32_t role, enum sim_role_state 
     w->failed_roles +=
         (uint32_t)(state == SIM_ROLE_FAILED) - (uint32_t)(roles(w)[role].state == SIM_ROLE_FAILED);
     roles(w)[role].state = (uint8_t)state;
-    roles(w)[role].restart = false;
+    roles(w)[role].restart = roles(w)[role].stop_is_planned = false;
+    roles(w)[role].hung &= state == SIM_ROLE_RUNNING || state == SIM_ROLE_MIGRATING;
     roles(w)[role].failed &= state == SIM_ROLE_STOPPING || state == SIM_ROLE_FAILED;
     roles(w)[role].will_fail = false;
     services(w)[w->scenario->roles[role].service].replicas_current = false;
@@ -167,6 +168,7 @@ void sim_roles_init(struct sim_world *w)
                                     .target = NONE,
                                     .away_from = NONE,
                                     .bound_for = NONE,
+                                    .destination = NONE,
                                     .note = NONE,
                                     .timer_policy = NONE,
                                     .timer_sync = NONE,
@@ -196,17 +198,30 @@ void sim_roles_init(struct sim_world *w)
     w->roles_dirty = true;
 }
 
-bool sim_role_may_act(const struct sim_world *w, uint32_t node)
+static bool has_capacity(const struct sim_world *w, uint32_t node)
 {
     uint32_t acting = nodes(w)[node].acting;
     bool has_room = acting < SCENARIO_ROLE_ACTIONS ||
                     (acting < w->scenario->migration_limit &&
                      acting < nodes(w)[node].migrating + SCENARIO_ROLE_ACTIONS);
 
-    return has_room && w->maintenance == 0 && !w->aborted;
+    return has_room && w->maintenance == 0;
 }
 
-static bool is_migration(const struct sim_world *w, uint32_t role, uint32_t target)
+bool sim_role_may_act(const struct sim_world *w, uint32_t node)
+{
+    return !w->aborted && has_capacity(w, node);
+}
+
+/* An abort does not hold back the stop of a restart that was planned before it. The moment of an
+ * abort is uncertain, and the earlier stop is the longer outage. */
+static bool may_act_on(const struct sim_world *w, uint32_t role, uint32_t node)
+{
+    return (!w->aborted || (roles(w)[role].stop_is_planned && !w->stalled)) &&
+           has_capacity(w, node);
+}
+
+bool sim_role_migrates(const struct sim_world *w, uint32_t role, uint32_t target)
 {
     const struct scenario_role *s = &w->scenario->roles[role];
 
@@ -217,10 +232,10 @@ static bool may_move(const struct sim_world *w, uint32_t role, uint32_t target)
 {
     uint32_t limit = w->scenario->migration_limit;
 
-    if (target == NONE || !sim_role_may_act(w, target)) {
+    if (target == NONE || !may_act_on(w, role, target)) {
         return false;
     }
-    return !is_migration(w, role, target) ||
+    return !sim_role_migrates(w, role, target) ||
            (sim_transition_may_start(w) &&
             (limit == 0 || (nodes(w)[roles(w)[role].node].migrating < limit &&
                             nodes(w)[target].migrating < limit)));
@@ -308,7 +323,7 @@ static void move_to(struct sim_world *w, uint32_t role, uint32_t target)
     uint64_t size = w->scenario->roles[role].size;
     sim_nsec migrate = w->scenario->roles[role].migrate;
 
-    if (!is_migration(w, role, target)) {
+    if (!sim_role_migrates(w, role, target)) {
         stop_for(w, role, target, w->scenario->roles[role].stop);
         return;
     }
@@ -381,8 +396,9 @@ static void run_running(struct sim_world *w, uint32_t role)
     uint32_t from = r->node, target;
     bool stop;
 
+    r->stop_is_planned |= r->restart && !w->aborted;
     if (r->phase != REPLICA_UNPROMOTED || !sim_manages(w, from) || sim_part(w, from) == NONE ||
-        !sim_role_may_act(w, from)) {
+        !may_act_on(w, role, from)) {
         return;
     }
     target = sim_role_wish(w, role, &stop);
@@ -420,7 +436,7 @@ static void run_failed(struct sim_world *w, uint32_t role)
     const struct scenario_role *s = &w->scenario->roles[role];
 
     if (r->recovery != RECOVERY_RESTART || w->aborted || w->maintenance > 0 ||
-        !sim_manages(w, r->node)) {
+        !sim_manages(w, r->node) || !sim_order_may_stop(w, role)) {
         return;
     }
     bool stays = sim_role_fits(w, role, r->node) && sim_role_followed(w, role) == NONE;
@@ -436,6 +452,13 @@ static bool is_confirmed_off(const struct sim_world *w, uint32_t node)
     return n->left_clean && w->now >= n->missed_at;
 }
 
+bool sim_role_awaits_fencing(const struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    return r->state == SIM_ROLE_LOST && !is_confirmed_off(w, r->node) && !sim_manages(w, r->node);
+}
+
 static void look_at(struct sim_world *w, uint32_t role)
 {
     struct role *r = &roles(w)[role];
@@ -443,7 +466,7 @@ static void look_at(struct sim_world *w, uint32_t role)
     if (r->state == SIM_ROLE_LOST) {
         const struct node *n = &nodes(w)[r->node];
 
-        if (!is_confirmed_off(w, r->node) && !sim_manages(w, r->node)) {
+        if (sim_role_awaits_fencing(w, role)) {
             return;
         }
         if (n->maintenance) {
@@ -473,7 +496,7 @@ static bool is_restless(const struct sim_world *w, uint32_t role)
     case SIM_ROLE_FAILED:
         return r->recovery == RECOVERY_RESTART;
     case SIM_ROLE_RUNNING:
-        return r->restart || w->scenario->roles[role].with_promoted ||
+        return r->restart || r->overruled || w->scenario->roles[role].with_promoted ||
                (wishes(w)[role] != SIM_ANYWHERE && wishes(w)[role] != r->node) ||
                nodes(w)[r->node].standby != CAU_STANDBY_NO || r->away_from != NONE || r->go_home ||
                sim_role_is_excluded(w, role, r->node);
@@ -485,8 +508,23 @@ static bool is_restless(const struct sim_world *w, uint32_t role)
     return false;
 }
 
+/* Returns the lowest rank from `rank` on that a restless role has, or the number of roles. */
+static uint32_t find_restless(const struct sim_world *w, uint32_t rank)
+{
+    const struct scenario *s = w->scenario;
+
+    if (s->roles_by_name == NULL) {
+        return sim_set_next(restless(w), s->role_count, rank);
+    }
+    while (rank < s->role_count && !sim_set_has(restless(w), s->roles_by_name[rank])) {
+        rank++;
+    }
+    return rank;
+}
+
 void sim_roles_run(struct sim_world *w)
 {
+    const uint32_t *by_name = w->scenario->roles_by_name;
     uint32_t all = w->scenario->role_count;
     bool active = w->quorate || w->strongest != NONE;
 
@@ -499,11 +537,16 @@ void sim_roles_run(struct sim_world *w)
     if (w->has_replicas) {
         sim_promotion_run(w, false);
     }
+    if (active && w->scenario->tied_count > 0) {
+        sim_dependencies_renew(w);
+    }
     if (active) {
         sim_order_restart(w);
         sim_waiting_begin(w);
     }
-    for (uint32_t i = 0; active && (i = sim_set_next(restless(w), all, i)) < all; i++) {
+    for (uint32_t rank = 0; active && (rank = find_restless(w, rank)) < all; rank++) {
+        uint32_t i = by_name != NULL ? by_name[rank] : rank;
+
         look_at(w, i);
         if (!is_restless(w, i)) {
             sim_set_drop(restless(w), i);
@@ -607,9 +650,10 @@ static void start_ended(struct sim_world *w, uint32_t role)
 static void stop_ended(struct sim_world *w, uint32_t role, uint32_t target)
 {
     sim_role_take_off(w, role, SIM_ROLE_OFF);
-    if (!may_begin_starts(w)) {
+    /* A tied role waits until its dependencies have been resolved again. */
+    if (!may_begin_starts(w) || w->scenario->roles[role].is_tied || !sim_order_may_start(w, role)) {
         roles(w)[role].bound_for = target;
-    } else if (target != NONE && sim_role_fits(w, role, target) && sim_order_may_start(w, role)) {
+    } else if (target != NONE && sim_role_fits(w, role, target)) {
         start_on(w, role, target);
     }
 }

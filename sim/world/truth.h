@@ -254,7 +254,11 @@ struct role {
     bool promoted_lagging;  /* this and the next as in sim_role_truth */
     uint8_t demotion;
     bool go_home;
-    bool restart; /* is due, since a role starts that it depends on */
+    bool restart;         /* is due, since a role starts that it depends on */
+    bool stop_is_planned; /* for that restart, by a transition that was not aborted yet */
+    bool hung;            /* it serves nobody, and its monitor fails at timer_failure */
+    bool overruled;       /* its dependencies send it elsewhere than it would go alone */
+    uint32_t destination; /* of a tied role: where it is to run, or NONE; see dependencies.c */
 };
 
 enum {
@@ -286,6 +290,14 @@ struct service {
     bool absent;           /* deleted, or not yet added */
     bool available;        /* it is guarded, and absent or up with its minimum of instances */
     bool replicas_current; /* no instance has changed since promotion.c renewed them all */
+};
+
+/* A tied role, while its dependencies are resolved. */
+struct prospect {
+    uint32_t own;   /* where it would run by itself, or NONE */
+    uint32_t node;  /* where it can run with what it needs */
+    uint32_t chain; /* the first role of its chain, once that has been placed; else NONE */
+    bool runs;      /* on the node that is being tried for its chain */
 };
 
 /* What Pacemaker knows of a service on a node. */
@@ -415,7 +427,8 @@ struct sim_world {
         at_updates, at_scratch, at_left, at_ids, at_services, at_promotable, at_affected,
         at_compared, at_stranded, at_supposed, at_noted_services, at_noted_nodes, at_noted_counts,
         at_noted_hosts, at_described, at_hosts, at_instances, at_planned_hosts, at_failures,
-        at_records, at_summary, at_harmful, at_copies, at_earlier_records, at_copy_records;
+        at_records, at_summary, at_harmful, at_copies, at_earlier_records, at_copy_records,
+        at_prospects;
     uint32_t note_capacity, notes_used, note_free, note_count; /* used: at most, so far */
     struct queued front[FRONT + 1]; /* the latest first, from 1; 0 is never due */
     uint32_t front_count;           /* 0 only if the heap is empty too */
@@ -519,6 +532,7 @@ TABLE(restless, uint64_t)             /* set of roles that may want something */
 TABLE(away, uint64_t)                 /* set of roles that have an `away_from` */
 TABLE(wishes, uint32_t) /* per role: where the placement has it, NONE nowhere, or SIM_ANYWHERE */
 TABLE(absent, uint64_t) /* set of nodes that were there at the beginning and are not now */
+TABLE(prospects, struct prospect) /* per role, if any is tied; scratch space */
 TABLE(ops, struct op)
 TABLE(outcomes, uint8_t)
 TABLE(hash, uint32_t)

@@ -117,7 +117,7 @@ static uint32_t way_back(const struct sim_world *w, uint32_t role)
                : NONE;
 }
 
-uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop)
+static uint32_t own_wish(struct sim_world *w, uint32_t role, bool *ret_stop)
 {
     struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
@@ -158,7 +158,24 @@ uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop)
     return s->movable ? way_back(w, role) : NONE;
 }
 
-uint32_t sim_role_start_node(struct sim_world *w, uint32_t role)
+uint32_t sim_role_wish(struct sim_world *w, uint32_t role, bool *ret_stop)
+{
+    const struct role *r = &roles(w)[role];
+    uint32_t target;
+
+    if (r->overruled) {
+        *ret_stop = r->destination == NONE;
+        target = r->destination != r->node ? r->destination : NONE;
+    } else {
+        target = own_wish(w, role, ret_stop);
+    }
+    bool restarts_here = target == NONE && !*ret_stop && r->restart &&
+                         w->scenario->roles[role].managed && sim_role_fits(w, role, r->node);
+
+    return restarts_here ? r->node : target;
+}
+
+static uint32_t own_start_node(struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
@@ -188,6 +205,45 @@ uint32_t sim_role_start_node(struct sim_world *w, uint32_t role)
     return target != NONE && sim_role_fits(w, role, target) ? target : NONE;
 }
 
+uint32_t sim_role_start_node(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+
+    if (!r->overruled) {
+        return own_start_node(w, role);
+    }
+    return r->destination != NONE && sim_role_fits(w, role, r->destination) ? r->destination : NONE;
+}
+
+uint32_t sim_role_own_destination(struct sim_world *w, uint32_t role)
+{
+    const struct role *r = &roles(w)[role];
+    bool is_active = r->state == SIM_ROLE_RUNNING || r->state == SIM_ROLE_STARTING;
+
+    /* The loss of a node changes nothing until the cluster has noticed it. */
+    if (sim_role_is_blocked(w, role) ||
+        (is_active && (!sim_manages(w, r->node) || sim_part(w, r->node) == NONE))) {
+        return r->node;
+    }
+    if (sim_role_followed(w, role) != NONE) {
+        return sim_what_if_follower_node(w, role);
+    }
+    if (is_active) {
+        bool stop;
+        uint32_t target = own_wish(w, role, &stop);
+
+        return target != NONE || stop ? target : r->node;
+    }
+    if (r->state == SIM_ROLE_MIGRATING) {
+        return r->target;
+    }
+    uint32_t next = r->state == SIM_ROLE_FAILED ? r->node : r->target;
+
+    return wishes(w)[role] == SIM_ANYWHERE && next != NONE && sim_role_fits(w, role, next)
+               ? next
+               : own_start_node(w, role);
+}
+
 bool sim_role_stuck(struct sim_world *w, uint32_t node)
 {
     const struct node *n = &nodes(w)[node];
@@ -213,7 +269,7 @@ bool sim_role_stuck(struct sim_world *w, uint32_t node)
 /* Roles that can only wait for a node: to run fewer actions, or to begin its failback.
  *
  * Looking at all of them after each action would make a drain quadratic. So they leave the set of
- * restless roles and queue at that node, in ascending order. While a queue is open, its roles
+ * restless roles and queue at that node, by their ranks. While a queue is open, its roles
  * return to the set one by one, in time to be looked at in the usual order. A role that is
  * disturbed meanwhile is restless and queued at once, which does no harm. */
 
@@ -238,7 +294,7 @@ static uint32_t blocking_queue(const struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
 
-    if (r->state != SIM_ROLE_RUNNING) {
+    if (r->state != SIM_ROLE_RUNNING || r->stop_is_planned || r->overruled) {
         return NONE;
     }
     bool only_returns = r->away_from != NONE && !r->restart && !r->go_home && r->leader == NONE &&
@@ -257,7 +313,7 @@ static void enqueue(struct sim_world *w, uint32_t number, uint32_t role)
     struct role *r = &roles(w)[role];
     uint32_t before = queue->count == 0 ? NONE : queue->last, behind = NONE;
 
-    while (before != NONE && before > role) {
+    while (before != NONE && sim_role_rank(w, before) > sim_role_rank(w, role)) {
         behind = before;
         before = roles(w)[before].queue_before;
     }

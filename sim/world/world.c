@@ -44,6 +44,7 @@ static void lay_out_services(struct sim_world *w, const struct scenario *s, size
     w->at_compared = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_affected = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_stranded = reserve(size, SIM_SET_WORDS(all), sizeof(uint64_t));
+    w->at_prospects = reserve(size, s->tied_count > 0 ? s->role_count : 0, sizeof(struct prospect));
     w->at_supposed = reserve(size, s->place_count > 0 ? s->role_count : 0, sizeof(uint32_t));
     w->at_noted_services = reserve(size, n * SIM_SET_WORDS(all), sizeof(uint64_t));
     w->at_noted_nodes = reserve(size, all * SIM_SET_WORDS(n), sizeof(uint64_t));

@@ -19,6 +19,7 @@ import subprocess
 import sys
 import tempfile
 import xml.etree.ElementTree as ET
+from dataclasses import dataclass
 from pathlib import Path
 
 CAUCUS = os.environ.get("CAUCUS", "caucus")
@@ -51,6 +52,11 @@ class Configuration:
             if self.has_capacities:
                 self.add_pairs(node, "utilization", {"memory": rng.choice([4, 6, 8])})
         ET.SubElement(self.resources, "primitive", {"id": "strip", "class": "stonith", "type": "fence_apc_snmp"})
+        self.add_resources()
+        self.add_status()
+
+    def add_resources(self) -> None:
+        rng = self.rng
         for i in range(rng.randint(1, 5)):
             self.add_service(f"app{i + 1}")
         self.relate_services()
@@ -58,7 +64,6 @@ class Configuration:
             self.add_clone("storage")
         for name in ["db", "cache"][:rng.choice([0, 0, 1, 1, 1, 2])]:
             self.add_promotable(name)
-        self.add_status()
 
     def add(self, parent, tag, attributes=None):
         return ET.SubElement(parent, tag, {"id": f"id{next(self.ids)}",
@@ -171,6 +176,67 @@ class Configuration:
                 f"quorum {{\nprovider: corosync_votequorum\ntwo_node: {int(len(self.nodes) == 2)}\n}}\n")
 
 
+@dataclass(frozen=True)
+class Need:
+    """What a service needs, in the names of a capture. "NAME primary" stands for a promotion."""
+    service: str
+    base: str
+    is_ordered: bool
+    is_colocated: bool
+    restarts_all: bool = False  # a clone without interleave
+
+
+class ChainConfiguration(Configuration):
+    """Chains of primitives and groups, which may rest on clones or on a primary."""
+
+    def add_resources(self) -> None:
+        rng = self.rng
+        self.needs: list[Need] = []
+        names = rng.sample([f"app{i + 1}" for i in range(9)], rng.randint(2, 4))
+        for i, name in enumerate(names):
+            self.add_service(name)
+            for node, score in zip(rng.sample(self.nodes, len(self.nodes)), [16, 8, 4, 2, 1]):
+                self.add(self.constraints, "rsc_location", {"rsc": name, "node": node, "score": score})
+            for base in rng.sample(names[:i], min(i, rng.choice([0, 1, 1, 1, 1, 2]))):
+                self.tie(Need(name, base, *rng.choice([(True, True)] * 3 + [(True, False), (False, True)])), name, base)
+        if rng.random() < 0.5:
+            self.add_clones(rng.choice(names))
+        if rng.random() < 0.3:
+            self.add_database(names[0])
+
+    def tie(self, need: Need, resource: str, base: str) -> None:
+        self.needs.append(need)
+        is_primary = need.base.endswith(" primary")
+        if need.is_ordered:
+            self.order(base, resource, "promote" if is_primary else "start")
+        if need.is_colocated:
+            self.colocate(resource, base, "INFINITY", **({"with_rsc_role": "Promoted"} if is_primary else {}))
+
+    def add_clones(self, user: str) -> None:
+        """Adds lock and volume, as two clones or as a cloned group."""
+        interleave = self.rng.random() < 0.5
+        volume = self.add(self.resources, "clone", {"id": "volume-clone"})
+        self.add_pairs(volume, "meta_attributes", {"interleave": str(interleave).lower()})
+        if self.rng.random() < 0.3:
+            volume = self.add(volume, "group", {"id": "storage"})
+            self.add_primitive(volume, "lock")
+            self.needs.append(Need("volume", "lock", True, True))
+        else:
+            self.add_primitive(self.add(self.resources, "clone", {"id": "lock-clone"}), "lock")
+            self.tie(Need("volume", "lock", True, True, not interleave), "volume-clone", "lock-clone")
+        self.add_primitive(volume, "volume")
+        self.tie(Need(user, "volume", True, True), user, "volume-clone")
+
+    def add_database(self, user: str) -> None:
+        clone = self.add(self.resources, "clone", {"id": "db-clone"})
+        self.add_pairs(clone, "meta_attributes", {"promotable": "true"})
+        operations = ET.SubElement(self.add_primitive(clone, "db", "Stateful"), "operations")
+        for role, interval in ("Promoted", "10s"), ("Unpromoted", "11s"):
+            self.add(operations, "op", {"name": "monitor", "role": role, "interval": interval})
+        self.scores["db"] = dict(zip(self.nodes, self.rng.sample(range(1000, 6000, 1000), len(self.nodes))))
+        self.tie(Need(user, "db primary", True, True), user, "db-clone")
+
+
 def run(*command, codes=(0,)):
     result = subprocess.run([str(part) for part in command], capture_output=True, text=True, check=False)
     if result.returncode not in codes:
@@ -206,10 +272,10 @@ def settle(config, source, target, *event):
     return None
 
 
-def draw_healthy_cluster(rng, folder):
+def draw_healthy_cluster(rng, folder, kind):
     """Draws configurations until all services of one run, and leaves it in cib.xml."""
     while True:
-        config = Configuration(rng)
+        config = kind(rng)
         ET.ElementTree(config.root).write(folder / "new.xml")
         places = settle(config, folder / "new.xml", folder / "cib.xml")
         if places is not None and all(places.values()):
@@ -228,12 +294,12 @@ def ask_scheduler(config, folder, victim, standby):
     return settle(config, cib, folder / "crashed.xml", "--node-fail", victim)
 
 
-def draw_crashes(seed, folder):
+def draw_crashes(seed, folder, kind):
     """Returns the crashes of a seed with Pacemaker's answers, which are kept in the folder."""
     saved = folder / "crashes.json"
     if not saved.exists():
         rng = random.Random(seed)
-        config = draw_healthy_cluster(rng, folder)
+        config = draw_healthy_cluster(rng, folder, kind)
         crashes = [{"victim": victim, "standby": standby, "places": ask_scheduler(config, folder, victim, standby)}
                    for victim in rng.sample(config.nodes, 2)
                    for standby in (None, rng.choice([node for node in config.nodes if node != victim]))]
@@ -270,9 +336,9 @@ def simulate(folder, victim, standby):
     return {name: sorted(nodes) for name, nodes in places.items()}
 
 
-def compare(seed, folder, counts):
+def compare(seed, folder, kind, counts):
     folder.mkdir(parents=True, exist_ok=True)
-    crashes = draw_crashes(seed, folder)
+    crashes = draw_crashes(seed, folder, kind)
     run(CAUCUS, "capture", "--cib", folder / "cib.xml", "--corosync-conf", folder / "corosync.conf",
         "--out", folder / "captured.json")
     for crash in crashes:
@@ -305,6 +371,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("seeds", type=parse_seeds, nargs="+", help="a seed, or FIRST..LAST")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="keep each seed's files, and reuse Pacemaker's answers")
+    parser.add_argument("--chains", dest="kind", action="store_const", const=ChainConfiguration, default=Configuration,
+                        help="draw chains of services, groups and clones that depend on each other")
     arguments = parser.parse_args()
     os.environ["PATH"] += ":/usr/sbin"
     if shutil.which("crm_simulate") is None:
@@ -313,7 +381,7 @@ def main():
     counts = dict.fromkeys(["compared", "outages", "agree", "kinder", "restless", "services", "services_agree"], 0)
     with tempfile.TemporaryDirectory() as temporary:
         for seed in itertools.chain(*arguments.seeds):
-            compare(seed, (arguments.keep or Path(temporary)).resolve() / str(seed), counts)
+            compare(seed, (arguments.keep or Path(temporary)).resolve() / str(seed), arguments.kind, counts)
     print("{compared} crashes, of which {outages} leave a service down: {agree} agree, {kinder} are kinder; "
           "{restless} more could not be compared".format(**counts))
     for unit, agree, total in ("crash", "agree", "compared"), ("service", "services_agree", "services"):

@@ -157,10 +157,23 @@ static bool leaves_node_off(const struct capture_fencing *fencing)
     return false;
 }
 
+static cau_msec cluster_timeout(const struct cib *cib)
+{
+    cau_msec timeout = cib_duration(cib_option(cib, "stonith-timeout"));
+    return timeout > 0 ? timeout : TIMEOUT_MS;
+}
+
+/* Returns the timeout that a parameter such as pcmk_off_timeout gives, or else the cluster's. */
+static cau_msec action_timeout(const struct cib *cib, const struct cib_resource *device,
+                               const char *name)
+{
+    cau_msec timeout = cib_duration(parameter(device, name));
+    return timeout > 0 ? timeout : cluster_timeout(cib);
+}
+
 static cau_msec longest_timeout(const struct capture_fencing *fencing)
 {
-    cau_msec timeout = cib_duration(cib_option(fencing->cib, "stonith-timeout"));
-    timeout = timeout > 0 ? timeout : TIMEOUT_MS;
+    cau_msec timeout = cluster_timeout(fencing->cib);
     for (uint32_t i = 0; i < fencing->device_count; i++) {
         const struct cib_resource *device = fencing->devices[i];
         timeout = cau_msec_max(timeout, cib_duration(parameter(device, "pcmk_reboot_timeout")));
@@ -340,6 +353,67 @@ void capture_fencing_note_unknown_agents(const struct capture_fencing *fencing,
     }
 }
 
+/* ---- levels that fail ---- */
+
+/* Returns how long Pacemaker waits for a device that cannot answer without `lost`, else 0. A level
+ * with several devices turns a reboot into "off" and "on". device_delay has fence_kdump's wait. */
+static cau_msec device_failure_time(const struct cib *cib, const struct cib_resource *device,
+                                    const char *node, enum scenario_fence_needs lost, bool is_alone)
+{
+    enum scenario_fence_needs needs = device_needs(cib, device, node);
+    bool reboots = is_alone && !streq(cib_option(cib, "stonith-action"), "off");
+    if (needs == FENCE_NEEDS_REPAIR || needs > lost || streq(device->type, "fence_kdump")) {
+        return 0;
+    }
+    return action_timeout(cib, device, reboots ? "pcmk_reboot_timeout" : "pcmk_off_timeout");
+}
+
+/* A level ends with its first device that fails. */
+static cau_msec level_failure_time(const struct capture_fencing *fencing,
+                                   const struct cib_fencing_level *level,
+                                   enum scenario_fence_needs lost)
+{
+    STRV ids = {0};
+    cau_msec longest = 0;
+    strv_split(&ids, level->devices, ", ");
+    for (uint32_t i = 0; i < fencing->device_count; i++) {
+        if (strv_contains(&ids, fencing->devices[i]->id)) {
+            longest = cau_msec_max(longest, device_failure_time(fencing->cib, fencing->devices[i],
+                                                                level->node, lost, ids.count == 1));
+        }
+    }
+    return longest;
+}
+
+/* Returns how long devices fail before one works, while what `lost` names is missing; 0 if none
+ * works. Without a topology, any device may be tried first. */
+static cau_msec fallback_time(const struct capture_fencing *fencing, const char *node,
+                              enum scenario_fence_needs lost)
+{
+    int32_t working = INT32_MAX; /* the index of the first level that works */
+    cau_msec total = 0;
+    if (capture_fencing_needs(fencing, node) <= lost) {
+        return 0;
+    }
+    CIB_EACH(level, fencing->cib->fencing_levels)
+    {
+        if (streq(level->node, node) && level_needs(fencing, level) > lost) {
+            working = MIN(working, cib_score(level->index, 0));
+        }
+    }
+    CIB_EACH(level, fencing->cib->fencing_levels)
+    {
+        if (streq(level->node, node) && cib_score(level->index, 0) < working) {
+            total = cau_msec_add(total, level_failure_time(fencing, level, lost));
+        }
+    }
+    for (uint32_t i = 0; working == INT32_MAX && i < fencing->device_count; i++) {
+        total = cau_msec_add(
+            total, device_failure_time(fencing->cib, fencing->devices[i], node, lost, true));
+    }
+    return total;
+}
+
 /* ---- races ---- */
 
 /* With a topology, all devices of the node may be used, one after the other. */
@@ -463,6 +537,19 @@ void capture_fencing_put_cluster(struct json_writer *json, const struct capture_
     }
 }
 
+static void put_fallback(struct json_writer *json, const struct capture_fencing *fencing,
+                         const char *node)
+{
+    cau_msec node_power = fallback_time(fencing, node, FENCE_NEEDS_NODE_POWER);
+    cau_msec site_power = fallback_time(fencing, node, FENCE_NEEDS_SITE_POWER);
+    if (node_power > 0 || site_power > 0) {
+        json_begin_object(json, "fence_fallback");
+        put_unless_zero(json, "node_power", node_power);
+        put_unless_zero(json, "site_power", site_power);
+        json_end(json);
+    }
+}
+
 void capture_fencing_put_node(struct json_writer *json, const struct capture_fencing *fencing,
                               const char *node)
 {
@@ -472,6 +559,7 @@ void capture_fencing_put_node(struct json_writer *json, const struct capture_fen
             json, "fence_needs",
             cau_word(&scenario_fence_needs_words,
                      given != FENCE_NEEDS_UNSTATED ? given : capture_fencing_needs(fencing, node)));
+        put_fallback(json, fencing, node);
     }
     put_unless_zero(json, "fencing_delay", node_delay(fencing, node));
 }

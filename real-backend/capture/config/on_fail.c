@@ -11,12 +11,17 @@ static bool is_enabled(const struct cib_operation *operation)
     return enabled == NULL || cib_is_true(enabled);
 }
 
+bool capture_is_recurring_monitor(const struct cib_operation *operation)
+{
+    return streq(operation->name, "monitor") && operation->interval_ms > 0 &&
+           !streq(operation->role, "Stopped") && is_enabled(operation);
+}
+
 /* Returns the member for the operation, or NULL if its failure is not simulated. */
 static uint8_t *find_member(struct scenario_on_fail *on_fail, const struct cib_operation *operation)
 {
-    if (streq(operation->name, "monitor")) {
-        return operation->interval_ms > 0 && !streq(operation->role, "Stopped") ? &on_fail->monitor
-                                                                                : NULL;
+    if (capture_is_recurring_monitor(operation)) {
+        return &on_fail->monitor;
     }
     return streq(operation->name, "stop")    ? &on_fail->stop
            : streq(operation->name, "start") ? &on_fail->start

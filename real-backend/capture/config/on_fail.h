@@ -13,4 +13,7 @@ void capture_merge_on_fail(struct scenario_on_fail *on_fail, const struct cib_re
  * simulated, such as "start on-fail=standby of web and 2 more". */
 void capture_list_ignored_recovery(struct strv *ret, const struct cib *cib);
 
+/* Is it an enabled monitor that checks a running instance again and again? */
+bool capture_is_recurring_monitor(const struct cib_operation *operation);
+
 #endif

@@ -1,6 +1,6 @@
 /* What clients see of a service. They lose an instance as soon as its node crashes, hangs or is cut
- * off, long before the cluster notices. If sites are cut off from each other, the clients are on
- * the side that carries on. */
+ * off, or the instance itself hangs, long before the cluster notices. If sites are cut off from
+ * each other, the clients are on the side that carries on. */
 #include "sim/world/truth.h"
 
 static bool is_reachable(const struct sim_world *w, uint32_t node)
@@ -20,7 +20,7 @@ static uint32_t find_reachable(const struct sim_world *w, const struct scenario_
     for (uint32_t i = 0; i < service->role_count; i++) {
         const struct role *r = &roles(w)[service->roles[i]];
 
-        if ((r->counted & kinds) && is_reachable(w, r->node) && --wanted == 0) {
+        if ((r->counted & kinds) && !r->hung && is_reachable(w, r->node) && --wanted == 0) {
             return r->node;
         }
     }

@@ -268,13 +268,33 @@ bool sim_role_is_monitored(const struct sim_world *w, uint32_t role)
            sim_part(w, r->node) != NONE;
 }
 
-void sim_monitor_fails(struct sim_world *w, uint32_t role)
+static void fail_monitor(struct sim_world *w, uint32_t role)
 {
     uint32_t service = w->scenario->roles[role].service, node = roles(w)[role].node;
 
     set_count(w, service, node, sim_fail_count(w, service, node) + 1, 0);
     sim_happen_node(w, SIM_MONITOR_FAILED, node, role);
     sim_role_fail(w, role, w->scenario->roles[role].on_fail.monitor);
+}
+
+static void await_monitor(struct sim_world *w, uint32_t role)
+{
+    struct role *r = &roles(w)[role];
+    sim_nsec at = sim_later(w->now, w->scenario->roles[role].noticed_after);
+
+    sim_timer_drop(w, &r->timer_failure);
+    r->timer_failure = sim_timer_put(w, at, TIMER_FAILURE, role, r->node, 0);
+}
+
+void sim_role_hangs(struct sim_world *w, uint32_t role)
+{
+    if (w->scenario->roles[role].noticed_after == 0) {
+        fail_monitor(w, role);
+        return;
+    }
+    roles(w)[role].hung = true;
+    await_monitor(w, role);
+    sim_happen_node(w, SIM_SERVICE_CHANGED, roles(w)[role].node, w->scenario->roles[role].service);
 }
 
 void sim_takeover_record(struct sim_world *w, uint32_t role)
@@ -347,6 +367,10 @@ void sim_instability_schedule(struct sim_world *w, uint32_t role)
     struct role *r = &roles(w)[role];
     sim_nsec delay = time_to_failure(w, role);
 
+    if (r->hung) { /* it has migrated, or no monitor could run */
+        await_monitor(w, role);
+        return;
+    }
     sim_timer_drop(w, &r->timer_failure);
     if (delay != SIM_NEVER) {
         r->timer_failure =
@@ -362,8 +386,8 @@ void sim_instability_strikes(struct sim_world *w, uint32_t role)
     if (r->state != SIM_ROLE_RUNNING && r->state != SIM_ROLE_MIGRATING) {
         return; /* its next start sets the timer again */
     }
-    if (sim_role_is_monitored(w, role) && time_to_failure(w, role) != SIM_NEVER) {
-        sim_monitor_fails(w, role);
+    if (sim_role_is_monitored(w, role) && (r->hung || time_to_failure(w, role) != SIM_NEVER)) {
+        fail_monitor(w, role);
     } else {
         sim_instability_schedule(w, role);
     }

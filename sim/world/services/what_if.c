@@ -2,24 +2,10 @@
  * is changed by asking. */
 #include "sim/world/placement.h"
 
-struct question {
-    const uint32_t *wishes; /* of the placement, in that case */
-    uint32_t out, in;       /* the node that would leave service, or return to it; or NONE */
-    bool patient;           /* a score that is sure to come counts already */
-    bool others_out;        /* as in cau_action */
-};
-
-static bool may_use(const struct sim_world *w, const struct question *q, uint32_t role,
-                    uint32_t node)
-{
-    return (node == q->in || (node != q->out && sim_eligible(w, node))) &&
-           sim_role_allowed(w, role, node);
-}
-
-static uint32_t any_node(const struct sim_world *w, const struct question *q, uint32_t role)
+static uint32_t any_node(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
 {
     for (uint32_t node = 0; node < w->scenario->node_count; node++) {
-        if (may_use(w, q, role, node) && !sim_role_has_sibling(w, role, node)) {
+        if (sim_what_if_may_use(w, q, role, node) && !sim_role_has_sibling(w, role, node)) {
             return node;
         }
     }
@@ -27,7 +13,7 @@ static uint32_t any_node(const struct sim_world *w, const struct question *q, ui
 }
 
 /* Where a role would run that follows no primary, or NONE. */
-static uint32_t own_node(const struct sim_world *w, const struct question *q, uint32_t role)
+static uint32_t own_node(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
@@ -42,18 +28,18 @@ static uint32_t own_node(const struct sim_world *w, const struct question *q, ui
         return here;
     }
     if (wish != SIM_ANYWHERE) {
-        return wish != NONE && may_use(w, q, role, wish) ? wish : NONE;
+        return wish != NONE && sim_what_if_may_use(w, q, role, wish) ? wish : NONE;
     }
-    if (here != NONE && may_use(w, q, role, here)) {
+    if (here != NONE && sim_what_if_may_use(w, q, role, here)) {
         return here;
     }
     if (s->clone || !s->movable) {
-        return may_use(w, q, role, s->node) ? s->node : NONE;
+        return sim_what_if_may_use(w, q, role, s->node) ? s->node : NONE;
     }
     return any_node(w, q, role);
 }
 
-static bool would_have_score(const struct sim_world *w, const struct question *q, uint32_t role)
+static bool would_have_score(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
     const struct scenario_role *s = &w->scenario->roles[role];
@@ -68,13 +54,14 @@ static bool would_have_score(const struct sim_world *w, const struct question *q
     return r->state == SIM_ROLE_RUNNING && r->scored;
 }
 
-static uint32_t place_of(const struct sim_world *w, const struct question *q)
+static uint32_t place_of(const struct sim_world *w, const struct sim_outlook *q)
 {
     return q->wishes == supposed(w) ? w->supposed_place : w->place;
 }
 
 /* The promotable service whose primary the role would follow, or NONE. */
-static uint32_t followed_service(const struct sim_world *w, const struct question *q, uint32_t role)
+static uint32_t followed_service(const struct sim_world *w, const struct sim_outlook *q,
+                                 uint32_t role)
 {
     const struct scenario_role *all = w->scenario->roles;
     uint32_t leader = all[role].with_promoted && place_of(w, q) != w->place
@@ -84,8 +71,8 @@ static uint32_t followed_service(const struct sim_world *w, const struct questio
     return leader != NONE && all[leader].promotable ? all[leader].service : NONE;
 }
 
-/* The instance that would be the service's primary, or NONE. */
-static uint32_t primary(const struct sim_world *w, const struct question *q, uint32_t service)
+uint32_t sim_what_if_primary(const struct sim_world *w, const struct sim_outlook *q,
+                             uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
     uint32_t best = NONE, present = NONE;
@@ -118,14 +105,14 @@ static uint32_t primary(const struct sim_world *w, const struct question *q, uin
                                                                                         : best;
 }
 
-static uint32_t future_node(const struct sim_world *w, const struct question *q, uint32_t role)
+static uint32_t future_node(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
 {
     uint32_t leader = followed_service(w, q, role);
 
     if (leader == NONE || !w->scenario->roles[role].managed) {
         return own_node(w, q, role);
     }
-    uint32_t promoted = primary(w, q, leader);
+    uint32_t promoted = sim_what_if_primary(w, q, leader);
     uint32_t node = promoted != NONE ? own_node(w, q, promoted) : NONE;
 
     if (node != NONE && node != roles(w)[role].node && nodes(w)[node].maintenance) {
@@ -134,16 +121,38 @@ static uint32_t future_node(const struct sim_world *w, const struct question *q,
     return node != NONE && sim_role_allowed(w, role, node) ? node : NONE;
 }
 
+static void resolve_dependencies(const struct sim_world *w, const struct sim_outlook *q)
+{
+    for (uint32_t i = 0; i < w->scenario->tied_count; i++) {
+        uint32_t role = w->scenario->tied_roles[i];
+
+        prospects(w)[role].own =
+            sim_role_is_blocked(w, role) ? roles(w)[role].node : future_node(w, q, role);
+    }
+    sim_dependencies_resolve(w, q);
+}
+
+/* Like future_node. For a tied role, resolve_dependencies must have been called. */
+static uint32_t resolved_node(const struct sim_world *w, const struct sim_outlook *q, uint32_t role)
+{
+    return w->scenario->roles[role].is_tied && !sim_role_is_blocked(w, role)
+               ? prospects(w)[role].node
+               : future_node(w, q, role);
+}
+
 /* The instances that the service would have. */
-static struct cau_drain predict(const struct sim_world *w, const struct question *q,
+static struct cau_drain predict(const struct sim_world *w, const struct sim_outlook *q,
                                 uint32_t service)
 {
     const struct scenario_service *s = &w->scenario->services[service];
-    uint32_t promoted = s->promotable ? primary(w, q, service) : NONE;
+    uint32_t promoted = s->promotable ? sim_what_if_primary(w, q, service) : NONE;
     struct cau_drain drain = {.predicted = true};
 
+    if (w->scenario->roles[s->roles[0]].is_tied) {
+        resolve_dependencies(w, q);
+    }
     for (uint32_t i = 0; i < s->role_count; i++) {
-        uint32_t role = s->roles[i], node = future_node(w, q, role);
+        uint32_t role = s->roles[i], node = resolved_node(w, q, role);
         const struct scenario_role *one = &w->scenario->roles[role];
         uint8_t newcomer = one->probed ? CAU_INSTANCE_BEHIND : 0;
 
@@ -156,21 +165,26 @@ static struct cau_drain predict(const struct sim_world *w, const struct question
     return drain;
 }
 
-static struct question no_change(const struct sim_world *w)
-{
-    return (struct question){.wishes = wishes(w), .out = NONE, .in = NONE};
-}
-
 uint32_t sim_what_if_planned_node(const struct sim_world *w, uint32_t role)
 {
-    const struct question q = no_change(w);
+    const struct sim_outlook q = sim_what_if_no_change(w);
+
+    if (w->scenario->roles[role].is_tied) {
+        resolve_dependencies(w, &q);
+    }
+    return resolved_node(w, &q, role);
+}
+
+uint32_t sim_what_if_follower_node(const struct sim_world *w, uint32_t role)
+{
+    const struct sim_outlook q = sim_what_if_no_change(w);
 
     return future_node(w, &q, role);
 }
 
 struct cau_counts sim_what_if_planned_counts(const struct sim_world *w, uint32_t service)
 {
-    const struct question q = no_change(w);
+    const struct sim_outlook q = sim_what_if_no_change(w);
 
     return predict(w, &q, service).after;
 }
@@ -180,6 +194,22 @@ struct cau_counts sim_what_if_planned_counts(const struct sim_world *w, uint32_t
 static void add_service_of(struct sim_world *w, uint32_t role)
 {
     sim_set_add(affected(w), w->scenario->roles[role].service);
+}
+
+/* Adds what the drain would move or stop although the scheduler's answers do not show that. */
+static void add_dependents(struct sim_world *w, uint32_t node)
+{
+    const struct sim_outlook q = {.wishes = supposed(w), .out = node, .in = NONE};
+
+    resolve_dependencies(w, &q);
+    for (uint32_t i = 0; i < w->scenario->tied_count; i++) {
+        uint32_t role = w->scenario->tied_roles[i];
+        const struct prospect *prospect = &prospects(w)[role];
+
+        if (prospect->node != prospect->own && prospect->node != roles(w)[role].destination) {
+            add_service_of(w, role);
+        }
+    }
 }
 
 void sim_what_if_affected(struct sim_world *w, uint32_t node)
@@ -201,10 +231,13 @@ void sim_what_if_affected(struct sim_world *w, uint32_t node)
             add_service_of(w, i);
         }
     }
+    if (s->tied_count > 0) {
+        add_dependents(w, node);
+    }
 }
 
 /* Would the service, or the one whose primary it follows, await a late election? */
-static bool would_elect(struct sim_world *w, uint32_t coordinator, const struct question *q,
+static bool would_elect(struct sim_world *w, uint32_t coordinator, const struct sim_outlook *q,
                         uint32_t service)
 {
     uint32_t leader = sim_role_followed(w, w->scenario->services[service].roles[0]);
@@ -217,7 +250,7 @@ static bool would_elect(struct sim_world *w, uint32_t coordinator, const struct 
     return cau_service_awaits_election(&row, &after);
 }
 
-static void judge(struct sim_world *w, uint32_t coordinator, const struct question *q,
+static void judge(struct sim_world *w, uint32_t coordinator, const struct sim_outlook *q,
                   uint32_t service, struct cau_drain_verdict *verdict)
 {
     struct cau_drain drain = predict(w, q, service);
@@ -247,7 +280,7 @@ enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint3
                                 bool others_out, uint32_t *ret_service)
 {
     const struct scenario *s = w->scenario;
-    const struct question q = {
+    const struct sim_outlook q = {
         .wishes = supposed(w), .out = node, .in = NONE, .others_out = others_out};
     struct cau_drain_verdict verdict = {0};
     uint32_t all = s->service_count;
@@ -273,7 +306,7 @@ enum cau_reason sim_what_if_out(struct sim_world *w, uint32_t coordinator, uint3
 static void add_if_waiting(struct sim_world *w, uint32_t coordinator, uint32_t service,
                            struct cau_node_facts *facts)
 {
-    struct question q = no_change(w);
+    struct sim_outlook q = sim_what_if_no_change(w);
     struct cau_service row;
 
     q.patient = true;
