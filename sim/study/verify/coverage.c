@@ -1,6 +1,9 @@
 /* See coverage.h. */
 #include "sim/study/verify/coverage.h"
 
+#include "core/util/owned.h"
+#include "sim/study/requirement.h"
+
 /* The bits of the kinds that a search would try if the user named them all. */
 static uint32_t possible_kinds(const struct scenario *scenario)
 {
@@ -22,10 +25,10 @@ static bool is_searchable(enum scenario_fault_kind kind)
     return false;
 }
 
-static bool has_promotable_role(const struct scenario *scenario)
+static bool lacks_monitor_times(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->role_count; i++) {
-        if (scenario->roles[i].promotable) {
+        if (scenario->roles[i].managed && scenario->roles[i].noticed_after == 0) {
             return true;
         }
     }
@@ -37,9 +40,6 @@ static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind 
 {
     if (scenario_fault_traits[kind] & (HITS_SIDE | HITS_PAIR)) {
         return scenario->site_count > 1;
-    }
-    if (kind == FAULT_FAILED_PROMOTION || kind == FAULT_FAILED_DEMOTION) {
-        return has_promotable_role(scenario);
     }
     bool needs_roles = kind == FAULT_INELIGIBLE ||
                        scenario_fault_traits[kind] & (WITH_SERVICES | WITH_ANY_SERVICES);
@@ -120,5 +120,56 @@ void verify_list_uncovered(const struct verify_space *space, struct strv *names)
             strv_add(names, cau_word(&scenario_fault_words, kind));
         }
     }
+    if ((covered >> VERIFY_FAILED_MONITOR & 1) && lacks_monitor_times(scenario)) {
+        strv_add(names, "slow_monitor");
+    }
+    if (scenario->ignored_constraint_count > 0) {
+        strv_add(names, "ignored_constraints");
+    }
     list_model_gaps(scenario, names);
+}
+
+/* Sets `to` if `from` is set. Returns whether that is new. */
+static bool spread(bool *concerned, uint32_t from, uint32_t to)
+{
+    bool is_new = concerned[from] && !concerned[to];
+    concerned[to] |= concerned[from];
+    return is_new;
+}
+
+/* Adds the services whose trouble can stop or move those that are set. */
+static void add_related_services(const struct scenario *scenario, bool *concerned)
+{
+    const struct scenario_role *roles = scenario->roles;
+    for (bool more = true; more;) {
+        more = false;
+        for (uint32_t i = 0; i < scenario->order_count; i++) {
+            const struct scenario_order *order = &scenario->order[i];
+            more |= spread(concerned, roles[order->then].service, roles[order->first].service);
+        }
+        for (uint32_t i = 0; i < scenario->colocation_count; i++) {
+            uint32_t own = roles[scenario->colocations[i].role].service;
+            uint32_t other = roles[scenario->colocations[i].with].service;
+            more |= spread(concerned, own, other);
+            more |= !roles[scenario->colocations[i].with].clone && spread(concerned, other, own);
+        }
+    }
+}
+
+void verify_list_ignored_constraints(const struct scenario *scenario, uint32_t service,
+                                     struct strv *ids)
+{
+    CAU_OWNED bool *concerned = xcalloc(scenario->service_count + 1, sizeof *concerned);
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        concerned[i] = i == service || service == SIM_ANY_SERVICE;
+    }
+    add_related_services(scenario, concerned);
+    for (uint32_t i = 0; i < scenario->ignored_constraint_count; i++) {
+        const struct scenario_ignored_constraint *constraint = &scenario->ignored_constraints[i];
+        for (uint32_t k = 0; k < constraint->role_count; k++) {
+            if (concerned[scenario->roles[constraint->roles[k]].service]) {
+                strv_add_once(ids, constraint->id);
+            }
+        }
+    }
 }

@@ -9,4 +9,8 @@
  * scenario are left out. The failures that the model lacks follow; sim/SEARCH.md lists them. */
 void verify_list_uncovered(const struct verify_space *space, struct strv *names);
 
+/* Adds the ids of the ignored constraints that can affect the service (or SIM_ANY_SERVICE). */
+void verify_list_ignored_constraints(const struct scenario *scenario, uint32_t service,
+                                     struct strv *ids);
+
 #endif

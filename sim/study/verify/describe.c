@@ -68,11 +68,7 @@ static void append_operation_fault(struct cau_text *text, const struct scenario 
 {
     const struct scenario_service *service = &scenario->services[fault->detail];
     bool is_monitor = fault->kind == VERIFY_FAILED_MONITOR;
-    cau_text_printf(text, "the %s of %s",
-                    is_monitor                          ? "monitor"
-                    : fault->kind == VERIFY_FAILED_STOP ? "stop"
-                                                        : "start",
-                    service->name);
+    cau_text_printf(text, "the %s of %s", verify_operation_name(fault->kind), service->name);
     if (service->role_count > 1 || !is_monitor) {
         cau_text_printf(text, " on %s", scenario->nodes[fault->target].name);
     }

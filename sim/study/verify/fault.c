@@ -43,6 +43,26 @@ uint32_t verify_kinds_without_run(void)
     return kinds;
 }
 
+static bool is_word(const char *text, size_t size, const char *word)
+{
+    return strlen(word) == size && strncmp(word, text, size) == 0;
+}
+
+uint32_t verify_parse_kinds(const char *word, size_t size)
+{
+    for (uint32_t kind = 0; kind < VERIFY_KINDS; kind++) {
+        if (is_word(word, size, verify_kinds[kind].word)) {
+            return 1u << kind;
+        }
+    }
+    return is_word(word, size, VERIFY_UPDATE_KINDS_WORD) ? VERIFY_UPDATE_KINDS : 0;
+}
+
+const char *verify_operation_name(enum verify_kind kind)
+{
+    return verify_kinds[kind].word + strlen("failed_");
+}
+
 sim_nsec verify_longest_degradation(const struct scenario *scenario)
 {
     const struct cau_policy *policy = &scenario->coordinators[0].options.policy;
@@ -168,10 +188,15 @@ static void add_operations(const struct builder *builder, struct verify_host hos
 {
     const struct scenario_role *role = &builder->scenario->roles[host.role];
     added += (size_t)role->service * builder->scenario->node_count + host.node;
-    if (role->managed && !*added) {
-        add(builder, VERIFY_FAILED_STOP, host.node, role->service, SIM_NEVER);
-        add(builder, VERIFY_FAILED_START, host.node, role->service, SIM_NEVER);
-        *added = true;
+    if (!role->managed || *added) {
+        return;
+    }
+    *added = true;
+    add(builder, VERIFY_FAILED_STOP, host.node, role->service, SIM_NEVER);
+    add(builder, VERIFY_FAILED_START, host.node, role->service, SIM_NEVER);
+    if (role->promotable) {
+        add(builder, VERIFY_FAILED_PROMOTION, host.node, role->service, SIM_NEVER);
+        add(builder, VERIFY_FAILED_DEMOTION, host.node, role->service, SIM_NEVER);
     }
 }
 

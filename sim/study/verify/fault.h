@@ -14,7 +14,7 @@
  *     ISOLATE, SITE_LINK   1 for verify_rejoining_cut
  *     UPDATE_FAILS         how often it fails on each node, 0 for always
  *     UPDATE_BREAKS        a service
- *     FAILED_STOP, _START  a service
+ *     FAILED_STOP, _START  a service; likewise _PROMOTION and _DEMOTION
  *     FAILED_MONITOR       a service; if it has only one role, on whichever node that is
  *     COORDINATOR_DEATH    enum verify_successor; the fault lasts until that one starts */
 enum verify_kind {
@@ -62,11 +62,25 @@ extern const struct verify_kind_info verify_kinds[VERIFY_KINDS];
 /* The bits of the kinds that also harm a cluster that is not being updated. */
 uint32_t verify_kinds_without_run(void);
 
+/* The bits of the kinds that an update itself causes, and their name for --fault-kinds. */
+#define VERIFY_UPDATE_KINDS                                                                        \
+    (1u << VERIFY_NO_RETURN | 1u << VERIFY_UPDATE_FAILS | 1u << VERIFY_UPDATE_BREAKS |             \
+     1u << VERIFY_UPDATE_KILLS | 1u << VERIFY_FAILED_STOP | 1u << VERIFY_FAILED_START |            \
+     1u << VERIFY_FAILED_PROMOTION | 1u << VERIFY_FAILED_DEMOTION)
+#define VERIFY_UPDATE_KINDS_WORD "update"
+
+/* Returns the bits that a word of --fault-kinds stands for, or 0. */
+uint32_t verify_parse_kinds(const char *word, size_t size);
+
 static inline bool verify_fails_operation(enum verify_kind kind)
 {
     return kind == VERIFY_FAILED_STOP || kind == VERIFY_FAILED_START ||
+           kind == VERIFY_FAILED_PROMOTION || kind == VERIFY_FAILED_DEMOTION ||
            kind == VERIFY_FAILED_MONITOR;
 }
+
+/* Returns "stop", "start", "promotion", "demotion" or "monitor" for such a kind. */
+const char *verify_operation_name(enum verify_kind kind);
 
 /* A node that is cut off for this long rejoins before it is fenced, so its loss must be detected a
  * second time. */

@@ -149,6 +149,11 @@ static const char *quorum_remedy(const struct scenario *scenario, enum verify_ca
 
 static const char *operation_remedy(const struct verify_result *result, enum verify_kind kind)
 {
+    if (kind == VERIFY_FAILED_PROMOTION || kind == VERIFY_FAILED_DEMOTION) {
+        return kind == VERIFY_FAILED_PROMOTION
+                   ? "a shorter timeout of that promotion, if the service allows it"
+                   : "a shorter timeout of that demotion, if the service allows it";
+    }
     if (result->with_run.down == SIM_NEVER || kind == VERIFY_FAILED_MONITOR) {
         return "an on-fail of that operation which lets the cluster recover the service elsewhere";
     }

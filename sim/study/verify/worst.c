@@ -112,6 +112,18 @@ static bool needs_successor(const struct verify_timings *timings,
            has_successor(timings->scenario);
 }
 
+static void append_ignored_constraints(struct cau_text *text, const struct scenario *scenario,
+                                       uint32_t service)
+{
+    STRV ids = {0};
+    verify_list_ignored_constraints(scenario, service, &ids);
+    if (ids.count > 0) {
+        CAU_OWNED char *list = strv_join(&ids, ", ");
+        cau_text_printf(text, "; after a failed operation, ignoring the constraint%s %s",
+                        ids.count == 1 ? "" : "s", list);
+    }
+}
+
 /* Returns where the figures end and the conditions begin. */
 static size_t describe_no_violation(struct cau_text *text, const struct verify_worst *worst,
                                     uint32_t index)
@@ -146,12 +158,29 @@ static size_t describe_no_violation(struct cau_text *text, const struct verify_w
                             service->name);
         }
     }
+    if (quantity == SIM_DOWNTIME) {
+        append_ignored_constraints(text, scenario, search->requirements[index].service);
+    }
     sim_append_given_durations(text, "; with the given durations", worst->timings.scenario);
     sim_append_ignored_options(text, "; ignoring ", scenario);
     if (scenario->captured && scenario->note != NULL && *scenario->note != '\0') {
         cau_text_say(text, "; under the capture's assumptions");
     }
     return conditions_at;
+}
+
+/* Does a limit on downtime fail by a fault that the update has not caused, in a search whose
+ * kinds the user has not chosen? */
+static bool is_outage_by_accident(const struct verify_timings *timings,
+                                  const struct verify_case *violation)
+{
+    const struct verify_placement *placement = &violation->result.placement;
+    bool by_accident = false;
+    for (uint32_t i = 0; i < placement->count; i++) {
+        by_accident |= !(VERIFY_UPDATE_KINDS >> placement->faults[i].kind & 1);
+    }
+    return by_accident && violation->measure->quantity == SIM_DOWNTIME &&
+           timings->options.kinds == VERIFY_ALL_KINDS;
 }
 
 static struct sim_judgement judge(const struct verify_worst *worst, uint32_t index,
@@ -179,6 +208,12 @@ static struct sim_judgement judge(const struct verify_worst *worst, uint32_t ind
     size_t conditions_at = 0;
     if (violation != NULL) {
         verify_describe_case(&detail, scenario, violation);
+        if (violated && is_outage_by_accident(&worst->timings, violation)) {
+            cau_text_say(
+                &detail,
+                "; for the update's own faults, use `verify --fault-kinds " VERIFY_UPDATE_KINDS_WORD
+                "`");
+        }
     } else if (worst->defect) {
         cau_text_say(&detail, "a fault reveals a bug in Caucus");
     } else if (gap.missing != SIM_MISSING_NOTHING) {
