@@ -2,6 +2,7 @@
 """A blind test of the simulation against real nodes.
 
 Each seed draws a cluster and one fault from what the testbed can do, whether or not the simulator knows that fault.
+Five clusters in six have services that depend on each other, and many have two fence levels (blind_cib.py).
 The test captures the cluster and records the prediction and the worst case. Only then does it update one node, inject
 the fault, and measure each service's outage from the records of the testbed's supervisor.
 
@@ -27,11 +28,15 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+sys.dont_write_bytecode = True
+from blind_cib import Extras, draw_extras, edit_configuration  # noqa: E402
+
 CAUCUS = os.environ.get("CAUCUS", "caucus")
 LAYOUTS = ["two_node", "qdevice", "three", "sites"]
 FAULT_LENGTH = 50  # seconds; longer than fencing takes to give up
 POLICY = {"recover_limit": "90s", "reboot_timeout_minutes": 2, "quorum_wait_minutes": 1, "max_retries_per_node": 0}
 JOIN = "5s"  # from the end of a testbed node's boot until Pacemaker has probed its services
+AGENT = "/usr/lib/ocf/resource.d/testbed/service"
 OPERATIONS = {"failed_stop": "stop", "failed_start": "start", "failed_promotion": "promote", "failed_demotion": "demote"}
 
 
@@ -58,36 +63,47 @@ def draw_cluster(rng, layout):
         for i, node in enumerate(nodes):
             node["site"] = "east" if i < count / 2 else "west"
 
-    slow = rng.choice([None, ("web", "stop"), ("web", "start"), ("db", "start"), ("db", "stop"), ("db", "promote")])
-    length = f"{rng.randrange(20, 31)}s"
+    return scenario
 
-    def role(service, **keys):
-        keys.update(service=service, monitor="2s", stop="1s", start="1s", stop_timeout="40s", start_timeout="40s")
-        if slow is not None and slow[0] == service:
-            keys[slow[1]] = length
-        return keys
 
-    web = role("web", name="web", node=rng.choice(names))
+def draw_roles(rng: random.Random, scenario: dict[str, Any], has_chain: bool) -> Extras:
+    """Adds the roles to the scenario, in a random order of services, and returns what it cannot express."""
+    names = [node["name"] for node in scenario["nodes"]]
+    hosts = rng.sample(names, min(len(names), 3))
+    web = {"service": "web", "name": "web", "node": rng.choice(names)}
     if rng.random() < 0.2:
         web["on_fail"] = {"stop": "block", "start": "block", "monitor": "fence"}
-    hosts = rng.sample(names, min(count, 3))
-    scenario["roles"] = [web] + [
-        role("db", name=f"db{i + 1}", node=host, promotable=True, promoted=i == 0, promote="1s", demote="1s",
-             score=100 - i, nodes=sorted(hosts)) for i, host in enumerate(hosts)]
-    return scenario
+    roles = [web] + [{"service": "db", "name": f"db{i + 1}", "node": host, "promotable": True, "promoted": i == 0,
+                      "promote": "1s", "demote": "1s", "score": 100 - i, "nodes": sorted(hosts)}
+                     for i, host in enumerate(hosts)]
+    extras = draw_extras(rng, roles, names, has_chain, scenario["node_defaults"]["fence_needs"] != "nothing")
+    services = list(dict.fromkeys(role["service"] for role in roles))
+    slow = rng.choice([None, ("db", "promote"), *((service, operation) for service in services
+                                                  for operation in ("stop", "start", "start"))])
+    length = f"{rng.randrange(20, 31)}s"
+    for role in roles:
+        role.update(monitor="2s", stop="1s", start="1s", stop_timeout="40s", start_timeout="40s")
+        if slow is not None and slow[0] == role["service"]:
+            role[slow[1]] = length
+    rng.shuffle(services)
+    scenario["roles"] = sorted(roles, key=lambda role: services.index(role["service"]))
+    return extras
 
 
 def draw_fault(rng, scenario, is_race):
     """Returns the node to update, and the fault in the words of a scenario, even if it has none for its kind."""
-    web, primary = scenario["roles"][0]["node"], scenario["roles"][1]["node"]
-    kinds = ["crash"] * 3 + ["hang", "hang", "isolate", "failed_stop", "failed_stop", "failed_start", "failed_monitor",
-                             rng.choice(["failed_promotion", "failed_demotion"])]
+    web, primary = (next(role["node"] for role in scenario["roles"] if role["name"] == name) for name in ("web", "db1"))
+    victim = rng.choice([role for role in scenario["roles"] if role["service"] != "db"])
+    kinds = ["crash"] * 4 + ["failed_start"] * 4 + ["failed_monitor"] * 3 + [
+        "hang", "isolate", "failed_stop", "failed_stop", "failed_promotion", "failed_demotion"]
     kinds += ["site_power", "partition"] * 2 if "sites" in scenario else []
     kind = "partition" if is_race else rng.choice(kinds)
     if kind in OPERATIONS:
-        service = rng.choice(["web", "web", "db"]) if kind in ("failed_stop", "failed_start") else "db"
-        updated = web if service == "web" else primary
+        service = rng.choice([victim["service"]] * 4 + ["db"]) if kind in ("failed_stop", "failed_start") else "db"
+        updated = primary if service == "db" else victim["node"]
         fault = {"kind": kind, "at": "0s", "services": [service], "fails_after": rng.choice(["never", "never", "2s"])}
+        if kind == "failed_start" and rng.random() < 0.6:  # in the failback, not in the drain
+            fault["nodes"] = [updated]
         return updated, fault
     updated = rng.choice([role["node"] for role in scenario["roles"]])
     state = rng.choice(["Suspending", "Installing", "Resuming", "Resuming"] + ([] if is_race else ["Restarting"]))
@@ -95,12 +111,14 @@ def draw_fault(rng, scenario, is_race):
     after = rng.choice([1, 2, 8, 9] if state == "Resuming" else [2, 3, 4, 5])
     fault = {"kind": kind, "when": {"node": updated, "state": state, "after": f"{after}s"}}
     if kind == "failed_monitor":
-        fault["services"] = ["web"]
+        fault["services"] = [victim["service"]]
+        if victim.get("clone"):
+            fault["nodes"] = [rng.choice([node["name"] for node in scenario["nodes"] if node["name"] != updated])]
     elif kind in ("site_power", "partition"):
         fault["sites"] = [rng.choice(["east", "west"])]
     else:
         others = [node["name"] for node in scenario["nodes"] if node["name"] != updated]
-        fault["nodes"] = [rng.choice([node for node in (web, primary) if node != updated] or others)]
+        fault["nodes"] = [rng.choice([node for node in (web, victim["node"], primary) if node != updated] or others)]
     if kind != "failed_monitor":
         fault["lasts" if kind in ("isolate", "partition") else "repair"] = f"{FAULT_LENGTH}s"
     return updated, fault
@@ -114,7 +132,8 @@ def draw(seed):
     is_race = seed % (2 * len(LAYOUTS)) == 0
     if is_race:
         scenario["node_defaults"]["fence_needs"] = "nothing"
-    return (layout, scenario, *draw_fault(rng, scenario, is_race))
+    extras = draw_roles(rng, scenario, has_chain=seed % 6 != 5)
+    return (layout, scenario, extras, *draw_fault(rng, scenario, is_race))
 
 
 def seconds(text):
@@ -122,7 +141,6 @@ def seconds(text):
 
 
 class Trial:
-    services = ["web", "db"]
     suffix = ""  # of the seed, in messages and as the name of the trial's directory
     margin = 0.1  # the share by which an outage may exceed the worst case
     draw = staticmethod(draw)
@@ -131,7 +149,8 @@ class Trial:
         self.seed = f"{seed}{self.suffix}"
         self.work = work / self.seed
         self.work.mkdir()
-        self.layout, self.scenario, self.updated, self.fault = self.draw(seed)
+        self.layout, self.scenario, self.extras, self.updated, self.fault = self.draw(seed)
+        self.services = self.extras.list_services(self.scenario["roles"]) or {"ip": ["ip"]}
         self.nodes = [node["name"] for node in self.scenario["nodes"]]
         self.env = {**os.environ, "CAUCUS_TESTBED": str(self.work / "bed"), "CAUCUS_TESTBED_OWNER": str(os.getpid()),
                     "XDG_STATE_HOME": str(self.work / "home")}
@@ -153,9 +172,16 @@ class Trial:
 
     def start_cluster(self) -> None:
         self.call("testbed", "up", "bed.json")
+        edited = edit_configuration(self.on("node1", "cibadmin", "--query", "--scope", "configuration"), self.extras)
+        self.on("node1", "cibadmin", "--replace", "--scope", "configuration", "--xml-text", edited)
+        self.on("node1", "crm_resource", "--wait", "--timeout", "180s")
 
     def find_durations(self, service: str) -> dict[str, Any]:
-        return next(role for role in self.scenario["roles"] if role["service"] == service)
+        """Those of a group are the sums of its members'."""
+        members = [next(role for role in self.scenario["roles"] if role["service"] == member)
+                   for member in self.services[service]]
+        return {key: f"{sum(seconds(member[key]) for member in members)}s"
+                for key in ("stop", "start", "promote", "demote") if key in members[0]}
 
     def capture(self, program):
         """Fencing, timeouts and placement come from the cluster. Only the durations are given."""
@@ -164,8 +190,7 @@ class Trial:
         captured = json.loads(self.call("scenario", "expand", "captured.json", program=program).stdout)
         (self.work / "captured.json").unlink()
         for role in captured["roles"]:
-            own = self.find_durations(role.get("service", role["name"]))
-            role.update({key: own[key] for key in ("stop", "start", "promote", "demote") if key in own})
+            role.update(self.find_durations(role.get("service", role["name"])))
             role.pop("unknown", None)
         for node in captured["nodes"]:
             node.update({key: self.scenario["node_defaults"][key] for key in ("shutdown", "boot", "startup")})
@@ -194,7 +219,10 @@ class Trial:
 
         # The second coordinator changes nothing, but keeps the simulation going after the run.
         captured["coordinators"] = [{"name": "c1"}, {"name": "later", "start": "15m", "policy": {"what_if": True}}]
-        for faults in ([{**self.fault, "kind": "crash" if kind == "site_power" else kind}], []):
+        fault = {**self.fault, "kind": "crash" if kind == "site_power" else kind}
+        if "services" in fault:  # a capture knows only the group of a member
+            fault["services"] = [name for name, members in self.services.items() if fault["services"][0] in members]
+        for faults in ([fault], []):
             (self.work / f"{name}-fault.json").write_text(json.dumps({**captured, "faults": faults}))
             if self.call("simulate", f"{name}-fault.json", "--engine", "heap", "--out", name, program=program,
                          check=False).returncode <= 5:
@@ -230,9 +258,9 @@ class Trial:
         nodes = self.fault.get("nodes") or [node["name"] for node in self.scenario["nodes"]
                                             if node.get("site") in self.fault.get("sites", [])]
         if kind == "failed_monitor":
-            for node in self.nodes:
-                self.on(node, "sh", "-c", "cd /run/testbed-services && grep -q ^started web && rm web && "
-                        "echo service web stopped >/run/testbed/tell", check=False)
+            for node in nodes or self.nodes:
+                self.on(node, "env", f"OCF_RESOURCE_INSTANCE={self.fault['services'][0]}", AGENT, "hang", check=False)
+            time.sleep(self.extras.monitor_interval + self.extras.monitor_timeout)
             return
         begin, end = {"crash": ("kill", "on"), "site_power": ("blackout", "on"), "hang": ("hang", None),
                       "isolate": ("cut", "join"), "partition": ("split", "unsplit")}[kind]
@@ -248,7 +276,7 @@ class Trial:
     def update(self):
         if "at" in self.fault:
             after = self.fault["fails_after"]
-            for node in self.nodes:
+            for node in self.fault.get("nodes", self.nodes):
                 self.order("fail", node, OPERATIONS[self.fault["kind"]], self.fault["services"][0],
                            after if after == "never" else 1000 * seconds(after))
         with open(self.work / "records", "w") as records, open(self.work / "log", "w") as log:
@@ -263,12 +291,12 @@ class Trial:
             finally:
                 run.kill()
         time.sleep(5)  # until a monitor has noticed a fault that came at the run's end
-        self.call("testbed", "wait", 60, check=False)  # a blocked service never settles
+        self.call("testbed", "wait", 120 if self.extras.shape else 60, check=False)  # a blocked service never settles
         time.sleep(5)
         return run.returncode
 
     def measure(self, began: float) -> dict[str, Any]:
-        return {"measured": measure(self.work / "facts.ndjson", self.scenario, began), "slow_membership": 0}
+        return {"measured": measure(self.work / "facts.ndjson", self.scenario, self.services, began), "slow_membership": 0}
 
     def run(self, baseline):
         (self.work / "bed.json").write_text(json.dumps(self.scenario))
@@ -276,10 +304,11 @@ class Trial:
             self.start_cluster()
             (self.work / "cib.xml").write_text(self.on("node1", "cibadmin", "--query"))
             (self.work / "corosync.conf").write_text(self.on("node1", "cat", "/etc/corosync/corosync.conf"))
-            result = {"seed": self.seed, "margin": self.margin, "own": self.predict(CAUCUS, "own")}
+            result = {"seed": self.seed, "margin": self.margin, "shape": self.extras.shape, "own": self.predict(CAUCUS, "own")}
             if baseline:
                 result["baseline"] = self.predict(baseline, "baseline")
-            print(f"seed {self.seed}, {self.layout}, update of {self.updated}: {json.dumps(self.fault)}\n"
+            print(f"seed {self.seed}, {self.layout}, {self.extras.describe()}, "
+                  f"update of {self.updated}: {json.dumps(self.fault)}\n"
                   f"  predicted {json.dumps(result['own'])}", flush=True)
             # Every node sees the load of the whole machine, and Pacemaker would throttle them all.
             self.on("node1", "crm_attribute", "--name", "load-threshold", "--update", "10000%")
@@ -300,7 +329,6 @@ class Trial:
 
 class ClientTrial(Trial):
     """The address runs on node5, and on node4 while that is away. The client runs on node1, which no fault hits."""
-    services = ["ip"]
     suffix = "-client"
     margin = 0.25
     # Prints the time of each banner of sshd, and of its own end.
@@ -310,7 +338,7 @@ class ClientTrial(Trial):
     done; echo $EPOCHREALTIME"""
 
     @staticmethod
-    def draw(seed: int) -> tuple[str, dict[str, Any], str, dict[str, Any]]:
+    def draw(seed: int) -> tuple[str, dict[str, Any], Extras, str, dict[str, Any]]:
         rng = random.Random(seed)
         scenario = draw_cluster(rng, "three")
         scenario.update(nodes=[{"name": f"node{i + 1}"} for i in range(5)], roles=[])
@@ -320,12 +348,12 @@ class ClientTrial(Trial):
         updated, host = rng.choice([("node5", "node4"), ("node3", "node5")])
         kind = rng.choice(["crash", "hang", "isolate"])
         length = "60s" if kind == "hang" else rng.choice(["5s", "30s", "60s"])  # only fencing ends a hang
-        return "five", scenario, updated, {
+        return "five", scenario, Extras(), updated, {
             "kind": kind, "nodes": [rng.choice([host] * 5 + ["node2"])], "lasts" if kind == "isolate" else "repair": length,
             "when": {"node": updated, "state": rng.choice(["Installing", "Restarting"]), "after": f"{rng.randrange(8)}s"}}
 
     def start_cluster(self) -> None:
-        super().start_cluster()
+        self.call("testbed", "up", "bed.json")
         for node, score in ("node1", "-INFINITY"), ("node4", 50), ("node5", 100):
             self.on("node1", "cibadmin", "--create", "--scope", "constraints", "--xml-text",
                     f'<rsc_location id="ip-{node}" rsc="ip" node="{node}" score="{score}"/>')
@@ -390,31 +418,34 @@ def read_fenced(path):
     return {fact["node"] for fact in map(json.loads, path.read_text().splitlines()) if fact["fact"] == "fenced"}
 
 
-def measure(path, scenario, began):
-    """A service is up while an instance serves on a node that clients can reach.
+def measure(path, scenario, services, began):
+    """A service is up while an instance of each of its members serves on a node that clients can reach.
 
     During a split, the clients are on the side that serves longest, as they are on the surviving side in a simulation.
     """
     facts = [json.loads(line) for line in path.read_text().splitlines()]
     sites = {node["name"]: node.get("site") for node in scenario["nodes"]}
 
-    def outage(service, word, client_site):
-        serving, away, is_split, changes = set(), set(), False, []
+    def outage(members, word, client_site):
+        serving, away, is_split, changes = {member: set() for member in members}, set(), False, []
         for fact in facts:
             node, words = fact.get("node"), fact.get("text", "").split()
-            if fact["fact"] == "service" and words[0] == service and words[1] != "drained":
-                (serving.add if words[1] == word else serving.discard)(node)
+            if fact["fact"] == "service" and words[0] in members and words[1] != "drained":
+                (serving[words[0]].add if words[1] == word else serving[words[0]].discard)(node)
             elif fact["fact"] in ("down", "off", "killed") or words[:1] in (["kill"], ["blackout"], ["hang"]):
-                serving.discard(node)
+                for hosts in serving.values():
+                    hosts.discard(node)
             elif fact["fact"] == "order" and words[0] in ("cut", "join"):
                 (away.add if words[0] == "cut" else away.discard)(words[1])
             elif fact["fact"] == "order" and words[0] in ("split", "unsplit"):
                 is_split = words[0] == "split"
             changes.append((max(fact["at"] / 1000, began),
-                            any(not is_split or sites[one] == client_site for one in serving - away)))
+                            all(any(not is_split or sites[one] == client_site for one in hosts - away)
+                                for hosts in serving.values())))
         return sum_outages(changes)
 
-    sides = [{"web": outage("web", "started", site), "db": outage("db", "promoted", site)} for site in set(sites.values())]
+    sides = [{name: outage(members, "promoted" if name == "db" else "started", site) for name, members in services.items()}
+             for site in set(sites.values())]
     return min(sides, key=lambda side: sum(side.values()))
 
 
@@ -465,6 +496,7 @@ def main():
     results = [future.result() for future in futures if future.exception() is None]
     for error in errors:
         print(f"error: {error!r}")
+    print(f"{sum(bool(result['shape']) for result in results)} of {len(results)} runs have services that depend on each other")
     if options.baseline:
         judge(results, "baseline")
     return 0 if judge(results, "own") and not errors else 1

@@ -110,7 +110,8 @@ static void do_reset(const struct order *o)
     off_and_on(o);
 }
 
-/* The fence agent's. A node without power for good is as off as can be. */
+/* The fence agent's. A node without power for good is as off as can be. A backup device works
+ * whatever the node's fence_needs are. */
 static void do_fence(const struct order *o)
 {
     const char *action = o->words[1];
@@ -123,7 +124,7 @@ static void do_fence(const struct order *o)
         tb_answer(o->client, "no %s: off, on, reboot or status was expected", action);
         return;
     }
-    if (!tb_fence_device_works(o->room, o->client->from, o->node)) {
+    if (o->yes && !tb_fence_device_works(o->room, o->client->from, o->node)) {
         tb_answer(o->client, "no the fence device of %s does not answer", o->node->name);
         return;
     }
@@ -519,6 +520,7 @@ static const struct {
     {"operation", 2, DOOR | QUIET, true, do_operation},
     {"status", 0, QUIET, true, do_status},
     {"fence", 2, NODE | DOOR | QUIET, true, do_fence},
+    {"fence-backup", 2, NODE | DOOR | QUIET, false, do_fence},
     {"monitor", 0, DOOR | QUIET, true, do_monitor},
     {"connect", 1, NODE | QUIET, true, do_connect},
     {"enter", 1, NODE | QUIET, true, do_enter},
