@@ -331,9 +331,9 @@ class ClientTrial(Trial):
     """The address runs on node5, and on node4 while that is away. The client runs on node1, which no fault hits."""
     suffix = "-client"
     margin = 0.25
-    # Prints the time of each banner of sshd, and of its own end.
+    # Prints the time of each banner of sshd, and of its own end, and "-" for each attempt that fails.
     client = """until [ -e /run/client.stop ]; do
-        timeout 1 bash -c 'read -r </dev/tcp/10.77.0.100/22' 2>/dev/null && echo $EPOCHREALTIME
+        timeout 1 bash -c 'read -r </dev/tcp/10.77.0.100/22' 2>/dev/null && echo $EPOCHREALTIME || echo -
         sleep 0.3
     done; echo $EPOCHREALTIME"""
 
@@ -373,8 +373,12 @@ class ClientTrial(Trial):
         return code
 
     def measure(self, began: float) -> dict[str, Any]:
-        times = [began, *map(float, (self.work / "answers").read_text().split())]
-        outage = sum(after - before for before, after in zip(times, times[1:]) if after - before > 1)
+        outage, answered_at, has_failed = 0.0, began, False
+        for word in (self.work / "answers").read_text().split():  # a client that is merely slow has seen no outage
+            if word != "-":
+                outage += float(word) - answered_at if has_failed else 0
+                answered_at = float(word)
+            has_failed = word == "-"
         log = self.on("node1", "cat", "/var/log/corosync/corosync.log")
         (self.work / "corosync.log").write_text(log)
         return {"measured": {"ip": round(outage, 1)},
@@ -489,7 +493,8 @@ def main():
         work = (options.keep or Path(temporary)).resolve()
         work.mkdir(exist_ok=True)
         seeds = range(options.first, options.first + options.count)
-        trials = [ClientTrial(seed, work) for seed in seeds if seed % 4 == 0] + [Trial(seed, work) for seed in seeds]
+        # In this order, few of the large clusters run at the same time.
+        trials = [kind(seed, work) for seed in seeds for kind in ([ClientTrial, Trial] if seed % 4 == 0 else [Trial])]
         with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
             futures = [pool.submit(trial.run, options.baseline) for trial in trials]
     errors = [future.exception() for future in futures if future.exception() is not None]
