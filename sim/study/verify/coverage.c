@@ -66,8 +66,11 @@ static void list_model_gaps(const struct scenario *scenario, struct strv *names)
 {
     bool replicated = false, has_timeouts = true;
     for (uint32_t i = 0; i < scenario->role_count; i++) {
-        has_timeouts &= scenario->roles[i].stop_timeout > 0 && scenario->roles[i].start_timeout > 0;
-        replicated |= scenario_role_replicates(&scenario->roles[i]);
+        const struct scenario_role *role = &scenario->roles[i];
+        has_timeouts &= role->stop_timeout > 0 && role->start_timeout > 0;
+        has_timeouts &=
+            !role->promotable || (role->promote_timeout > 0 && role->demote_timeout > 0);
+        replicated |= scenario_role_replicates(role);
     }
     const struct {
         bool applies;
