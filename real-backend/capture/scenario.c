@@ -8,6 +8,7 @@
 #include "real-backend/capture/names.h"
 #include "real-backend/coordinator/marks/marks.h"
 #include "real-backend/coordinator/snapshot_xml.h"
+#include "scenarios/format/corosync_times.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -236,9 +237,9 @@ static uint64_t configured_token(const struct real_answer *answer)
     for (uint32_t i = 0; i < answer->snapshot.node_count; i++) {
         members += answer->snapshot.nodes[i].facts.kind == CAU_KIND_MEMBER;
     }
-    return cmap_number(answer->totem, "totem.token", 3000) +
-           (members > 2 ? members - 2 : 0) *
-               cmap_number(answer->totem, "totem.token_coefficient", 650);
+    return corosync_token_timeout(
+        cmap_number(answer->totem, "totem.token", COROSYNC_TOKEN_MS),
+        cmap_number(answer->totem, "totem.token_coefficient", COROSYNC_COEFFICIENT_MS), members);
 }
 
 /* Corosync's times: how long until a loss is noticed, and until a membership has settled. */
@@ -250,9 +251,9 @@ static void say_times(struct json_writer *json, const struct real_answer *answer
     }
     uint64_t token =
         cmap_number(answer->totem, "runtime.config.totem.token", configured_token(answer));
-    uint64_t consensus =
-        cmap_number(answer->totem, "runtime.config.totem.consensus",
-                    cmap_number(answer->totem, "totem.consensus", token + token / 5));
+    uint64_t consensus = cmap_number(
+        answer->totem, "runtime.config.totem.consensus",
+        cmap_number(answer->totem, "totem.consensus", corosync_default_consensus(token)));
     capture_put_duration(json, "detection", (cau_msec)(token + consensus));
     if (streq(answer->totem, CAPTURE_NO_TOTEM)) {
         json_put_bool(json, "detection_guessed", true);

@@ -36,6 +36,16 @@ is '[.roles[] | select(.with_promoted).name]' '["db-address"]'
 new '[[3,2,2],["dc1-1","dc2-1","rome1"],"none"]' --nodes 7 --sites dc1,dc2,rome --database
 new '[[6,6],["east1","west1","east2"],"ffsplit"]' --nodes 12 --sites 2 --witness --database
 mv new.json twelve.json
+for expected in 2=6.6s 12=20.9s; do # the token and consensus timeouts of a default Corosync
+    "$CAUCUS" scenario new --nodes "${expected%=*}" >new.json
+    ends 0 scenario expand new.json
+    is .cluster.detection "\"${expected#*=}\""
+done
+for example in "$top"/scenarios/*.json; do
+    case $example in */contoso-*) continue ;; esac # Windows clusters
+    ends 0 scenario expand "$example"
+    is '(.cluster.detection | rtrimstr("s") | tonumber) - 6.6 - 1.43 * (.nodes | length - 2) | fabs < 0.001' true
+done
 for wrong in '--nodes 2 --sites 3' '--sites 0' '--sites a,a' '--sites a/b' '--nodes 1 --database' '--database oracle' file.json; do
     # shellcheck disable=SC2086 # several words
     ends 64 scenario new $wrong

@@ -1,6 +1,7 @@
 /* caucus scenario new. Its durations are fixed, so that a testbed accepts the scenario too. */
 #include "core/cli/command.h"
 #include "core/util/units.h"
+#include "scenarios/format/corosync_times.h"
 #include "sim/cmd/scenario/scenario.h"
 
 #include <ctype.h>
@@ -48,9 +49,16 @@ static void append_node(struct cau_text *text, const struct layout *layout, uint
     cau_text_quote(text, name);
 }
 
+static sim_nsec default_detection(uint32_t nodes)
+{
+    uint64_t token = corosync_token_timeout(COROSYNC_TOKEN_MS, COROSYNC_COEFFICIENT_MS, nodes);
+    return (sim_nsec)(token + corosync_default_consensus(token)) * 1000000;
+}
+
 static void append_cluster(struct cau_text *text, const struct layout *layout, bool witness)
 {
     const char *quorum = "";
+    char detection[CAU_UNIT_MAX];
     if (witness) {
         cau_text_say(text,
                      "  // The witness is a quorum device outside the sites, with one vote.\n");
@@ -59,7 +67,10 @@ static void append_cluster(struct cau_text *text, const struct layout *layout, b
         cau_text_say(text, "  // With two_node, one of two nodes keeps quorum.\n");
         quorum = ", \"quorum\": {\"two_node\": true}";
     }
-    cau_text_printf(text, "  \"cluster\": {\"name\": \"my-cluster\"%s},\n", quorum);
+    cau_text_say(text, "  // With its default timeouts, Corosync notices a lost node after "
+                       "\"detection\".\n");
+    cau_text_printf(text, "  \"cluster\": {\"name\": \"my-cluster\", \"detection\": \"%s\"%s},\n",
+                    cau_duration_write(default_detection(layout->nodes), detection), quorum);
     for (uint32_t i = 0; i < layout->sites.count; i++) {
         cau_text_say(text, i == 0 ? "  \"sites\": [{\"name\": " : ", {\"name\": ");
         cau_text_quote(text, layout->sites.list[i]);
