@@ -230,6 +230,7 @@ static const struct scn_row role_rows[] = {
     SPAN(scenario_role, start_timeout, OR_NONE(0), .min = 1),
     PERHAPS(on_fail, IN(scenario_role, on_fail), IN(scenario_role, on_fail.given)),
     KEY(scenario_role, min_instances, INT, UNLESS("1", 1), .min = 1, .max = CAU_NODES_MAX),
+    KEY(scenario_role, measured_minimum, INT, UNLESS("1", 1), .min = 1, .max = CAU_NODES_MAX),
     KEY(scenario_role, migration_threshold, INT, UNLESS("0", 0), .max = SCENARIO_INFINITY),
     SPAN(scenario_role, failure_timeout, SECONDS(0)),
     KEY(scenario_role, client_recovery, SPAN, OR_NONE(-1), .max = INT64_C(86400000000000)),
@@ -341,6 +342,7 @@ static const struct scn_row update_rows[] = {
     KEY(scenario_update, failures, INT, "0", .max = 1000),
     SEVERAL(scenario_update, requires, requires_count, UPDATES),
     SEVERAL(scenario_update, nodes, node_count, NODES),
+    {"bad_on", UNLESS("[]", 0), .type = SCN_NODES, ARRAY(scenario_update, bad_on, bad_on_count)},
     KEY(scenario_update, cluster_stack, BOOL, NO),
     {"breaks", UNLESS("[]", 0), .type = SCN_SERVICES, ARRAY(scenario_update, breaks, break_count)},
     {"destabilizes", UNLESS("[]", 0), .type = SCN_SERVICES,
@@ -545,6 +547,7 @@ static const struct scn_row bad_update_rows[] = {
     BAD(breaks, BAD_BREAKS),
     BAD(kills, BAD_KILLS),
     BAD(crashes, BAD_CRASHES),
+    ODDS(scenario_bad_updates, some_nodes),
     DIST(scenario_bad_updates, crash_delay, "{\"exponential\": {\"mean\": \"10m\"}}"),
 };
 static const struct scn_table bad_updates = {

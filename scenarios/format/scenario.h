@@ -179,12 +179,13 @@ struct scenario_role {
     bool elects_late, known_to_elect_late;
     bool rejoins;
     bool probed;
-    bool unmeasured;        /* it has its score while it catches up, and is not probed */
-    bool stateless;         /* a replica whose writes may be lost, such as a cache */
-    bool starts_alone;      /* only reported as a risk */
-    bool outranks_primary;  /* it is promoted as soon as it returns with a score */
-    uint32_t min_instances; /* as written; see scenario_service_minimum() */
-    int32_t score;          /* for promotion, when in sync; negative: never promoted */
+    bool unmeasured;           /* it has its score while it catches up, and is not probed */
+    bool stateless;            /* a replica whose writes may be lost, such as a cache */
+    bool starts_alone;         /* only reported as a risk */
+    bool outranks_primary;     /* it is promoted as soon as it returns with a score */
+    uint32_t min_instances;    /* as written; see scenario_service_minimum() */
+    uint32_t measured_minimum; /* likewise; see scenario_measured_minimum() */
+    int32_t score;             /* for promotion, when in sync; negative: never promoted */
     struct scenario_unknown unknown;
     struct scenario_on_fail on_fail;
     /* 0: not given; see scenario_operation_timeout */
@@ -316,6 +317,7 @@ extern const char *const scenario_bad_phrases[BAD_KINDS]; /* "does not boot" */
 struct scenario_bad_updates {
     bool given;
     double rates[BAD_KINDS]; /* for a whole run: the probability that one update is of that kind */
+    double some_nodes;       /* the probability that such an update harms only some of the nodes */
     struct scenario_dist crash_delay; /* see scenario_crash_delay() */
 };
 
@@ -341,6 +343,8 @@ struct scenario_update {
     uint32_t requires_count;
     uint32_t *nodes; /* wanted on these; all when count is 0 */
     uint32_t node_count;
+    uint32_t *bad_on; /* the nodes that it harms if it is bad; all when count is 0 */
+    uint32_t bad_on_count;
     uint32_t *breaks; /* services that no longer start where it is installed */
     uint32_t break_count;
     uint32_t *destabilizes; /* services that fail again and again where it is installed, */
@@ -706,6 +710,8 @@ uint32_t scenario_listed_faults(const struct scenario *scenario);
 bool scenario_update_has_name(const struct scenario_update *update, const char *name);
 
 bool scenario_update_is_bad(const struct scenario_update *update);
+/* Returns whether `bad_on` leaves this node out, so that the update does no harm there. */
+bool scenario_update_spares(const struct scenario_update *update, uint32_t node);
 /* May chance make this update one of that kind? May it do so with any of the scenario's? */
 bool scenario_can_be_bad(const struct scenario_update *update, enum scenario_bad_kind kind);
 bool scenario_has_bad_kind(const struct scenario *scenario, enum scenario_bad_kind kind);
@@ -773,6 +779,11 @@ bool scenario_service_is_named(const struct scenario *scenario, uint32_t service
  * `ret_given`, which may be NULL, is set if the option names it. */
 uint32_t scenario_service_minimum(const struct scenario *scenario, uint32_t service,
                                   const struct cau_options *options, bool *ret_given);
+/* The least minimum by which downtime and spare copies are measured. No run guards it. */
+uint32_t scenario_measured_minimum(const struct scenario *scenario, uint32_t service);
+/* Raises the measured minimums to what `options` require. Policies that are compared must share
+ * them, or a lower min_instances would look safer. */
+void scenario_raise_measured_minimums(struct scenario *scenario, const struct cau_options *options);
 /* Every name that may_stop and elects_late accept, some more than once: those of services, parents,
  * members and other_services. Returns their number; `ret` may be NULL. */
 uint32_t scenario_service_names(const struct scenario *scenario, const char **ret);

@@ -29,7 +29,9 @@ static uint32_t find_reachable(const struct sim_world *w, const struct scenario_
 
 static bool reaches_minimum(const struct sim_world *w, uint32_t service, uint32_t more)
 {
-    uint32_t minimum = services(w)[service].minimum;
+    uint32_t guarded = services(w)[service].minimum;
+    uint32_t measured = scenario_measured_minimum(w->scenario, service);
+    uint32_t minimum = measured > guarded ? measured : guarded;
 
     return minimum <= 1 ||
            find_reachable(w, &w->scenario->services[service], COUNTS_CURRENT | COUNTS_SYNCED_ONLY,
