@@ -29,6 +29,16 @@ bool scenario_update_is_bad(const struct scenario_update *update)
            update->break_count > 0 || update->destabilize_count > 0;
 }
 
+bool scenario_update_spares(const struct scenario_update *update, uint32_t node)
+{
+    for (uint32_t i = 0; i < update->bad_on_count; i++) {
+        if (update->bad_on[i] == node) {
+            return false;
+        }
+    }
+    return update->bad_on_count > 0;
+}
+
 bool scenario_can_be_bad(const struct scenario_update *update, enum scenario_bad_kind kind)
 {
     return update->fate == FATE_SUCCEEDS && !scenario_update_is_bad(update) &&
@@ -231,6 +241,7 @@ static void assume_bad_updates(struct scenario *scenario, double probability, st
         return;
     }
     bad->crash_delay = scenario_crash_delay(scenario);
+    bad->some_nodes = 0.25;
     bad->given = true;
     for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
         if (scenario_has_bad_kind(scenario, kind)) {

@@ -2,9 +2,10 @@
 #include "sim/run/bad_update.h"
 
 #include "core/util/owned.h"
+#include "core/util/text.h"
 #include "sim/world/chance.h"
 
-enum draw { DRAW_UPDATE, DRAW_SERVICE, DRAW_KIND };
+enum draw { DRAW_UPDATE, DRAW_SERVICE, DRAW_KIND, DRAW_SOME_NODES, DRAW_FIRST_NODE, DRAW_NODE };
 
 static double draw(const struct sim_chance *chance, enum draw what)
 {
@@ -58,11 +59,24 @@ struct sim_bad_update sim_bad_update_of(const struct scenario *scenario, uint64_
     struct sim_bad_update bad = {.kind = sim_bad_kind_of(scenario, seed, run)};
     if (bad.kind != BAD_KINDS) {
         bad.update = draw_index(&chance, scenario, bad.kind, DRAW_UPDATE);
+        bad.some_nodes = draw(&chance, DRAW_SOME_NODES) < scenario->bad_updates.some_nodes;
     }
     if (bad.kind == BAD_BREAKS) {
         bad.service = draw_index(&chance, scenario, bad.kind, DRAW_SERVICE);
     }
     return bad;
+}
+
+/* Draws one node, and each other one with a probability of one half. Returns their number. */
+static uint32_t draw_nodes(const struct sim_chance *chance, uint32_t node_count, uint32_t *ret)
+{
+    uint32_t first = (uint32_t)(draw(chance, DRAW_FIRST_NODE) * node_count), count = 0;
+    for (uint32_t i = 0; i < node_count; i++) {
+        if (i == first || sim_chance_uniform(chance, i, SIM_FOR_BAD_UPDATE, DRAW_NODE, 0) < 0.5) {
+            ret[count++] = i;
+        }
+    }
+    return count;
 }
 
 const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct scenario *scenario,
@@ -85,6 +99,11 @@ const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct
         update->breaks = &drawn->bad.service;
         update->break_count = 1;
     }
+    if (drawn->bad.some_nodes) {
+        const struct sim_chance chance = {.seed = seed, .run = run};
+        update->bad_on = drawn->nodes = xcalloc(scenario->node_count, sizeof *drawn->nodes);
+        update->bad_on_count = draw_nodes(&chance, scenario->node_count, drawn->nodes);
+    }
     return copy;
 }
 
@@ -94,6 +113,7 @@ void sim_drawn_clear(struct sim_drawn *drawn)
         free(drawn->scenario->updates);
     }
     free(drawn->scenario);
+    free(drawn->nodes);
 }
 
 char *sim_drawn_describe(const struct sim_drawn *drawn)
@@ -102,9 +122,17 @@ char *sim_drawn_describe(const struct sim_drawn *drawn)
     if (scenario == NULL) {
         return NULL;
     }
-    const char *id = scenario->updates[drawn->bad.update].id;
-    return drawn->bad.kind == BAD_BREAKS
-               ? xasprintf("the update \"%s\" breaks %s", id,
-                           scenario->services[drawn->bad.service].name)
-               : xasprintf("the update \"%s\" %s", id, scenario_bad_phrases[drawn->bad.kind]);
+    const struct scenario_update *update = &scenario->updates[drawn->bad.update];
+    CAU_TEXT(text);
+    cau_text_printf(&text, "the update \"%s\" ", update->id);
+    if (drawn->bad.kind == BAD_BREAKS) {
+        cau_text_printf(&text, "breaks %s", scenario->services[drawn->bad.service].name);
+    } else {
+        cau_text_say(&text, scenario_bad_phrases[drawn->bad.kind]);
+    }
+    if (update->bad_on_count > 0) {
+        cau_text_printf(&text, " on %u of the %u nodes", update->bad_on_count,
+                        scenario->node_count);
+    }
+    return cau_text_take(&text);
 }

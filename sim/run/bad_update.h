@@ -8,6 +8,7 @@
 struct sim_bad_update {
     enum scenario_bad_kind kind; /* BAD_KINDS: the run has none */
     uint32_t update, service;    /* 0 where they do not apply */
+    bool some_nodes;             /* it harms only some of the nodes, which are drawn as well */
 };
 
 /* What a run draws. Neither function simulates it. */
@@ -20,6 +21,7 @@ struct sim_bad_update sim_bad_update_of(const struct scenario *scenario, uint64_
 struct sim_drawn {
     struct scenario *scenario; /* a copy that owns only its updates; NULL if none is bad */
     struct sim_bad_update bad;
+    uint32_t *nodes; /* the update's `bad_on`, if those were drawn */
 };
 
 /* Returns the scenario of that run: `scenario` itself, or the one in `drawn`. */

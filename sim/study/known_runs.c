@@ -66,7 +66,7 @@ const void *sim_known_runs_find(const struct sim_known_runs *known, uint64_t num
     }
     const struct sim_chance chance = {.seed = known->seed, .run = number};
     const struct sim_bad_update bad = sim_bad_update_of(known->scenario, known->seed, number);
-    for (uint32_t i = 0; i < known->run_count; i++) {
+    for (uint32_t i = 0; !bad.some_nodes && i < known->run_count; i++) {
         const struct known_run *run = &known->runs[i];
         if (run->bad.kind == bad.kind && run->bad.update == bad.update &&
             run->bad.service == bad.service && all_draws_agree(known, run, &chance)) {
@@ -84,10 +84,11 @@ struct sim_draw_log *sim_known_runs_log(struct sim_known_runs *known)
 }
 
 /* The moment of a fault that has struck makes a run unique. So does a run that does not end: how
- * long it is simulated depends on when the next fault is due. */
+ * long it is simulated depends on when the next fault is due. The nodes that a bad update harms are
+ * not in the log. */
 static bool is_unique(const struct sim_draw_log *log, const struct sim_measurement *run)
 {
-    bool unique = log->unique || run->outcome.did_not_end;
+    bool unique = log->unique || run->outcome.did_not_end || run->drawn.bad.some_nodes;
     for (uint32_t i = 0; i < log->count && !unique; i++) {
         unique = log->list[i].delay != NULL && log->list[i].due <= run->meter.run_end;
     }

@@ -187,7 +187,8 @@ static bool goes_well(struct sim_world *w, const struct op *o, uint32_t update)
 {
     const struct scenario_update *s = &w->scenario->updates[update];
     uint32_t node = o->node, try = *installs(w, node, update) - 1;
-    bool never_installs = s->fate == FATE_FAILS || s->fate == FATE_ABORTS;
+    bool never_installs =
+        (s->fate == FATE_FAILS || s->fate == FATE_ABORTS) && !scenario_update_spares(s, node);
 
     if ((never_installs && !sim_rolls_back(w, o->coordinator)) || try < s->failures) {
         return false;

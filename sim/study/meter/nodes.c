@@ -9,7 +9,8 @@ void node_meter_event(struct node_meter *meter, const struct sim_world *world,
     } else if (event->kind == SIM_INSTALLING) {
         const struct scenario_update *update = &sim_world_scenario(world)->updates[event->value];
         meter->nodes[event->node].tried = true;
-        meter->nodes[event->node].harmed |= scenario_update_is_bad(update);
+        meter->nodes[event->node].harmed |=
+            scenario_update_is_bad(update) && !scenario_update_spares(update, event->node);
     } else if (event->kind == SIM_CRASHED && run_is_over) {
         meter->nodes[event->node].killed_later = sim_world_is_killed(world, event->node);
     }

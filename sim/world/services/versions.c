@@ -5,7 +5,8 @@ bool sim_world_update_harms(const struct sim_world *w, uint32_t node, uint32_t u
 {
     uint16_t flags = sim_have_of(w, node)[update];
 
-    return (flags & (HAVE_INSTALLED | HAVE_DAMAGE)) && !(flags & HAVE_REPLACED);
+    return (flags & (HAVE_INSTALLED | HAVE_DAMAGE)) && !(flags & HAVE_REPLACED) &&
+           !scenario_update_spares(&w->scenario->updates[update], node);
 }
 
 /* The only updates that a scenario shows to be kernels are bad ones and their successors. */
@@ -203,6 +204,9 @@ void sim_version_crash(struct sim_world *w, uint32_t node)
 
 static void begin_harm(struct sim_world *w, uint32_t node, const struct scenario_update *update)
 {
+    if (scenario_update_spares(update, node)) {
+        return;
+    }
     if (update->fate == FATE_CRASHES && !update->restart) {
         sim_version_schedule_crash(w, node);
     }
@@ -217,6 +221,9 @@ static void begin_harm(struct sim_world *w, uint32_t node, const struct scenario
 
 static void end_harm(struct sim_world *w, uint32_t node, const struct scenario_update *update)
 {
+    if (scenario_update_spares(update, node)) {
+        return;
+    }
     sim_impairment_lift(w, node, update->impairs);
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         const struct scenario_update *other = &w->scenario->updates[u];

@@ -132,7 +132,8 @@ static void on_event(void *ctx, const struct sim_world *world, const struct sim_
     } else if (event->kind == SIM_INSTALLING) {
         observer->nodes[event->node].tried = true;
         observer->nodes[event->node].harmed |=
-            observer->bad.kind != BAD_KINDS && event->value == observer->bad.update;
+            observer->bad.kind != BAD_KINDS && event->value == observer->bad.update &&
+            !scenario_update_spares(&observer->scenario->updates[event->value], event->node);
     }
 }
 
