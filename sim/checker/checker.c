@@ -329,14 +329,26 @@ void sim_checker_set_rival(struct sim_checker *c)
     c->is_rival = true;
 }
 
-/* With quorum_wait_minutes "never", the user has asked to wait for as long as a refusal lasts. */
+/* With a timeout of "never", the user has asked to wait for as long as its cause lasts. */
 static bool waits_without_limit(const struct sim_checker *c)
 {
-    if (c->is_rival || policy_of(c, c->run.holder)->quorum_wait_ms != CAU_NEVER) {
+    if (c->is_rival) {
         return false;
     }
+    const struct cau_policy *policy = policy_of(c, c->run.holder);
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        if (!c->turns[n].finished && checker_is_held_by_guard(c->turns[n].why)) {
+        const struct turn_state *turn = &c->turns[n];
+        const struct node_history *node = &c->nodes[n];
+        bool is_away = node->restarting || node->lost_at > MAX(node->up_at, 0);
+        if (policy->reboot_timeout_ms == CAU_NEVER && is_away) {
+            return true;
+        }
+        if (!turn->finished &&
+            ((policy->quorum_wait_ms == CAU_NEVER && checker_is_held_by_guard(turn->why)) ||
+             (policy->suspend_timeout_ms == CAU_NEVER && turn->state == CAU_NODE_SUSPENDING &&
+              turn->degraded_at != 0) ||
+             (policy->storage_repair_timeout_ms == CAU_NEVER &&
+              turn->state == CAU_NODE_WAITING_FOR_STORAGE))) {
             return true;
         }
     }
