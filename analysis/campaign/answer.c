@@ -36,6 +36,29 @@ static void append_choice(struct cau_text *text, const struct report *report)
     }
 }
 
+/* Appends the rejection of each candidate that is chosen in some case, or else of the first that is
+ * dropped. */
+static void append_rejections(struct cau_text *text, const struct report *report)
+{
+    size_t size = text->size, dropped = SIZE_MAX;
+    for (size_t i = 0; i < report->candidate_count; i++) {
+        const struct choice_row *row = &report->candidates[i];
+        bool chosen = false;
+        for (size_t k = 0; report->checks[i].loss != NULL && k < row->case_count; k++) {
+            chosen |= choice_remains(row->cases[k]);
+            dropped = row->cases[k]->dropped ? MIN(dropped, i) : dropped;
+        }
+        if (chosen) {
+            cau_text_item(text, " ", CHOICE_REJECTED, report->checks[i].name,
+                          report->checks[i].loss);
+        }
+    }
+    if (text->size == size && dropped != SIZE_MAX) {
+        cau_text_item(text, " ", CHOICE_REJECTED, report->checks[dropped].name,
+                      report->checks[dropped].loss);
+    }
+}
+
 /* The answer if the averages over the cases cannot give it. */
 static void append_choice_by_case(struct cau_text *text, const struct report *report)
 {
@@ -53,6 +76,7 @@ static void append_choice_by_case(struct cau_text *text, const struct report *re
     } else {
         cau_text_printf(text, "No single choice is best in all %zu cases.", report->case_count);
     }
+    append_rejections(text, report);
 }
 
 static void append_one_cell(struct cau_text *text, const struct report *report)
@@ -274,6 +298,26 @@ static void append_grounds(struct cau_text *text, const struct report *report)
     }
 }
 
+static void append_origin(struct cau_text *text, const struct report *report)
+{
+    if (report->seed == NULL || report->engine == NULL) {
+        return;
+    }
+    if (report->version != NULL) {
+        cau_text_printf(text, "Made by Caucus %s, with seed %s and engine %s.\n", report->version,
+                        report->seed, report->engine);
+        return;
+    }
+    cau_text_printf(text,
+                    "Made by an earlier version of Caucus, with seed %s and engine %s. Its bad "
+                    "updates harmed every node, each policy was measured by its own min_instances, "
+                    "%sand `caucus policy check` has not seen the choice.\n",
+                    report->seed, report->engine,
+                    report->without_aftermath
+                        ? ""
+                        : "a factor max_failed_nodes left max_lost_nodes unchanged, ");
+}
+
 void report_append_findings(struct cau_text *text, const struct report *report)
 {
     if (report->candidate_count > 1) {
@@ -301,6 +345,7 @@ void report_append_findings(struct cau_text *text, const struct report *report)
     }
     append_conditions(text, report);
     append_runs(text, report);
+    append_origin(text, report);
     append_effects(text, report);
     for (size_t i = 0; i < report->candidate_count; i++) {
         append_violations(text, report, &report->candidates[i]);

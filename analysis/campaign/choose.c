@@ -158,6 +158,37 @@ static void add_to_case(struct report *report, struct report_cell *cell)
     *RUN_APPEND(report->memory, to->rows, to->count) = &cell->row;
 }
 
+struct row_check {
+    const struct report *report;
+    struct choice_row **rows; /* cells or candidates */
+};
+
+/* Runs of an earlier version are not checked, since their options may have meant something else. At
+ * other rates there is no version either, so only the answers at the original ones apply. */
+static bool check_row(void *ctx, size_t index, bool any_loss)
+{
+    const struct row_check *of = ctx;
+    const struct report *report = of->report;
+    const struct report_cell *cell = report_cell_of(of->rows[index], 0);
+    struct report_check *check = &report->checks[cell->candidate];
+    (void)any_loss;
+    if (!check->asked && report->version != NULL) {
+        *check = report_check_cell(report, &cell->summary);
+        check->name = cell->row.name;
+    }
+    of->rows[index]->loss = check->loss;
+    return check->possible;
+}
+
+static void make_choice(const struct report *report, const struct choice *choice)
+{
+    if (choice->count > 1) {
+        choice_make_checked(choice, check_row, &(struct row_check){report, choice->rows});
+    } else {
+        choice_make(choice);
+    }
+}
+
 static void choose_in_case(const struct report *report, struct report_case *of)
 {
     struct choice choice = report->choice;
@@ -168,11 +199,16 @@ static void choose_in_case(const struct report *report, struct report_case *of)
         of->rows[i]->preferred =
             report->candidates[report_cell_of(of->rows[i], 0)->candidate].preferred;
     }
-    choice_make(&choice);
+    make_choice(report, &choice);
     if (choice_remaining(&choice) < choice.count) {
         bool found = choice_find_reasons(&choice, reasons) > 0; /* it omits safety violations */
         size_t criterion = found ? reasons[0].criterion : CHOICE_VIOLATIONS;
-        of->reason = choice_info(&report->choice, criterion)->better;
+        bool dropped = false;
+        for (size_t i = 0; i < of->count; i++) {
+            dropped |= of->rows[i]->dropped;
+        }
+        of->reason = dropped ? "`caucus policy check` rejects what is faster"
+                             : choice_info(&report->choice, criterion)->better;
     }
 }
 
@@ -218,6 +254,9 @@ void report_choose(struct report *report)
     choice->rows = report_alloc(report, count, sizeof(struct choice_row *));
     report->candidates = report_alloc(report, count, sizeof *report->candidates);
     report->cases = report_alloc(report, count, sizeof *report->cases);
+    if (report->checks == NULL) {
+        report->checks = report_alloc(report, count, sizeof *report->checks);
+    }
     describe_risk(report);
     const char **options = report_alloc(report, report->factor_count + 1, sizeof *options);
     for (size_t k = 0; k <= report->factor_count; k++) {
@@ -239,7 +278,7 @@ void report_choose(struct report *report)
         average(&report->candidates[i]);
         choice->rows[choice->count++] = &report->candidates[i];
     }
-    choice_make(choice);
+    make_choice(report, choice);
     report->comparable = count == report->candidate_count * report->case_count;
     report->has_gaps |= !report->comparable;
     report->by_case =
@@ -251,6 +290,7 @@ bool report_choose_again(struct report *scaled, const struct report *report,
                          struct choice_strength *ret)
 {
     scaled->is_option = report->is_option;
+    scaled->checks = report->checks;
     scaled->current_cell = report->current_cell;
     report_choose(scaled);
     if (scaled->candidate_count != report->candidate_count) {

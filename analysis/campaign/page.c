@@ -216,6 +216,9 @@ char *report_json(const struct report *report)
     report_append_findings(&findings, report);
     json_begin_object(&json, NULL);
     json_put_string(&json, "Campaign", report->name);
+    json_put_string(&json, "Version", report->version);
+    json_put_string(&json, "Seed", report->seed);
+    json_put_string(&json, "Engine", report->engine);
     json_put_string(&json, "Answer", answer.data);
     json_put_string(&json, "Findings", findings.data);
     json_put_bool(&json, "KeepCurrent", report->chosen != NULL && report->chosen->preferred);
@@ -231,6 +234,7 @@ char *report_json(const struct report *report)
         json_begin_object(&json, NULL);
         json_put_string(&json, "Name", row_of(&table, i)->name);
         json_put_bool(&json, "Chosen", is_chosen(&table, row_of(&table, i)));
+        json_put_string(&json, "RejectedByCheck", row_of(&table, i)->loss);
         measures_put_json(&json, row_of(&table, i)->figures);
         json_end(&json);
     }

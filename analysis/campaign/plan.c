@@ -10,6 +10,7 @@
 #include "core/util/owned.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
+#include "sim/study/stats/origin.h"
 
 #include <inttypes.h>
 #include <unistd.h>
@@ -23,6 +24,12 @@ static char *run_caucus(const char *const *argv)
     return output;
 }
 
+static const char *copy_string(const struct report *report, const cJSON *object, const char *key)
+{
+    const char *text = json_get_string(object, key, NULL);
+    return text != NULL ? run_memory_text(report->memory, text) : NULL;
+}
+
 void report_check_plan(struct report *report)
 {
     CAU_OWNED char *plan = xasprintf("%s/plan.json", report->dir);
@@ -30,7 +37,8 @@ void report_check_plan(struct report *report)
         (const char *const[]){"caucus", "campaign", "check", plan, "--format", "json", NULL});
     JSON_OWNED *check = cJSON_Parse(output);
     const cJSON *current = json_get(check, "CurrentCell");
-    const char *assumed = json_get_string(check, "Assumed", NULL);
+    CAU_OWNED char *recorded = run_read_file(report->dir, ORIGIN_FILE, NULL);
+    JSON_OWNED *origin = cJSON_Parse(recorded);
     CAU_TEXT(text);
     JSON_FOR_EACH (note, json_get(check, "Notes")) {
         cau_text_printf(&text, "Note: %s.\n",
@@ -41,8 +49,23 @@ void report_check_plan(struct report *report)
     report->has_bad_updates = json_get_bool(check, "HasBadUpdates");
     size_t size = strlen(text.data) + 1; /* run_memory_text() would replace the line breaks */
     report->notes = memcpy(run_memory_get(report->memory, size), text.data, size);
-    report->assumed = assumed != NULL ? run_memory_text(report->memory, assumed) : NULL;
+    report->assumed = copy_string(report, check, "Assumed");
+    report->version = copy_string(report, origin, "Version");
+    report->seed = copy_string(report, origin != NULL ? origin : check, "Seed");
+    report->engine = copy_string(report, origin != NULL ? origin : check, "Engine");
     report->current_cell = cJSON_IsNumber(current) ? current->valueint : -1;
+}
+
+struct report_check report_check_cell(const struct report *report, const struct summary *cell)
+{
+    CAU_OWNED char *plan = xasprintf("%s/plan.json", report->dir);
+    CAU_OWNED char *number = xasprintf("%" PRIu64, cell->cell);
+    CAU_OWNED char *output = run_caucus((const char *const[]){"caucus", "campaign", "check", plan,
+                                                              number, "--format", "json", NULL});
+    JSON_OWNED *check = cJSON_Parse(output);
+    return (struct report_check){.asked = true,
+                                 .possible = cJSON_HasObjectItem(check, "RejectedByCheck"),
+                                 .loss = copy_string(report, check, "RejectedByCheck")};
 }
 
 const char *report_find_violation(const struct report *report, const struct summary *cell)

@@ -48,6 +48,14 @@ struct report_effect {
     double chance; /* that points differ so without an effect; NAN: a grid, or the policy */
 };
 
+/* What `policy check` answers for the change to a candidate. It is asked once, in the first case in
+ * which the candidate would be chosen. */
+struct report_check {
+    bool asked, possible;
+    const char *loss; /* NULL: it passes */
+    const char *name; /* of the cell that was checked */
+};
+
 struct report {
     struct run_memory *memory; /* owns all but `cells` and `convergence` */
     const char *dir, *name;    /* the plan's, or the directory's where there is no plan */
@@ -57,7 +65,8 @@ struct report {
     size_t factor_count, policy_count, cell_count, candidate_count;
     struct report_cell *cells;
     struct choice_row *candidates;
-    struct choice choice; /* among the candidates, by their averages */
+    struct report_check *checks; /* by candidate */
+    struct choice choice;        /* among the candidates, by their averages */
     struct report_case *cases;
     size_t case_count;
     bool has_gaps;   /* impossible cells were left out */
@@ -66,13 +75,15 @@ struct report {
     const struct choice_row *chosen; /* a candidate; NULL: the best depends on the case */
     const struct sweep *sweep;       /* see sweep.h; NULL: there is no such figure */
     enum summary_event risk;
-    bool roles_only;        /* an early version measured the downtime of roles, not of services */
-    const char *notes;      /* lines about the plan */
-    const char *assumed;    /* which of its failure rates are examples, or NULL */
-    int64_t current_cell;   /* the number of a cell with the current policy; < 0: none has it */
-    bool has_bad_updates;   /* the first cell gives them a rate */
-    bool weighted;          /* runs were added for them where that was needed */
-    bool is_checked;        /* `caucus campaign check` has accepted the plan */
+    bool roles_only;     /* an early version measured the downtime of roles, not of services */
+    const char *notes;   /* lines about the plan */
+    const char *assumed; /* which of its failure rates are examples, or NULL */
+    const char *version; /* of Caucus, which made the runs; NULL: it is not recorded */
+    const char *seed, *engine; /* NULL: there is no plan */
+    int64_t current_cell;      /* the number of a cell with the current policy; < 0: none has it */
+    bool has_bad_updates;      /* the first cell gives them a rate */
+    bool weighted;             /* runs were added for them where that was needed */
+    bool is_checked;           /* `caucus campaign check` has accepted the plan */
     bool without_writes;    /* an earlier version made some runs, and did not count lost writes */
     bool without_aftermath; /* see RESULT_FIRST_WITH_AFTERMATH */
     bool has_strength;
@@ -141,7 +152,9 @@ void report_add_timelines(struct output *out, const struct report *report);
 
 /* plan.c: these need the plan, and do nothing without it. */
 void report_draw_timelines(const struct report *report, const char *gnuplot);
-void report_check_plan(struct report *report); /* sets `notes`, `assumed` and `current_cell` */
+void report_check_plan(struct report *report); /* sets `notes` to `current_cell` */
+/* Runs `policy check` for the change from the current policy to that of the cell. */
+struct report_check report_check_cell(const struct report *report, const struct summary *cell);
 /* Simulates the cell's first run with a safety violation again, and returns a description of that
  * violation, or NULL if it does not recur. */
 const char *report_find_violation(const struct report *report, const struct summary *cell);

@@ -5,6 +5,7 @@
 #include "core/util/strv.h"
 #include "core/util/units.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/profile.h"
 #include "scenarios/format/put.h"
 #include "scenarios/format/read.h"
 #include "scenarios/format/rows.h"
@@ -415,75 +416,89 @@ static bool put_factors(const struct campaign *campaign, char *const *values, cJ
     return true;
 }
 
-static bool has_factor(const struct campaign *campaign, const char *option)
+/* `policy` is NULL for the scenario's own. */
+static struct scenario *read_cell(const struct campaign *campaign,
+                                  const struct campaign_policy *policy, char *const *values,
+                                  bool with_options, char **reterr_why)
 {
-    for (uint32_t i = 0; i < campaign->factor_count; i++) {
-        const char *name = skip_prefix(campaign->factors[i].path, "policy.");
-        if (name != NULL && cau_option_find_any(name) == cau_option_find(option)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool campaign_pins_max_lost(const struct campaign *campaign)
-{
-    return has_factor(campaign, "max_failed_nodes") && !has_factor(campaign, "max_lost_nodes");
-}
-
-static void pin_max_lost(const struct campaign *campaign, const struct campaign_policy *policy,
-                         const char *text, const char *profile, struct strv *settings)
-{
-    if (!campaign_pins_max_lost(campaign)) {
-        return;
-    }
-    const struct scenario_over over = {.profile = profile,
-                                       .settings = (const char *const *)policy->settings,
-                                       .setting_count = policy->setting_count};
-    CAU_OWNED char *why = NULL;
-    struct scenario *scenario = scenario_read(text, strlen(text), &over, &why);
-    if (scenario != NULL && !scenario->options.max_lost_nodes_given) {
-        strv_addf(settings, "policy.max_lost_nodes=%u", scenario->options.policy.max_lost_nodes);
-    }
-    scenario_free(scenario);
-}
-
-struct scenario *campaign_current(const struct campaign *campaign)
-{
-    const struct campaign_policy *only = campaign->policy_count == 1 ? campaign->policies : NULL;
-    CAU_OWNED char *profile = only != NULL ? campaign_profile_path(campaign, 0) : NULL;
-    CAU_OWNED char *why = NULL;
-    const struct scenario_over over = {
-        .profile = profile,
-        .settings = only != NULL ? (const char *const *)only->settings : NULL,
-        .setting_count = only != NULL ? only->setting_count : 0};
-    return scenario_read(campaign->scenario_text, strlen(campaign->scenario_text), &over, &why);
-}
-
-struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
-                               char *const *values, char **reterr_why)
-{
-    const struct campaign_policy *p = &campaign->policies[policy];
     STRV settings = {0};
-    for (uint32_t i = 0; i < p->setting_count; i++) {
-        strv_add(&settings, p->settings[i]);
+    for (uint32_t i = 0; policy != NULL && i < policy->setting_count; i++) {
+        strv_add(&settings, policy->settings[i]);
     }
+    uint32_t own = settings.count;
     JSON_OWNED *root =
         json_parse(campaign->scenario_text, strlen(campaign->scenario_text), reterr_why);
-    if (root == NULL || !put_factors(campaign, values, root, &settings, reterr_why)) {
+    if (root == NULL ||
+        (values != NULL && !put_factors(campaign, values, root, &settings, reterr_why))) {
         return NULL;
     }
-    CAU_OWNED char *profile = campaign_profile_path(campaign, policy);
+    CAU_OWNED char *profile =
+        policy != NULL ? campaign_profile_path(campaign, (uint32_t)(policy - campaign->policies))
+                       : NULL;
     CAU_OWNED char *text = json_print(root);
-    pin_max_lost(campaign, p, text, profile, &settings);
     const struct scenario_over over = {
         .profile = profile,
         .assume = campaign->assume > 0 ? assume_words.list[campaign->assume] : NULL,
         .settings = (const char *const *)settings.list,
-        .setting_count = settings.count};
+        .setting_count = with_options ? settings.count : own};
     struct scenario *scenario = scenario_read(text, strlen(text), &over, reterr_why);
     if (scenario != NULL) {
         scenario->seed = campaign->seed;
     }
     return scenario;
+}
+
+struct scenario *campaign_current(const struct campaign *campaign, char *const *values)
+{
+    CAU_OWNED char *why = NULL;
+    return read_cell(campaign, campaign->policy_count == 1 ? campaign->policies : NULL, values,
+                     campaign->design.kind != CAMPAIGN_GRID, &why);
+}
+
+struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
+                               char *const *values, char **reterr_why)
+{
+    return read_cell(campaign, &campaign->policies[policy], values, true, reterr_why);
+}
+
+static bool is_min_instances(const char *path)
+{
+    const char *name = skip_prefix(path, "policy.");
+    return name != NULL && cau_option_find_any(name) == cau_option_find("min_instances");
+}
+
+static void add_minimums(const struct campaign *campaign, uint32_t policy, struct strv *ret)
+{
+    const struct campaign_policy *one = &campaign->policies[policy];
+    CAU_OWNED char *why = NULL, *profile = campaign_profile_path(campaign, policy);
+    CAU_AT_END(cau_options_done) struct cau_options options;
+    cau_options_init(&options);
+    if (profile != NULL && scenario_profile_read(profile, &options, &why) == 0) {
+        for (uint32_t i = 0; i < options.min_instance_count; i++) {
+            strv_add_once(ret, options.min_instances[i]);
+        }
+    }
+    for (uint32_t i = 0; i < one->setting_count; i++) {
+        const char *value = strchr(one->settings[i], '=');
+        CAU_OWNED char *path = xstrndup(one->settings[i], (size_t)(value - one->settings[i]));
+        if (is_min_instances(path)) {
+            strv_split(ret, value + 1, ",");
+        }
+    }
+}
+
+void campaign_list_minimums(const struct campaign *campaign, struct strv *ret)
+{
+    for (uint32_t i = 0; i < campaign->scenario->options.min_instance_count; i++) {
+        strv_add(ret, campaign->scenario->options.min_instances[i]);
+    }
+    for (uint32_t i = 0; i < campaign->policy_count; i++) {
+        add_minimums(campaign, i, ret);
+    }
+    for (uint32_t f = 0; f < campaign->factor_count; f++) {
+        const struct campaign_factor *factor = &campaign->factors[f];
+        for (uint32_t i = 0; is_min_instances(factor->path) && i < factor->value_count; i++) {
+            strv_split(ret, factor->values[i], "[], \"\t\n");
+        }
+    }
 }

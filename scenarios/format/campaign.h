@@ -137,9 +137,13 @@ void campaign_free(struct campaign *campaign);
 struct scenario *campaign_cell(const struct campaign *campaign, uint32_t policy,
                                char *const *values, char **reterr_why);
 
-/* The scenario with the current policy: its own, or the plan's only one, without any factor. NULL
- * if it is valid only with the factors. */
-struct scenario *campaign_current(const struct campaign *campaign);
+/* The scenario with the current policy: its own, or the plan's only one, under the conditions
+ * that `values` give, or without any factor if that is NULL. Returns NULL if it is invalid. */
+struct scenario *campaign_current(const struct campaign *campaign, char *const *values);
+
+/* Adds each item of min_instances that the scenario, a policy or a factor has. */
+struct strv;
+void campaign_list_minimums(const struct campaign *campaign, struct strv *ret);
 
 /* The plan's text with other places of the scenario and the profiles; `profiles` has an entry for
  * each policy, NULL where it has none. malloc'd. */
@@ -150,9 +154,5 @@ enum engine_id campaign_engine(const struct campaign *campaign);
 
 /* A policy's profile as a path that can be opened, malloc'd; NULL: it has none. */
 char *campaign_profile_path(const struct campaign *campaign, uint32_t policy);
-
-/* As with --vary, a factor max_failed_nodes leaves max_lost_nodes as each policy has it. Does that
- * apply to this plan? */
-bool campaign_pins_max_lost(const struct campaign *campaign);
 
 #endif

@@ -85,6 +85,31 @@ uint32_t scenario_service_minimum(const struct scenario *scenario, uint32_t serv
     return minimum > 0 ? minimum : 1;
 }
 
+uint32_t scenario_measured_minimum(const struct scenario *scenario, uint32_t service)
+{
+    const struct scenario_service *one = &scenario->services[service];
+    uint32_t minimum = 1;
+
+    for (uint32_t i = 0; i < one->role_count; i++) {
+        uint32_t own = scenario->roles[one->roles[i]].measured_minimum;
+
+        minimum = own > minimum ? own : minimum;
+    }
+    return minimum;
+}
+
+void scenario_raise_measured_minimums(struct scenario *scenario, const struct cau_options *options)
+{
+    for (uint32_t i = 0; options->min_instance_count > 0 && i < scenario->service_count; i++) {
+        const struct scenario_service *one = &scenario->services[i];
+        uint32_t minimum = scenario_service_minimum(scenario, i, options, NULL);
+
+        if (one->role_count > 1 && minimum > scenario_measured_minimum(scenario, i)) {
+            scenario->roles[one->roles[0]].measured_minimum = minimum;
+        }
+    }
+}
+
 bool scenario_has_service_events(const struct scenario *s)
 {
     bool has = s->fail_count_count > 0;

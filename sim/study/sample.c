@@ -51,7 +51,7 @@ static void enter(void *ctx, uint32_t cell)
         return;
     }
     sim_known_runs_free(state->known);
-    scenario_free(state->cell.scenario);
+    scenario_free(state->cell.lent ? NULL : state->cell.scenario);
     *state = (struct state){.sample = sample, .of = cell};
     if (sample->open(sample->ctx, cell, &state->cell, &state->why)) {
         sim_turns_cache(state->cell.scenario, sample->seed, sample->engine);

@@ -20,7 +20,8 @@ struct sim_run_figures {
 };
 
 struct sim_cell {
-    struct scenario *scenario;             /* taken over */
+    struct scenario *scenario; /* taken over, unless it is lent */
+    bool lent;
     const struct cau_decider_ops *decider; /* NULL: the core */
     uint64_t first;                        /* its run 0 meets what run `first` of the seed does */
     const struct sim_strata *strata;       /* numbers the runs after the plain ones; or NULL */

@@ -11,9 +11,11 @@ cluster() { # NAME FILTER OPTION...: the output of `scenario new`, changed by th
 
 cluster metro . --nodes 12 --sites 2 --witness --database
 
-echo "the harm of a bad update is 3.86 nodes, and is printed with the digits that are known"
+echo "the harm of an update that is bad on every node is 3.86 nodes, and is printed with the digits that are known"
+jq '.bad_updates = {fails: "1%", breaks: "0.5%", kills: "0.3%", crashes: "0.2%"} | .policy.max_lost_nodes = 1' \
+    metro.json >all-nodes.json
 for seed in 1 2; do
-    ends 0 forecast metro.json --assume typical --vary max_failed_nodes=1,4 --runs 1000 --seed $seed --format json --out compared
+    ends 0 forecast all-nodes.json --assume typical --vary max_failed_nodes=1,4 --runs 1000 --seed $seed --format json --out compared
     expect_json out '.Recommended | .Options.max_failed_nodes == "1" and (.NodesHarmedPerBadUpdate / 3.86 - 1 | fabs) < 0.05'
     expect_json out '.Recommended.Intervals.NodesHarmedPerBadUpdate | .[0] < 3.86 and .[1] > 3.86 and .[1] - .[0] < 0.5'
     expect_json_wording .Text '(3[.][89] .* 5[.][34])'

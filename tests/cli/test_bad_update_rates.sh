@@ -23,7 +23,7 @@ compare fails --runs 20 --vary max_failed_nodes=0..3
 is '[.Rows[].NodesHarmedPerBadUpdate]' '[1,2,3,4]'
 
 echo "closed forms; each tolerance is three standard errors, plus the run's own minutes"
-scenario rate '.bad_updates = {fails: "20%"} | .repeat_after = "10d"'
+scenario rate '.bad_updates = {fails: "20%"} | .repeat_after = "10d" | .policy.max_lost_nodes = 1'
 compare rate --runs 1000 --vary max_failed_nodes=0,2
 is '[.Rows[].NodesHarmedPerBadUpdate]' '[1,3]'
 near '.Rows[0].NodesHarmedPerRun' 0.2 0.038
@@ -142,9 +142,9 @@ expect_json_wording '.Findings | split("\nAssumed: ")[0]' # no row has the curre
 echo "of two options, only the one that brings a gain is changed"
 jq '.bad_updates.fails = 0.5' sites.json >both.json
 compare both --runs 50 --vary max_failed_nodes=0,1 --vary site_aware_updating_order=all
-is '[.Recommended.Flags, (.Rows | length)]' '["--max-failed-nodes 0 --max-lost-nodes 1",4]'
+is '[.Recommended.Flags, (.Rows | length)]' '["--max-failed-nodes 0",4]'
 is '[.Text | scan("Gain .*")] | length' 1
-expect_json_wording .Text '^Gain  *max_failed_nodes=0 [^=]* 2[^=]*1\.00 [^=]* 3\.00[^=]*$'
+expect_json_wording .Text '^Gain  *max_failed_nodes=0 [^=]* default[^=]*1\.00 [^=]* 3\.00[^=]*$'
 
 echo "verify says what its choice rests on"
 ends 0 verify calm.json --fault-kinds stop --vary max_failed_nodes=0,2 --format json

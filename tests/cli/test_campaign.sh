@@ -154,10 +154,6 @@ call 0 option.json --out option
 call 0 report option --format json
 is '[.KeepCurrent, .Rows[].Chosen]' '[false,false,true]'
 expect_json_wording .Answer 'most=3: .*unpatched.* most=0 '
-expect_json_wording .Findings 'max_failed_nodes .*max_lost_nodes' # which does not vary
-jq '.policies = [{name: "pinned", set: {max_lost_nodes: 1}}]' option.json >pinned.json
-call 0 check pinned.json
-expect_wording out -e --max-lost-nodes # the flag differs from the factor even then
 plan single.json 70 'del(.policies, .factors)'
 call 0 single.json --out single
 if command -v gnuplot >/dev/null; then

@@ -37,21 +37,21 @@ ends 0 forecast "$scenarios/shop.json" --vary max_failed_nodes=0,1 --runs 10 --f
 decides keep 1 Finishes
 answer 'max_failed_nodes=1.* max_failed_nodes=0 .*100 %.* 0 %'
 
-echo "only the named option varies, and the flags reproduce the row"
+echo "a value means what its flag means, and the flags reproduce the row"
 jq '.nodes = 9 | .updates[0].restart = true | del(.scripts, .policy, .expect) |
     .faults = [{kind: "no_return", at: "0s", nodes: ["node1", "node2", "node3", "node4"]}]' \
     "$scenarios/cases/which-max-failed-nodes.json" >lost.json
 ends 0 forecast lost.json --vary max_failed_nodes=2,3 --runs 10 --format json
-is '[.Rows[].NodesLost]' '[2,2]'
-expect_json_wording .Text ' 1 .*(--max-lost-nodes)'
+is '[.Rows[].NodesLost]' '[3,4]'
+is '.Current | [.Options[], .NodesLost]' '["default",2]'
 # shellcheck disable=SC2046 # several words
 ends 1 simulate lost.json $(jq -r '.Rows[1].Flags' out)
-want "two nodes must be lost: $(cat out)" [ "$(grep -c '^node. .* RebootTimeout' out)" = 2 ]
+want "four nodes must be lost: $(cat out)" [ "$(grep -c '^node. .* RebootTimeout' out)" = 4 ]
 ends 0 forecast lost.json --vary MaxFailedNodes=3,2 --vary max-lost-nodes=0..2 --soak 1m --runs 10 --format json
 is '[.Rows[] | [.Options[], .NodesLost] | join(" ")]' '["3 0 1","3 1 2","3 2 3","2 0 1","2 1 2","2 2 3"]'
-is '.Rows[.Choice].Flags' '"--soak 1m --max-failed-nodes 3 --max-lost-nodes 0"'
-decides change '3 0' NodesLost
-answer 'max_failed_nodes=3 .*max_lost_nodes=0.* max_lost_nodes=1 '
+is '.Recommended.Flags' '"--soak 1m --max-lost-nodes 0"'
+decides change 'default 0' NodesLost
+answer 'max_failed_nodes=default .*max_lost_nodes=0.* max_lost_nodes=1 '
 
 ends 1 simulate lost.json --max-failed-nodes 3
 expect_wording err 'max_lost_nodes .* 1 .* 3' # what else the flag does
@@ -59,7 +59,7 @@ ends 1 simulate lost.json --max-failed-nodes 3 --max-lost-nodes 1
 want "no note: $(cat err)" [ ! -s err ]
 jq '.policy.max_lost_nodes = 0' lost.json >pinned.json
 ends 0 forecast pinned.json --vary max_failed_nodes=2,3 --runs 10 --format json
-is '.Rows[0].Flags' '"--max-failed-nodes 2 --max-lost-nodes 0"'
+is '.Rows[0] | [.Flags, .NodesLost]' '["--max-failed-nodes 2",1]'
 
 echo "verify: of five nodes, two at once leave no vote for a crash, whichever node it strikes"
 jq 'del(.faults) | .nodes = 5' lost.json >five.json

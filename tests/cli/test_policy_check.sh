@@ -110,7 +110,7 @@ is '.Scenarios[0].Requirements | map([.Text, .Verdict])' '[["quorum","FAIL"]]'
 
 echo "several scenarios, and JUnit XML"
 cp pair.json 'a<&">.json'
-echo '{"max_failed_nodes": 0, "reason": "monthly"}' >before.json
+echo '{"max_failed_nodes": 0, "keep_old_packages": false}' >before.json
 check 1 old.json --against before.json --on idle.json five.json --on pair.json
 is '.Scenarios | map([.Scenario, .Verdict])' '[["idle.json","INCONCLUSIVE"],["five.json","FAIL"],["pair.json","FAIL"]]'
 expect_json_wording .Text

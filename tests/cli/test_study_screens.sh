@@ -86,13 +86,12 @@ compares() {
     has_verdicts
     expect_match seen '^Assumed .*bad-night'
     hidden=$(sed -n 's/.* rows (\([0-9]*\) FAIL).*/\1/p' joined)
-    want "rows that fail are lost: $(cat seen)" [ $((hidden + $(grep -c '  FAIL$' seen || true))) = 8 ]
+    want "rows that fail are lost: $(cat seen)" [ $((hidden + $(grep -c '  FAIL$' seen || true))) = 12 ] # with the default limit
 }
 compares "$many"
 compares "--require 'P(longer:1m)<10%'"
 expect_match seen '^\* '
 expect_match seen '(current)'
-expect_match joined -e --max-lost-nodes
 
 command="verify pair.json --fault-kinds crash --vary max_failed_nodes=0..1 --require quorum --require 'out<=2'"
 fits 1 "$command"

@@ -12,9 +12,12 @@
 #include "sim/study/campaign/parts.h"
 #include "sim/study/campaign/strength.h"
 #include "sim/study/campaign/work.h"
+#include "sim/study/stats/explain.h"
+#include "sim/study/tune/change.h"
 
 #include <errno.h>
 #include <inttypes.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 /* Reads a plan and checks all its cells; campaign_close is due in any case. */
@@ -224,8 +227,8 @@ static int set_earlier_runs_aside(const struct request *request, const struct ca
     return 0;
 }
 
-/* So does a whole campaign whose runs this version does not reproduce. One part cannot start over
- * alone, and results that were set aside before are never replaced. */
+/* So does a whole campaign of another version, or whose runs this one does not reproduce. One part
+ * cannot start over alone, and results that were set aside before are never replaced. */
 static int set_other_runs_aside(const struct request *request)
 {
     CAU_AT_END(campaign_close) struct open_campaign c = {0};
@@ -240,10 +243,13 @@ static int set_other_runs_aside(const struct request *request)
         return code; /* open_out() refuses a damaged store, and a part */
     }
     char *why = NULL;
-    int lacks_writes = store_lacks_column(c.store, RESULT_WRITES_LOST, &why);
-    code = lacks_writes < 0 ? campaign_fail(why) : campaign_compare_sample(&c, &difference);
-    if (lacks_writes > 0) {
-        cau_replace(&difference, xstrdup("an earlier version did not count lost writes"));
+    int columns = store_measured_columns(c.store, &why);
+    CAU_OWNED char *origin = campaign_stored_origin(request->out);
+    CAU_OWNED char *own = campaign_own_origin(c.campaign);
+    if (columns > 0 && !streq(origin, own)) {
+        difference = xstrdup("another version made this campaign");
+    } else {
+        code = columns < 0 ? campaign_fail(why) : campaign_compare_sample(&c, &difference);
     }
     if (code != 0 || difference == NULL) {
         return code;
@@ -372,6 +378,10 @@ static int run(const struct request *request)
     }
     campaign_close(&plan);
     code = code == 0 ? open_out(&c, request, true) : code;
+    if (code == 0) {
+        CAU_OWNED char *origin = campaign_own_origin(c.campaign);
+        code = campaign_record_origin(&c, request->out, origin);
+    }
     if (code == 0 && !request->parts.scheduled) {
         code = work_on(&c, request);
     }
@@ -386,7 +396,6 @@ static int run(const struct request *request)
 static void find_notes(struct strv *notes, const struct design *design)
 {
     CAU_OWNED bool *noted = xcalloc(design->campaign->policy_count, sizeof *noted);
-    uint32_t least = UINT32_MAX, most = 0; /* max_lost_nodes, where it is not given */
     note_impossible(notes, design);
     for (uint32_t cell = 0; cell < design->cells; cell++) {
         CAU_OWNED char *why = NULL;
@@ -401,25 +410,9 @@ static void find_notes(struct strv *notes, const struct design *design)
             strv_addf(notes, "%s: %s", name, note);
             noted[design_policy(design, cell)] = true;
         }
-        if (!scenario->options.max_lost_nodes_given) {
-            uint32_t lost = scenario->options.policy.max_lost_nodes;
-            least = lost < least ? lost : least;
-            most = lost > most ? lost : most;
-        }
         scenario_free(scenario);
     }
     note_platform(notes, design->campaign);
-    if (campaign_pins_max_lost(design->campaign)) {
-        strv_add(notes, "the factor max_failed_nodes leaves max_lost_nodes as it is. The flag "
-                        "--max-failed-nodes sets both, so give a run --max-lost-nodes too");
-    }
-    if (least < most) {
-        strv_addf(notes,
-                  "max_failed_nodes also sets max_lost_nodes, the number of nodes that may "
-                  "stay out of service, which therefore varies from %" PRIu32 " to %" PRIu32
-                  ". To vary only max_failed_nodes, set max_lost_nodes in the policy",
-                  least, most);
-    }
 }
 
 static bool has_same_options(const struct scenario *a, const struct scenario *b)
@@ -435,7 +428,7 @@ static bool has_same_options(const struct scenario *a, const struct scenario *b)
 /* What the report needs to know: the first cell with the current policy, and the assumed rates. */
 static void put_basis(struct json_writer *json, const struct design *design)
 {
-    struct scenario *current = campaign_current(design->campaign);
+    struct scenario *current = campaign_current(design->campaign, NULL);
     CAU_OWNED char *assumed = NULL;
     bool has_bad_updates = false;
     uint32_t found = UINT32_MAX, first = design_first_possible(design);
@@ -467,9 +460,57 @@ static uint32_t count_impossible(const struct design *design)
     return count;
 }
 
+/* What `policy check` answers for the change from the current policy to that of a cell. */
+struct cell_check {
+    bool checked; /* false: another tool decides, or one of the policies is invalid there */
+    char *loss;   /* malloc'd, or NULL */
+};
+
+/* Uses one process, because the report that asks for this has no --jobs. */
+static int check_cell(const struct open_campaign *c, const char *word, struct cell_check *ret)
+{
+    uint64_t number = 0;
+    if (!cau_whole_read(word, 0, UINT32_MAX, &number)) {
+        return cau_usage_error("campaign", "CELL: must be a whole number");
+    }
+    uint32_t cell = (uint32_t)number;
+    int code = campaign_check_cell(c, cell);
+    if (code != 0 || design_rival(&c->design, cell) != NULL) {
+        return code;
+    }
+    CAU_OWNED char *why = NULL;
+    struct scenario *before = design_current(&c->design, cell);
+    struct scenario *after = design_scenario(&c->design, cell, &why);
+    enum engine_id engine = campaign_engine(c->campaign);
+    const struct sim_estimate_options options = {
+        .scenario = after,
+        .engine = engine,
+        .seed = c->campaign->seed,
+        .runs = MIN(c->campaign->runs, tune_change_runs(0, engine)),
+        .jobs = 1};
+    ret->checked = before != NULL && after != NULL;
+    if (ret->checked && !has_same_options(before, after) &&
+        tune_change_find_loss(&options, before, false, &ret->loss, &why) != 0) {
+        code = cau_fail("campaign", CAU_EXIT_INTERNAL, "%s", why);
+    }
+    scenario_free(before);
+    scenario_free(after);
+    return code;
+}
+
+static void print_cell_check(const struct cell_check *check, const char *cell)
+{
+    if (check->loss != NULL) {
+        printf("cell %s: " CHOICE_REJECTED "\n", cell, "its policy", check->loss);
+    } else {
+        printf("cell %s: its policy %s the current one\n", cell,
+               check->checked ? "is no less safe than" : "cannot be compared with");
+    }
+}
+
 /* `error` is NULL if the plan is valid. */
 static void print_check_json(const char *plan, const char *error, const struct open_campaign *c,
-                             const struct strv *notes)
+                             const struct strv *notes, const struct cell_check *cell)
 {
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};
@@ -479,7 +520,12 @@ static void print_check_json(const char *plan, const char *error, const struct o
         json_put_uint(&json, "ImpossibleCells", count_impossible(&c->design));
         json_put_uint(&json, "RunsPerCell", c->campaign->runs);
         json_put_bool(&json, "MayStopEarly", c->campaign->until.given);
+        json_put_raw(&json, "Seed", "\"%" PRIu64 "\"", c->campaign->seed);
+        json_put_string(&json, "Engine", engine_name(campaign_engine(c->campaign)));
         put_basis(&json, &c->design);
+    }
+    if (cell->checked) {
+        json_put_string(&json, "RejectedByCheck", cell->loss);
     }
     answer_print_list(&json, "Notes", notes);
 }
@@ -494,8 +540,13 @@ static int do_check(char **words, bool json)
     if (valid) {
         find_notes(&notes, &c.design);
     }
+    struct cell_check cell = {0};
+    int code = valid && words[1] != NULL ? check_cell(&c, words[1], &cell) : 0;
+    if (code != 0) {
+        return code;
+    }
     if (json) {
-        print_check_json(plan, why, &c, &notes);
+        print_check_json(plan, why, &c, &notes, &cell);
     } else if (valid) {
         printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", plan, c.design.cells,
                c.design.cells == 1 ? "" : "s", c.campaign->until.given ? "at most " : "",
@@ -503,7 +554,11 @@ static int do_check(char **words, bool json)
         for (uint32_t i = 0; i < notes.count; i++) {
             printf("%s: note: %s\n", plan, notes.list[i]);
         }
+        if (words[1] != NULL) {
+            print_cell_check(&cell, words[1]);
+        }
     }
+    free(cell.loss);
     return valid ? 0 : campaign_fail(why);
 }
 
@@ -536,6 +591,10 @@ static int merge_part(struct open_campaign *c, const struct request *request, co
     }
     if (code == 0 && earlier > 0) {
         code = check_same_columns(c, dir, columns);
+    }
+    if (code == 0 && columns > 0) {
+        CAU_OWNED char *origin = campaign_stored_origin(dir);
+        code = campaign_record_origin(c, request->out, origin);
     }
     if (code == 0 && store_merge(c->store, db, &why) != 0) {
         code = campaign_fail(why);
@@ -606,7 +665,7 @@ static const struct cau_command command = {
     .name = "campaign",
     .usage = "campaign PLAN --out DIR [--jobs N] [--shard I/N]\n"
              "campaign PLAN --out DIR --scheduler slurm [--parts N]\n"
-             "campaign check PLAN [--format text|json]\n"
+             "campaign check PLAN [CELL] [--format text|json]\n"
              "campaign schema\n"
              "campaign merge DIR PART...\n"
              "campaign cell DIR CELL\n"
@@ -630,7 +689,9 @@ static const struct cau_command command = {
     .common = "--out",
     .notes =
         "check\tValidates the plan, counts its cells, and points out impossible cells, which are "
-        "left out, and options that have less or more effect than you may expect.\n"
+        "left out, and options that have less or more effect than you may expect. With CELL, it "
+        "also prints whether `caucus policy check` rejects the change from the current policy to "
+        "that of the cell.\n"
         "schema\tPrints the JSON Schema of plans.\n"
         "merge\tCombines the directories written with --shard into DIR, and writes results.csv if "
         "no run is missing.\n"
@@ -675,7 +736,7 @@ static const struct subcommand {
     int (*run)(char **words);
     int (*answer)(char **words, bool json); /* instead of `run`, if it has --format */
 } subcommands[] = {
-    {"check", 1, 1, .answer = do_check},
+    {"check", 1, 2, .answer = do_check},
     {"merge", 2, SIM_PARTS_MAX, .run = do_merge},
     {"cell", 2, 2, .run = campaign_cmd_cell},
     {"repeat", 3, 7, .run = campaign_cmd_repeat},

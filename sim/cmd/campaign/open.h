@@ -27,6 +27,14 @@ int campaign_check_sample(struct open_campaign *c, const char *path);
 /* The same comparison. A difference is no error, but is returned as a malloc'd message. */
 int campaign_compare_sample(struct open_campaign *c, char **ret_difference);
 
+/* origin.c: the text of origin.json as this version writes it, and as a directory has it, which is
+ * "" for an earlier version. Both are malloc'd. */
+char *campaign_own_origin(const struct campaign *campaign);
+char *campaign_stored_origin(const char *dir);
+/* Records the origin of the runs that are about to be added, and refuses them if `dir` has others.
+ * Returns 0, or an exit code after a message. */
+int campaign_record_origin(struct open_campaign *c, const char *dir, const char *origin);
+
 /* Subcommands of `caucus campaign`. `words` are their arguments. */
 int campaign_cmd_cell(char **words);
 int campaign_cmd_repeat(char **words);

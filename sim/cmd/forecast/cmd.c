@@ -110,7 +110,8 @@ static int compare(struct request *request, struct sim_estimate_options *options
             COMMAND, "--vary: %u runs per row are %s, but the limit is %u", options->runs,
             request->runs > 0 ? "asked for" : "needed for --require", RUNS_VARY_MAX);
     }
-    if (code != 0 || (code = run_rows(&table, *options)) != 0) {
+    if (code != 0 || (code = run_rows(&table, *options)) != 0 ||
+        (code = vary_table_decide(&table, request->runs)) != 0) {
         return code;
     }
     bool mixed = false;
@@ -157,7 +158,6 @@ static int execute(void *arguments)
     }
     struct scenario *scenario = question->scenario;
     struct sim_estimate_options options = required_options(&request->required, question);
-    scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
     if (request->vary.axis_count > 0) {
         return compare(request, &options);
     }

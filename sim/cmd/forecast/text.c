@@ -183,17 +183,31 @@ static void say_windows(const struct answer *answer, sim_nsec most)
     const struct forecast *forecast = answer->forecast;
     const struct cau_options *options = &answer->scenario->options;
     struct cau_window first = {0};
-    char end[CAU_MOMENT_MAX], share[MEASURE_TEXT_MAX];
+    char end[CAU_MOMENT_MAX], share[MEASURE_TEXT_MAX], span[CAU_UNIT_MAX];
     cau_msec start = answer->scenario->start_ms;
     append_window_count(answer->text, forecast);
-    cau_text_printf(
-        answer->text, "; %s of the runs finish within the first",
-        measure_percent(1 - (double)forecast->overruns / forecast->estimate.runs, share));
+    cau_calendar_windows(options->windows, options->window_count, start, &first, 1);
+    sim_nsec median = sim_estimate_length(&forecast->estimate, 0.5);
+    cau_msec begins = cau_msec_max(start, first.opens);
+    cau_msec margin = first.closes - begins - median / 1000000;
+    /* If most runs take equally long, their share says nothing about how close the fit is. */
+    bool has_margin = margin >= 0 && median == sim_estimate_length(&forecast->estimate, 0.1);
+    if (has_margin) {
+        cau_text_printf(answer->text,
+                        ", with a margin of %s if all steps take exactly as long as "
+                        "assumed",
+                        forecast_span(margin * 1000000, span));
+    }
+    if (!has_margin || forecast->overruns > 0) {
+        cau_text_printf(
+            answer->text, "; %s of the runs finish within the first",
+            measure_percent(1 - (double)forecast->overruns / forecast->estimate.runs, share));
+    }
     if (most != SIM_NEVER) {
-        cau_calendar_windows(options->windows, options->window_count, start, &first, 1);
-        cau_calendar_say(options->windows, options->window_count,
-                         cau_msec_max(start, first.opens) + most / 1000000 + 59999, end);
-        cau_text_printf(answer->text, "; 90 %% finish by %s", end);
+        cau_calendar_say(options->windows, options->window_count, begins + most / 1000000 + 59999,
+                         end);
+        cau_text_printf(answer->text, "; %s by %s",
+                        has_margin && most == median ? "the run ends" : "90 % finish", end);
     }
     if (forecast->late > 0) {
         cau_text_printf(answer->text, "; %.1f to %.1f %% of nodes end after their window",

@@ -46,13 +46,17 @@ static const struct cau_flag flag_list[] = {
     {"--require", "TEXT...",
      "a further requirement, such as quorum or 'P(longer:4h)<5%'; " REQUIRED_TOPIC, CAU_FLAG_CALL,
      .take = required_add, .offset = offsetof(struct policy_check, required)},
+    {"--fail-on-review", NULL,
+     "also fail if an option has changed whose effects lie partly outside the simulation, such as "
+     "a gate, a script or a forced drain",
+     CAU_FLAG_TRUTH, CAU_FLAG_AT(policy_check, fail_on_review)},
     {"--format", "text|json|junit", "output format [text]", CAU_FLAG_WORD,
      CAU_FLAG_AT(policy_check, format)},
     {.what = "Further options"},
     {"--runs", "N",
      "number of random runs for each policy, at least 100 [2000, or 200 with SimGrid; for a "
      "requirement, as many as it needs]",
-     CAU_FLAG_NUMBER(policy_check, runs, 100, 1000000)},
+     CAU_FLAG_NUMBER(policy_check, runs, TUNE_CHANGE_RUNS_MIN, 1000000)},
     QUESTION_FLAGS,
     QUESTION_ENGINE_FLAG,
 };
@@ -95,7 +99,7 @@ static int check_scenario(struct checked_scenario *checked, uint32_t runs)
     checked->engine_note = cau_text_take(&note);
     options.runs = runs;
     checked->options = options;
-    checked->options.runs = runs > 0 ? runs : required_least_runs(&options);
+    checked->options.runs = tune_change_runs(runs, options.engine);
     int code = compare(checked);
     if (code != 0 ||
         (code = required_sample(&checked->assessment, &checked->estimate, options, COMMAND)) != 0) {
@@ -159,7 +163,8 @@ static const struct cau_command command = {
         "faults\tA single fault costs quorum, or promotes a replica that is behind, and did not "
         "before.\n"
         "bad updates\tAn update that fails, breaks a service, does not boot or crashes its node "
-        "later harms over 10 % more nodes, or the last kind costs quorum more often.\n"
+        "later harms over 10 % more nodes, or the last kind costs quorum more often. One that "
+        "fails or does not boot is also tried on all nodes but the canaries.\n"
         "random runs\tThey have clearly more losses of writes, quorum, services or nodes, more "
         "downtime, or more time without a spare vote or copy.\n"
         "aborts\tA further quarter of the runs do not finish.\n"
@@ -167,12 +172,13 @@ static const struct cau_command command = {
         "A weakness that both policies have is no failure. If the scenario has no rates for "
         "crashes or bad updates, --assume typical applies.",
     CAU_FLAGS(flag_list),
-    .common = "--on --against --limits --require --format",
+    .common = "--on --against --limits --require --fail-on-review --format",
     .notes =
         QUESTION_OPTIONS_HELP " So are the parameters of Invoke-CauRun. They belong to the new "
                               "policy, and override PROFILE.",
     .exit_codes = "0 it is not less safe, and meets all requirements; 1 it is less safe, fails a "
-                  "requirement, or the result is inconclusive; 64 usage error; 65 invalid "
+                  "requirement, needs a review with --fail-on-review, or the result is "
+                  "inconclusive; 64 usage error; 65 invalid "
                   "scenario, profile or file of limits; 70 internal error.",
     .word = add_operand,
     .option = sim_over_option,

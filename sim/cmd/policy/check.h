@@ -12,6 +12,7 @@ struct checked_scenario {
     struct scenario *before;  /* with the old policy */
     struct cau_option_rows changed;
     struct sim_requirements limits;
+    bool fail_on_review;
 
     /* The results. Nothing is compared if no option has changed. */
     struct sim_estimate_options options;
@@ -30,22 +31,19 @@ struct policy_check {
     const char *format;
     struct strv paths; /* of --on */
     uint32_t runs;
+    bool fail_on_review;
 
     char *limits_path; /* NULL: there is no file */
     struct strv limits;
     struct checked_scenario *scenarios; /* one for each path */
 };
 
-static inline enum sim_verdict checked_scenario_verdict(const struct checked_scenario *checked)
-{
-    return sim_verdict_worse(checked->judgement.verdict, checked->assessment.verdict);
-}
-
 /* check_inputs.c: reads the limits, and each scenario with both policies. */
 int policy_check_read(struct policy_check *check);
 void policy_check_clear(struct policy_check *check);
 
 /* check_output.c */
+enum sim_verdict checked_scenario_verdict(const struct checked_scenario *checked);
 enum sim_verdict policy_check_verdict(const struct policy_check *check);
 void policy_check_output(struct output *out, const struct policy_check *check);
 void policy_check_output_scenario(struct output *out, const struct checked_scenario *checked);
@@ -53,6 +51,8 @@ void policy_check_print_json(const struct policy_check *check, const char *text)
 /* Was the option changed, although the simulations do not show all that it does? */
 bool policy_check_needs_review(const struct checked_scenario *checked, size_t option);
 uint32_t policy_check_count_reviews(const struct checked_scenario *checked);
+/* Returns "NAME=NEW (was OLD)", malloc'd. */
+char *policy_check_describe_change(const struct checked_scenario *checked, size_t option);
 
 /* check_junit.c */
 void policy_check_print_junit(const struct policy_check *check);

@@ -153,7 +153,6 @@ static struct scenario *read_side(const struct question *question, struct scenar
     return scenario;
 }
 
-/* A scenario in which nothing fails at random would make all policies look alike. */
 static int choose_assumptions(struct question *question)
 {
     char *why = NULL;
@@ -161,9 +160,8 @@ static int choose_assumptions(struct question *question)
     if (scenario == NULL) {
         return cau_say_why(COMMAND, why, CAU_EXIT_INPUT);
     }
-    bool has_rates = sim_can_lose_votes(scenario) || scenario_bad_rate(scenario) > 0;
-    if (question->over.assume == NULL && !has_rates) {
-        question->over.assume = "typical";
+    if (question->over.assume == NULL) {
+        question->over.assume = tune_change_assumption(scenario);
     }
     scenario_free(scenario);
     return 0;
@@ -229,6 +227,7 @@ int policy_check_read(struct policy_check *check)
     for (uint32_t i = 0; code == 0 && i < check->paths.count; i++) {
         check->scenarios[i].question = check->question;
         check->scenarios[i].question.subject = check->paths.list[i];
+        check->scenarios[i].fail_on_review = check->fail_on_review;
         code = read_scenario(check, &check->scenarios[i], &named, &shared);
     }
     return code;

@@ -1,6 +1,6 @@
 /* The answer of `policy check` as JUnit XML, in the dialect of analysis/junit.c. Each scenario is a
  * suite, with a test case for the comparison and one for each limit. An option that needs a review
- * is a skipped case. */
+ * is a skipped case, or a failed one with --fail-on-review. */
 #include "analysis/markup.h"
 #include "sim/cmd/policy/check.h"
 
@@ -36,7 +36,8 @@ static void print_comparison(const struct checked_scenario *checked)
 
 static void print_suite(const struct checked_scenario *checked)
 {
-    uint32_t verdicts[SIM_FAIL + 1] = {0}, skipped = policy_check_count_reviews(checked);
+    uint32_t verdicts[SIM_FAIL + 1] = {0}, reviews = policy_check_count_reviews(checked);
+    verdicts[SIM_FAIL] = checked->fail_on_review ? reviews : 0;
     verdicts[checked->judgement.verdict]++;
     for (uint32_t i = 0; i < checked->limits.count; i++) {
         verdicts[checked->assessment.judgements[i].verdict]++;
@@ -44,8 +45,8 @@ static void print_suite(const struct checked_scenario *checked)
     markup_say(stdout, "  <testsuite name=\"%s\"", checked->question.subject);
     printf(" tests=\"%" PRIu32 "\" failures=\"%" PRIu32 "\" errors=\"%" PRIu32
            "\" skipped=\"%" PRIu32 "\">\n",
-           1 + checked->limits.count + skipped, verdicts[SIM_FAIL], verdicts[SIM_INCONCLUSIVE],
-           skipped);
+           1 + checked->limits.count + reviews, verdicts[SIM_FAIL], verdicts[SIM_INCONCLUSIVE],
+           checked->fail_on_review ? 0 : reviews);
     print_comparison(checked);
     for (uint32_t i = 0; i < checked->limits.count; i++) {
         const struct sim_judgement *judgement = &checked->assessment.judgements[i];
@@ -55,8 +56,10 @@ static void print_suite(const struct checked_scenario *checked)
     }
     for (size_t i = 0; i < cau_option_count; i++) {
         if (policy_check_needs_review(checked, i)) {
-            print_case(checked, cau_option_table[i].name, "skipped",
-                       "changed, with effects that this check may not see");
+            CAU_OWNED char *change = policy_check_describe_change(checked, i);
+            CAU_OWNED char *message = xasprintf("%s: this check may not see all effects", change);
+            print_case(checked, cau_option_table[i].name,
+                       checked->fail_on_review ? "failure" : "skipped", message);
         }
     }
     OUTPUT *out = output_new("%s", checked->question.subject);

@@ -38,14 +38,31 @@ static const char *const simulated_options[] = {"begin_until",
                                                 "warn_after",
                                                 "window_probability"};
 
+/* The options that change nothing in what a run does. */
+static const char *const inert_options[] = {"confirm", "force", "reason"};
+
+static bool is_listed(const char *name, const char *const *list, size_t count)
+{
+    while (count > 0 && !streq(list[count - 1], name)) {
+        count--;
+    }
+    return count > 0;
+}
+
 bool policy_check_needs_review(const struct checked_scenario *checked, size_t option)
 {
-    for (size_t i = 0; i < ARRAY_SIZE(simulated_options); i++) {
-        if (streq(simulated_options[i], cau_option_table[option].name)) {
-            return false;
-        }
-    }
-    return checked->changed.has[option];
+    const char *name = cau_option_table[option].name;
+    return checked->changed.has[option] &&
+           !is_listed(name, simulated_options, ARRAY_SIZE(simulated_options)) &&
+           !is_listed(name, inert_options, ARRAY_SIZE(inert_options));
+}
+
+char *policy_check_describe_change(const struct checked_scenario *checked, size_t option)
+{
+    const struct cau_option *row = &cau_option_table[option];
+    CAU_OWNED char *from = vary_format_value(&checked->before->options, row);
+    CAU_OWNED char *to = vary_format_value(&checked->question.scenario->options, row);
+    return xasprintf("%s=%s (was %s)", row->name, to, from);
 }
 
 uint32_t policy_check_count_reviews(const struct checked_scenario *checked)
@@ -57,12 +74,32 @@ uint32_t policy_check_count_reviews(const struct checked_scenario *checked)
     return count;
 }
 
+static bool fails_for_review(const struct checked_scenario *checked)
+{
+    return checked->fail_on_review && policy_check_count_reviews(checked) > 0;
+}
+
+enum sim_verdict checked_scenario_verdict(const struct checked_scenario *checked)
+{
+    return fails_for_review(checked)
+               ? SIM_FAIL
+               : sim_verdict_worse(checked->judgement.verdict, checked->assessment.verdict);
+}
+
+/* A review that is due must not hide a scenario in which the policy is less safe. */
+static int rank_of(const struct checked_scenario *checked)
+{
+    enum sim_verdict found =
+        sim_verdict_worse(checked->judgement.verdict, checked->assessment.verdict);
+    return (int)checked_scenario_verdict(checked) + (int)found;
+}
+
 /* The first scenario with the worst verdict. */
 static const struct checked_scenario *find_worst(const struct policy_check *check)
 {
     const struct checked_scenario *worst = check->scenarios;
     for (uint32_t i = 1; i < check->paths.count; i++) {
-        if (checked_scenario_verdict(&check->scenarios[i]) > checked_scenario_verdict(worst)) {
+        if (rank_of(&check->scenarios[i]) > rank_of(worst)) {
             worst = &check->scenarios[i];
         }
     }
@@ -108,19 +145,19 @@ static void output_changes(struct output *out, const struct checked_scenario *ch
     STRV changes = {0};
     CAU_TEXT(review);
     for (size_t i = 0; i < cau_option_count; i++) {
-        const struct cau_option *option = &cau_option_table[i];
+        if (!checked->changed.has[i]) {
+            continue;
+        }
+        CAU_OWNED char *change = policy_check_describe_change(checked, i);
         if (policy_check_needs_review(checked, i)) {
-            cau_text_item(&review, ", ", "%s", option->name);
-        } else if (checked->changed.has[i]) {
-            CAU_OWNED char *from = vary_format_value(&checked->before->options, option);
-            CAU_OWNED char *to = vary_format_value(&checked->question.scenario->options, option);
-            strv_addf(&changes, "%s=%s (was %s)", option->name, to, from);
+            cau_text_item(&review, ", ", "%s", change);
+        } else {
+            strv_add(&changes, change);
         }
     }
     output_list(out, "Changed", &changes, ", ", SHOWN_OPTIONS);
     if (review.size > 0) {
-        output_field(out, "Review", "%s: changed, with effects that this check may not see",
-                     review.data);
+        output_field(out, "Review", "%s: this check may not see all effects", review.data);
     }
 }
 
@@ -205,8 +242,9 @@ static void output_headline(struct output *out, const struct policy_check *check
         cau_text_printf(&text, ", %s %s", change == SIM_PASS ? "but" : "and",
                         worst->assessment.verdict == SIM_FAIL ? "fails a limit"
                                                               : "may fail a limit");
-    } else if (verdict == SIM_PASS && policy_check_count_reviews(worst) > 0) {
-        cau_text_say(&text, ", as far as simulations show");
+    } else if (change == SIM_PASS && policy_check_count_reviews(worst) > 0) {
+        cau_text_printf(&text, ", as far as simulations show%s",
+                        fails_for_review(worst) ? ", but needs a review" : "");
     }
     output_lead(out, OUTPUT_NEUTRAL, "%s.", text.data);
 }

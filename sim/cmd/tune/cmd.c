@@ -327,7 +327,11 @@ static int execute(void *request)
     tune.again.engine = ENGINE_HEAP;
     tune_limits_init(&tune.limits, arguments->required.sampled, arguments->required.sampled_count);
     code = set_knobs(&space, arguments);
-    return code != 0 ? code : search(&tune, question);
+    if (code != 0) {
+        return code;
+    }
+    tune_space_share_minimums(&space, question->scenario);
+    return search(&tune, question);
 }
 
 static const struct cau_command command = {
@@ -358,7 +362,10 @@ static const struct cau_command command = {
         "quorum or a service that it does not cause now. An outage of up to two minutes more than "
         "a failover is not counted, nor is a temporary one that only shifts to another node or to "
         "a service from the same node. With more than eight nodes, a sample of the faults is "
-        "tried.\n\nA requirement on EVENT replaces its default limit; 'P(EVENT)<=own' means no "
+        "tried.\n"
+        "check\t`caucus policy check` passes the change. If a requirement or --max-harmed-nodes "
+        "calls for one that it rejects, the answer says so.\n\nA requirement on EVENT replaces its "
+        "default limit; 'P(EVENT)<=own' means no "
         "more often than now. If the current policy fails a requirement, a slower one may be "
         "recommended.\n\n" QUESTION_CLUSTER_HELP
         "\n\n`caucus tune report` draws the chart again from the files in DIR.",

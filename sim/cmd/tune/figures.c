@@ -28,6 +28,10 @@ void tune_append_settings(struct cau_text *text, const struct tune *tune, uint32
                             most, shown, strlen(shown) > (size_t)most ? "..." : "");
         }
     }
+    if (tune_candidate_holds_max_lost(tune->space, &tune->trials[index].candidate)) {
+        cau_text_printf(text, " max_lost_nodes=%u",
+                        tune->space->base->options.policy.max_lost_nodes);
+    }
 }
 
 bool tune_shows(const struct tune *tune, enum measure measure)

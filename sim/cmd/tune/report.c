@@ -8,6 +8,7 @@
 #include "sim/cmd/tune/figures.h"
 #include "sim/cmd/tune/table.h"
 #include "sim/run/room.h"
+#include "sim/study/stats/explain.h"
 
 #include <assert.h>
 #include <inttypes.h>
@@ -223,16 +224,19 @@ static void add_banner_of_change(struct output *out, const struct tune *tune, co
 {
     char a[MEASURE_TEXT_MAX], b[MEASURE_TEXT_MAX];
     const char *duration = tune_format_figure(tune, MEASURE_DURATION, tune->best, a);
+    const char *loss = tune->trials[tune->best].loss;
+    CAU_OWNED char *warning =
+        loss != NULL ? xasprintf(" " CHOICE_REJECTED, "this change", loss) : xstrdup("");
     if (has_current_duration(tune)) {
         output_banner(out, OUTPUT_NEUTRAL,
-                      "Use %s: runs take %s instead of %s (%s), within all limits.", flags,
+                      "Use %s: runs take %s instead of %s (%s), within all limits.%s", flags,
                       duration, tune_format_figure(tune, MEASURE_DURATION, 0, b),
-                      tune_objective_name(tune));
+                      tune_objective_name(tune), warning);
     } else {
         output_banner(out, OUTPUT_NEUTRAL,
                       "Use %s: runs take %s (%s), within all limits. The current policy aborts too "
-                      "many runs to have such a figure.",
-                      flags, duration, tune_objective_name(tune));
+                      "many runs to have such a figure.%s",
+                      flags, duration, tune_objective_name(tune), warning);
     }
 }
 
@@ -431,6 +435,7 @@ void tune_json(struct json_writer *json, const struct tune *tune, const char *fl
 {
     json_put_string(json, "Objective", tune_objective_name(tune));
     json_put_string(json, "Flags", flags);
+    json_put_string(json, "RejectedByCheck", tune->trials[tune->best].loss);
     put_policy(json, "Current", tune, 0);
     if (tune->best != 0) {
         put_policy(json, "Recommended", tune, tune->best);

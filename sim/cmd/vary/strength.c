@@ -34,6 +34,7 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
         }
         rows[i] = &variant->row;
         rows[i]->excluded = table->rows[i].row.excluded;
+        rows[i]->dropped = table->rows[i].row.dropped;
         rows[i]->preferred = table->rows[i].row.preferred;
         rows[i]->settings = table->rows[i].row.settings;
         choice_show_columns(&choice, rows[i]);

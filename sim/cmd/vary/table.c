@@ -3,9 +3,11 @@
 
 #include "analysis/tradeoff/tradeoff.h"
 #include "core/cli/options_notes.h"
+#include "core/cli/run_count.h"
 #include "core/util/owned.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/vary/screen.h"
+#include "sim/study/tune/change.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -43,8 +45,11 @@ static void share_engine(struct vary_table *table, enum engine_id engine)
 
 static bool has_current_value(const struct vary_table *table, uint32_t row, uint32_t axis)
 {
-    return cau_option_equal(&table->rows[row].scenario->options,
-                            &table->question->scenario->options, table->vary->axes[axis].option);
+    const struct cau_options *own = &table->rows[row].scenario->options;
+    const struct cau_options *current = &table->question->scenario->options;
+    const struct cau_option *option = table->vary->axes[axis].option;
+    return cau_option_equal(own, current, option) &&
+           !(vary_needs_default(current, option) && own->max_failed_nodes_given);
 }
 
 static int init_row(struct vary_table *table, uint32_t index, enum engine_id *engine,
@@ -113,8 +118,23 @@ static void note_warnings(const struct vary_table *table)
             cau_say(table->vary->command, "note: %s", warnings[i]);
         }
     }
-    if (cau_options_raise_max_lost(&base->options)) {
+    if (cau_options_raise_max_lost(&base->options) &&
+        !vary_has_option(table->vary, "max_failed_nodes")) {
         cau_say(table->vary->command, CAU_MAX_LOST_NOTE, base->options.policy.max_failed_nodes);
+    }
+}
+
+/* The question's scenario gets the minimums too, for the rows that are made from it later. */
+static void share_minimums(struct vary_table *table)
+{
+    struct scenario *base = table->question->scenario;
+    uint32_t count = table->vary->row_count;
+    for (uint32_t i = 0; vary_has_option(table->vary, "min_instances") && i < count; i++) {
+        scenario_raise_measured_minimums(base, &table->rows[i].scenario->options);
+        for (uint32_t k = 0; k < count; k++) {
+            scenario_raise_measured_minimums(table->rows[k].scenario,
+                                             &table->rows[i].scenario->options);
+        }
     }
 }
 
@@ -129,6 +149,7 @@ int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau
         }
     }
     if (code == 0) {
+        share_minimums(table);
         note_warnings(table);
     }
     if (code == 0 && *engine != ENGINE_HEAP && table->question->engine_flag == NULL) {
@@ -141,6 +162,7 @@ void vary_table_clear(struct vary_table *table)
 {
     for (uint32_t i = 0; i < VARY_ROWS_MAX; i++) {
         sim_variant_done(&table->rows[i]);
+        free(table->losses[i]);
     }
     strv_clear(&table->names);
     strv_clear(&table->fields);
@@ -169,8 +191,39 @@ static void name_row(struct vary_table *table, uint32_t row)
     table->rows[row].row.name = table->names.list[row];
 }
 
-/* Chooses among the first `count` rows. */
-static void choose(struct vary_table *table, uint32_t count)
+struct row_check {
+    struct vary_table *table;
+    uint32_t runs;
+    int rc;
+    char *why;
+};
+
+static bool check_row(void *ctx, size_t row, bool any_loss)
+{
+    struct row_check *check = ctx;
+    struct vary_table *table = check->table;
+    const struct question *question = table->question;
+    struct sim_estimate_options options = {.scenario = table->rows[row].scenario,
+                                           .engine = table->engines[row],
+                                           .seed = question->seed,
+                                           .runs = check->runs,
+                                           .jobs = question->jobs};
+    const struct scenario *current = question->scenario;
+    for (uint32_t i = 0; i < table->vary->row_count; i++) {
+        if (table->rows[i].row.preferred && table->engines[i] != ENGINE_HEAP) {
+            options.engine = table->engines[i];
+        }
+    }
+    if (check->rc == 0 && !table->rows[row].row.preferred) {
+        check->rc =
+            tune_change_find_loss(&options, current, any_loss, &table->losses[row], &check->why);
+        table->rows[row].row.loss = table->losses[row];
+    }
+    return check->rc == 0;
+}
+
+/* Chooses among the first `count` rows. `check` may be NULL. */
+static void choose(struct vary_table *table, uint32_t count, struct row_check *check)
 {
     enum sim_verdict best = SIM_FAIL;
     table->rule = (struct choice){.rows = table->choice_rows,
@@ -185,7 +238,8 @@ static void choose(struct vary_table *table, uint32_t count)
         table->choice_rows[i]->excluded = table->rows[i].assessment.verdict != best;
         choice_show_columns(&table->rule, table->choice_rows[i]);
     }
-    table->choice = (uint32_t)choice_make(&table->rule);
+    table->choice = (uint32_t)(check != NULL ? choice_make_checked(&table->rule, check_row, check)
+                                             : choice_make(&table->rule));
     strv_clear(&table->names);
     for (uint32_t i = 0; i < count; i++) {
         name_row(table, i);
@@ -386,15 +440,20 @@ static void add_measures(struct output *out, const struct vary_table *table)
 /* For max_failed_nodes: explains a side of the trade on which the rows do not differ. */
 static void add_free_sides(struct output *out, const struct vary_table *table)
 {
-    if (!vary_pins_max_lost(table->vary) || !vary_table_is_sampled(table)) {
+    if (!vary_has_option(table->vary, "max_failed_nodes") || !vary_table_is_sampled(table)) {
         return;
     }
     const struct choice *rule = &table->rule;
-    if (!rule->shown[MEASURE_HARMED]) {
+    bool harm_differs = false;
+    for (size_t i = 0; choice_is_harm(i); i++) {
+        harm_differs |= rows_differ(rule, i);
+    }
+    if (!rule->shown[MEASURE_HARMED] && !harm_differs) {
         output_field(out, "Note",
                      "A high max_failed_nodes costs nothing here, because no run has a bad update; "
                      "see --assume, or the scenario's bad_updates.");
-    } else if (!rows_differ(rule, MEASURE_UNPATCHED) && !rows_differ(rule, MEASURE_ABORTED)) {
+    } else if (rule->shown[MEASURE_HARMED] && !rows_differ(rule, MEASURE_UNPATCHED) &&
+               !rows_differ(rule, MEASURE_ABORTED)) {
         output_field(out, "Note",
                      "A low max_failed_nodes costs next to nothing here, because nodes seldom fail "
                      "unless the update is bad.");
@@ -431,37 +490,43 @@ static void add_chart(struct output *out, const struct vary_table *table)
     tradeoff_output(out, &table->rule, labels.list, table->question->out, table->question->command);
 }
 
-/* Makes the choice, and appends it. If a row with a current value that was not given wins, the best
- * of the given values is named too. */
-static void decide(struct cau_text *text, struct vary_table *table)
+/* If a row with a current value that was not given wins, the best of the given values is named too.
+ */
+int vary_table_decide(struct vary_table *table, uint32_t runs)
 {
+    struct row_check check = {.table = table, .runs = runs};
+    CAU_TEXT(text);
     const struct vary *vary = table->vary;
     CAU_TEXT(among_given);
-    choose(table, vary->combinations);
+    choose(table, vary->combinations, NULL);
     table->given_choice = table->choice;
     if (choice_remaining(&table->rule) < vary->combinations) {
         cau_text_say(&among_given, " Of the values given, the best is ");
         choice_append_explanation(&among_given, &table->rule, NULL);
     }
-    choose(table, vary->row_count);
-    append_answer(text, table);
+    cau_run_count_begin();
+    choose(table, vary->row_count, &check);
+    cau_run_count_end();
+    if (check.rc != 0) {
+        return cau_say_why(vary->command, check.why, CAU_EXIT_INTERNAL);
+    }
+    append_answer(&text, table);
     if (table->choice < vary->combinations) {
         table->given_choice = table->choice;
-    } else if (among_given.size > 0) {
-        cau_text_say(text, among_given.data);
+    } else if (!table->rows[table->given_choice].row.dropped) {
+        cau_text_say(&text, among_given.data);
     }
+    table->lead = cau_text_take(&text);
+    return 0;
 }
 
 struct output *vary_table_output(struct vary_table *table)
 {
     struct output *out = answer_begin(table->question);
     const struct scenario *base = table->question->scenario;
-    CAU_TEXT(lead);
     CAU_TEXT(flags);
-    decide(&lead, table);
-    table->lead = xstrdup(lead.data);
     const struct sim_variant *chosen = &table->rows[table->choice];
-    output_banner(out, OUTPUT_NEUTRAL, "%s", lead.data);
+    output_banner(out, OUTPUT_NEUTRAL, "%s", table->lead);
     required_output(out, table->required, &chosen->assessment);
     add_measures(out, table);
     vary_append_flags(&flags, table->vary, table->choice, table->question);
@@ -471,14 +536,6 @@ struct output *vary_table_output(struct vary_table *table)
     add_gains(out, table);
     output_record(out, &table->fields);
     add_free_sides(out, table);
-    if (vary_pins_max_lost(table->vary)) {
-        output_field(out, "Note",
-                     "In every row, at most %" PRIu32
-                     " node%s may fail to come back (--max-lost-nodes). "
-                     "Without that flag, --max-failed-nodes would change this limit too.",
-                     base->options.policy.max_lost_nodes,
-                     base->options.policy.max_lost_nodes == 1 ? "" : "s");
-    }
     if (chosen->worst != CAU_NO_NODE) {
         bool matters = base->captured || rows_differ(&table->rule, MEASURE_DOWNTIME);
         output_select(out, matters ? OUTPUT_BOTH : OUTPUT_PAGE);
@@ -548,6 +605,7 @@ static void put_row(struct json_writer *json, const char *key, const struct vary
     put_options(json, "Options", table, index);
     vary_append_flags(&flags, table->vary, index, table->question);
     json_put_string(json, "Flags", flags.size > 0 ? flags.data : "");
+    json_put_string(json, "RejectedByCheck", row->row.loss);
     measures_put_json(json, row->row.figures);
     double per_run = row->row.means[MEASURE_HARMED];
     json_put_raw(json, "NodesHarmedPerRun", isnan(per_run) ? "null" : "%.10g", per_run);

@@ -21,6 +21,7 @@ struct vary_table {
     uint32_t given_choice; /* the same, or the best other row if that is an added one */
     char *lead;            /* the answer in words */
     struct strv fields;    /* those that the command has added, as output_record stores them */
+    char *losses[VARY_ROWS_MAX]; /* what the `loss` of each row points to */
     bool has_strength;
     struct choice_strength strengths[SIM_RATE_SCALES];
 };
@@ -30,7 +31,12 @@ struct vary_table {
 int vary_table_init(struct vary_table *table, enum engine_id *engine, struct cau_text *notes);
 void vary_table_clear(struct vary_table *table);
 
-/* Chooses one of the rows, which have their figures, and starts an output with the answer. */
+/* Chooses one of the rows, which have their figures, and passes it through `policy check`. That
+ * uses the seed and jobs of the question, and `runs` of --runs, or 0. Returns 0, or an exit code
+ * after a message. */
+int vary_table_decide(struct vary_table *table, uint32_t runs);
+
+/* Starts an output with the answer. */
 struct output *vary_table_output(struct vary_table *table);
 
 /* Are the rows samples of runs? Otherwise they are the worst cases of `verify`. */

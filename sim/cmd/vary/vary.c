@@ -1,9 +1,9 @@
 /* See vary.h. */
 #include "sim/cmd/vary/vary.h"
 
-#include <inttypes.h>
+#include "core/util/json.h"
 
-static bool varies(const struct vary *vary, const char *name)
+bool vary_has_option(const struct vary *vary, const char *name)
 {
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         if (streq(vary->axes[i].option->name, name)) {
@@ -21,7 +21,7 @@ int vary_add(void *into, const struct cau_flag *flag, const char *text)
     if (why != NULL) {
         return cau_usage_error(vary->command, "--vary: %s", why);
     }
-    if (varies(vary, axis.option->name)) {
+    if (vary_has_option(vary, axis.option->name)) {
         return cau_usage_error(vary->command,
                                "--vary: %s is given twice; list its values with commas",
                                axis.option->name);
@@ -102,10 +102,26 @@ const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis)
     return vary->shown[axis].list[vary->rows[row][axis]];
 }
 
+/* Writes the scenario with every default filled in, except for the two limits. If max_lost_nodes
+ * were given, it would not follow max_failed_nodes as it does for a flag. */
+static char *write_base(const struct scenario *base)
+{
+    CAU_OWNED char *why = NULL, *text = scenario_write(base);
+    JSON_OWNED *root = xcheck(json_parse(text, strlen(text), &why));
+    cJSON *policy = cJSON_GetObjectItemCaseSensitive(root, "policy");
+    if (!base->options.max_failed_nodes_given) {
+        cJSON_DeleteItemFromObjectCaseSensitive(policy, "max_failed_nodes");
+    }
+    if (!base->options.max_lost_nodes_given) {
+        cJSON_DeleteItemFromObjectCaseSensitive(policy, "max_lost_nodes");
+    }
+    return json_print(root);
+}
+
 static struct scenario *read_row(const struct vary *vary, uint32_t row, const struct scenario *base,
                                  char **reterr_why)
 {
-    CAU_OWNED char *text = scenario_write(base); /* with every default filled in */
+    CAU_OWNED char *text = write_base(base);
     STRV settings = {0};
     for (uint32_t i = 0; i < vary->axis_count; i++) {
         if (is_given(vary, row, i)) {
@@ -126,9 +142,20 @@ int vary_scenario(const struct vary *vary, uint32_t row, const struct scenario *
     return *ret != NULL ? 0 : cau_usage_error(vary->command, "--vary: %s", why);
 }
 
+bool vary_needs_default(const struct cau_options *options, const struct cau_option *option)
+{
+    return streq(option->name, "max_failed_nodes") && !options->max_lost_nodes_given &&
+           options->policy.max_lost_nodes != options->policy.max_failed_nodes;
+}
+
 void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *base)
 {
-    CAU_OWNED char *value = vary_format_value(&base->options, vary->axes[axis].option);
+    const struct cau_option *option = vary->axes[axis].option;
+    bool follows = streq(option->name, "max_lost_nodes") && !base->options.max_lost_nodes_given &&
+                   vary_has_option(vary, "max_failed_nodes");
+    CAU_OWNED char *value = follows || vary_needs_default(&base->options, option)
+                                ? xstrdup("default")
+                                : vary_format_value(&base->options, option);
     uint32_t other = 1 - axis;
     size_t count = vary->axis_count > 1 ? vary->shown[other].count : 1;
     for (size_t i = 0; i < count; i++) {
@@ -140,11 +167,6 @@ void vary_add_current(struct vary *vary, uint32_t axis, const struct scenario *b
         scenario_free(scenario);
     }
     strv_add(&vary->shown[axis], value);
-}
-
-bool vary_pins_max_lost(const struct vary *vary)
-{
-    return varies(vary, "max_failed_nodes") && !varies(vary, "max_lost_nodes");
 }
 
 static void append_flag(struct cau_text *text, const struct cau_option *option, const char *value)
@@ -160,15 +182,13 @@ void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t 
                        const struct question *question)
 {
     const struct sim_over *over = &question->over;
-    bool pins = row_sets(vary, row, "max_failed_nodes") && !row_sets(vary, row, "max_lost_nodes");
     if (over->profile != NULL) {
         cau_text_say(text, "--profile ");
         cau_text_word(text, over->profile);
     }
     for (size_t i = 0; i < over->count; i++) { /* unless the row replaces them */
         const struct cau_option *option = sim_over_option_of(over->settings[i]);
-        if (option != NULL && !row_sets(vary, row, option->name) &&
-            !(pins && streq(option->name, "max_lost_nodes"))) {
+        if (option != NULL && !row_sets(vary, row, option->name)) {
             append_flag(text, option, strchr(over->settings[i], '=') + 1);
         }
     }
@@ -176,10 +196,6 @@ void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t 
         if (is_given(vary, row, i)) {
             append_flag(text, vary->axes[i].option, vary_value(vary, row, i));
         }
-    }
-    if (pins) {
-        cau_text_printf(text, " --max-lost-nodes %" PRIu32,
-                        question->scenario->options.policy.max_lost_nodes);
     }
 }
 

@@ -47,8 +47,11 @@ char *vary_format_value(const struct cau_options *options, const struct cau_opti
 /* As it may be shown. */
 const char *vary_value(const struct vary *vary, uint32_t row, uint32_t axis);
 
-/* As a flag, max_failed_nodes also sets max_lost_nodes unless that is given. Would it here? */
-bool vary_pins_max_lost(const struct vary *vary);
+bool vary_has_option(const struct vary *vary, const char *name);
+
+/* Returns whether no value gives the policy that `options` have without this option. That is so for
+ * max_failed_nodes, which also sets max_lost_nodes once it is given. */
+bool vary_needs_default(const struct cau_options *options, const struct cau_option *option);
 
 /* The flags that give a command the policy of a row, those of the question included. */
 void vary_append_flags(struct cau_text *text, const struct vary *vary, uint32_t row,

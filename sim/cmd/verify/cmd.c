@@ -432,7 +432,6 @@ static int execute(void *arguments)
         (code = question_load(question)) != 0) {
         return code;
     }
-    question->scenario->options.max_lost_nodes_given |= vary_pins_max_lost(&request->vary);
     return verify(request, question->scenario);
 }
 

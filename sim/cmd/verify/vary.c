@@ -117,7 +117,7 @@ int verify_compare_values(struct vary_table *table, const struct verify_search *
     for (uint32_t i = 0; code == 0 && i < table->vary->row_count; i++) {
         code = search_row(table, i, *search, options, sample, &faults);
     }
-    if (code != 0) {
+    if (code != 0 || (code = vary_table_decide(table, sample.runs)) != 0) {
         return code;
     }
     OUTPUT *out = vary_table_output(table);

@@ -5,12 +5,14 @@
 #include "core/util/units.h"
 #include "sim/run/bad_update.h"
 #include "sim/run/turns.h"
+#include "sim/study/meter/measure.h"
 #include "sim/study/stats/measures.h"
 #include "sim/study/stats/stats.h"
 #include "sim/study/verify/variant.h"
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
 #include <sys/param.h>
 
 #define BRIEF_RUNS    64u  /* for a figure that decides nothing */
@@ -26,15 +28,24 @@
 struct kind_runs {
     struct sim_harm *harm;
     enum scenario_bad_kind kind;
-    struct scenario *scenario; /* in which every run has that kind */
+    bool spares_canaries;
+    struct verify_base base; /* in whose scenario every run has that kind */
     struct sim_strata numbers;
     uint32_t *services, *harmed; /* by run */
+    uint32_t *bad_on;            /* space for all nodes */
     uint32_t handed_out;
+};
+
+/* All kinds are simulated together, each as a cell. */
+struct batch {
+    const struct sim_estimate_options *options;
+    struct kind_runs cells[2 * BAD_KINDS];
+    uint32_t count;
 };
 
 static void choose_runs(struct kind_runs *runs, uint64_t seed, uint32_t most)
 {
-    const struct scenario *scenario = runs->scenario;
+    const struct scenario *scenario = &runs->base.scenario;
     uint32_t groups = runs->kind != BAD_BREAKS;
     for (uint32_t i = 0; runs->kind == BAD_BREAKS && i < scenario->service_count; i++) {
         groups += scenario->services[i].guarded;
@@ -52,25 +63,69 @@ static void choose_runs(struct kind_runs *runs, uint64_t seed, uint32_t most)
 
 static bool next_task(void *ctx, struct sim_task *ret)
 {
-    struct kind_runs *runs = ctx;
-    return sim_task_cut(ret, TASK_RUNS, &runs->handed_out, runs->numbers.total);
+    struct batch *batch = ctx;
+    for (uint32_t cell = 0; cell < batch->count; cell++) {
+        struct kind_runs *runs = &batch->cells[cell];
+        if (sim_task_cut(ret, TASK_RUNS, &runs->handed_out, runs->numbers.total)) {
+            ret->cell = cell;
+            return true;
+        }
+    }
+    return false;
+}
+
+static void note_canary(void *ctx, uint32_t coordinator, const struct cau_record *record)
+{
+    bool *is_canary = ctx;
+    (void)coordinator;
+    if (record->type == CAU_REC_NODE_RESULT && record->canary) {
+        is_canary[record->node] = true;
+    }
+}
+
+/* Limits a drawn bad update to the nodes that are no canaries in a run without one. */
+static void spare_canaries(struct kind_runs *runs, uint64_t seed)
+{
+    struct scenario *scenario = &runs->base.scenario, plain = *scenario;
+    CAU_OWNED bool *is_canary = xcalloc(scenario->node_count, sizeof *is_canary);
+    const struct sim_watch watch = {.ctx = is_canary, .record = note_canary};
+    const struct sim_run_options options = {
+        .scenario = &plain, .engine = ENGINE_HEAP, .seed = seed, .watch = &watch, .quiet = true};
+    CAU_OWNED char *why = NULL;
+    SIM_MEASUREMENT run;
+    plain.bad_updates.given = plain.platform.given = false;
+    sim_measure_run(&run, options, &why); /* if it fails, so do the runs of the cell */
+
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < scenario->node_count; i++) {
+        runs->bad_on[count] = i;
+        count += !is_canary[i];
+    }
+    for (uint32_t i = 0; i < scenario->update_count; i++) {
+        if (scenario_can_be_bad(&scenario->updates[i], runs->kind)) {
+            scenario->updates[i].bad_on = runs->bad_on;
+            scenario->updates[i].bad_on_count = count;
+        }
+    }
 }
 
 static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
 {
-    struct kind_runs *runs = ctx;
-    (void)cell;
+    struct batch *batch = ctx;
+    struct kind_runs *runs = &batch->cells[cell];
     (void)reterr_why;
-    ret->scenario = runs->scenario; /* the worker's copy; the only cell */
-    ret->strata = &runs->numbers;
+    if (runs->spares_canaries) {
+        spare_canaries(runs, batch->options->seed);
+    }
+    *ret =
+        (struct sim_cell){.scenario = &runs->base.scenario, .lent = true, .strata = &runs->numbers};
     return true;
 }
 
 static bool collect(void *ctx, uint32_t cell, uint64_t run, const struct result *result,
                     char **reterr_why)
 {
-    struct kind_runs *runs = ctx;
-    (void)cell;
+    struct kind_runs *runs = &((struct batch *)ctx)->cells[cell];
     (void)reterr_why;
     if (result != NULL) {
         runs->harmed[run] = (uint32_t)result->of[RESULT_HARMED];
@@ -111,7 +166,7 @@ static void summarize(const struct kind_runs *runs)
             harm->delayed[i] = harmed;
         }
         if (i < SIM_HARM_KIND_RUNS) {
-            harm->prompt[runs->kind][i] = harmed;
+            harm->prompt[runs->kind][i] = harm->past_canaries[runs->kind][i] = harmed;
         }
         *most = MAX(*most, harmed);
         sum += harmed;
@@ -121,51 +176,89 @@ static void summarize(const struct kind_runs *runs)
     harm->error[runs->kind] = standard_error(runs);
 }
 
-void sim_harm_measure_kind(struct sim_harm *ret, const struct sim_estimate_options *options,
-                           enum scenario_bad_kind kind, uint32_t runs)
+static struct kind_runs *add_cell(struct batch *batch, struct sim_harm *harm,
+                                  enum scenario_bad_kind kind, uint32_t count)
 {
-    CAU_AT_END(verify_base_done) struct verify_base base;
-    verify_base_init(&base, options->scenario, (struct sim_timing){.kind = SIM_TIMING_TYPICAL});
-    base.scenario.platform = options->scenario->platform;
-    base.scenario.bad_updates = (struct scenario_bad_updates){
-        .given = true, .crash_delay = scenario_crash_delay(options->scenario)};
-    base.scenario.bad_updates.rates[kind] = 1;
-    sim_turns_cache(&base.scenario, options->seed, options->engine);
+    const struct scenario *given = batch->options->scenario;
+    struct kind_runs *runs = &batch->cells[batch->count++];
+    *runs = (struct kind_runs){.harm = harm,
+                               .kind = kind,
+                               .numbers.later = xcalloc(count, sizeof(uint32_t)),
+                               .services = xcalloc(count, sizeof(uint32_t)),
+                               .harmed = xcalloc(count, sizeof(uint32_t)),
+                               .bad_on = xcalloc(given->node_count, sizeof(uint32_t))};
+    verify_base_init(&runs->base, given, (struct sim_timing){.kind = SIM_TIMING_TYPICAL});
+    struct scenario *scenario = &runs->base.scenario;
+    scenario->platform = given->platform;
+    scenario->bad_updates =
+        (struct scenario_bad_updates){.given = true, .crash_delay = scenario_crash_delay(given)};
+    scenario->bad_updates.rates[kind] = 1;
+    sim_turns_cache(scenario, batch->options->seed, batch->options->engine);
+    choose_runs(runs, batch->options->seed, count);
+    for (uint32_t i = 0; i < count; i++) {
+        runs->harmed[i] = scenario->node_count;
+    }
+    return runs;
+}
 
-    CAU_OWNED uint32_t *space = xcalloc((size_t)3 * runs, sizeof *space);
-    struct kind_runs list = {.harm = ret,
-                             .kind = kind,
-                             .scenario = &base.scenario,
-                             .numbers = {.later = space},
-                             .services = space + runs,
-                             .harmed = space + (size_t)2 * runs};
-    const struct sim_sample sample = {.ctx = &list,
-                                      .engine = options->engine,
-                                      .seed = options->seed,
-                                      .jobs = options->jobs,
-                                      .stop = options->stop,
+/* Simulates all cells, stores their results, and frees them. A cell that spares the canaries must
+ * follow the plain one of its kind. */
+static void run_batch(struct batch *batch)
+{
+    const struct sim_sample sample = {.ctx = batch,
+                                      .engine = batch->options->engine,
+                                      .seed = batch->options->seed,
+                                      .jobs = batch->options->jobs,
+                                      .stop = batch->options->stop,
                                       .next = next_task,
                                       .open = open_cell,
                                       .took = collect};
-    choose_runs(&list, options->seed, runs);
-    for (uint32_t i = 0; i < runs; i++) {
-        list.harmed[i] = base.scenario.node_count;
-    }
     CAU_OWNED char *why = NULL;
     sim_sample_run(&sample, &why);
-    summarize(&list);
+    for (struct kind_runs *runs = batch->cells; runs < batch->cells + batch->count; runs++) {
+        if (runs->spares_canaries) {
+            memcpy(runs->harm->past_canaries[runs->kind], runs->harmed,
+                   SIM_HARM_KIND_RUNS * sizeof *runs->harmed);
+        } else {
+            summarize(runs);
+        }
+        verify_base_done(&runs->base);
+        free(runs->numbers.later);
+        free(runs->services);
+        free(runs->harmed);
+        free(runs->bad_on);
+    }
+}
+
+void sim_harm_measure_kind(struct sim_harm *ret, const struct sim_estimate_options *options,
+                           enum scenario_bad_kind kind, uint32_t runs)
+{
+    struct batch batch = {.options = options};
+    add_cell(&batch, ret, kind, runs);
+    run_batch(&batch);
 }
 
 struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
 {
     const struct scenario *scenario = options->scenario;
     struct sim_harm ret = {0};
-    double sum = 0, variance = 0, weights = 0;
+    struct batch batch = {.options = options};
     for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
         ret.mean[kind] = NAN;
+        if (!scenario_has_bad_kind(scenario, kind)) {
+            continue;
+        }
+        add_cell(&batch, &ret, kind,
+                 kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS);
+        if (sim_harm_tries_past_canaries(kind) && scenario->options.policy.canary != 0) {
+            add_cell(&batch, &ret, kind, SIM_HARM_KIND_RUNS)->spares_canaries = true;
+        }
+    }
+    run_batch(&batch);
+
+    double sum = 0, variance = 0, weights = 0;
+    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
         if (scenario_has_bad_kind(scenario, kind)) {
-            sim_harm_measure_kind(&ret, options, kind,
-                                  kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS);
             double weight = scenario_bad_rate(scenario) > 0 ? scenario->bad_updates.rates[kind] : 1;
             sum += weight * ret.mean[kind];
             variance += pow(weight * ret.error[kind], 2);
@@ -175,6 +268,16 @@ struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
     ret.overall = weights > 0 ? sum / weights : NAN;
     ret.overall_error = weights > 0 ? sqrt(variance) / weights : 0;
     return ret;
+}
+
+/* `more` has the paired differences, and `than` is the mean that they add to. */
+static bool is_clear_rise(const double *more, uint32_t runs, double than)
+{
+    if (runs < 2) {
+        return false;
+    }
+    struct stats_interval rise = stats_mean(more, runs, TWO_SIDED);
+    return rise.low > 0 && measure_matters(MEASURE_HARMED, rise.value, than);
 }
 
 bool sim_harm_is_clearly_worse(const struct sim_harm *harm, const struct sim_harm *than,
@@ -187,9 +290,36 @@ bool sim_harm_is_clearly_worse(const struct sim_harm *harm, const struct sim_har
     for (uint32_t i = 0; i < runs; i++) {
         more[i] = (double)own[i] - other[i];
     }
-    return runs > 1 &&
-           measure_matters(MEASURE_HARMED, harm->mean[kind] - than->mean[kind], than->mean[kind]) &&
-           stats_mean(more, runs, TWO_SIDED).low > 0;
+    return is_clear_rise(more, runs, than->mean[kind]);
+}
+
+double sim_harm_past_canaries(const struct sim_harm *harm, enum scenario_bad_kind kind)
+{
+    double sum = 0;
+    for (uint32_t i = 0; i < harm->runs[kind]; i++) {
+        sum += harm->past_canaries[kind][i];
+    }
+    return harm->runs[kind] > 0 ? sum / harm->runs[kind] : NAN;
+}
+
+bool sim_harm_is_worse_past_canaries(const struct sim_harm *harm, const struct sim_harm *than,
+                                     enum scenario_bad_kind kind, bool net)
+{
+    uint32_t runs = MIN(harm->runs[kind], than->runs[kind]);
+    double saved = net ? fmax(0, than->mean[kind] - harm->mean[kind]) : 0;
+    double more[SIM_HARM_KIND_RUNS];
+    for (uint32_t i = 0; i < runs; i++) {
+        more[i] = (double)harm->past_canaries[kind][i] - than->past_canaries[kind][i] - saved;
+    }
+    return is_clear_rise(more, runs, sim_harm_past_canaries(than, kind));
+}
+
+char *sim_harm_describe_past_canaries(const struct sim_harm *harm, const struct sim_harm *than,
+                                      enum scenario_bad_kind kind)
+{
+    return xasprintf("an update that %s but spares the canaries harms %.1f nodes instead of %.1f",
+                     scenario_bad_phrases[kind], sim_harm_past_canaries(harm, kind),
+                     sim_harm_past_canaries(than, kind));
 }
 
 bool sim_harm_clearly_costs_quorum(const struct sim_harm *harm, const struct sim_harm *than)

@@ -19,9 +19,19 @@ struct sim_harm {
     uint32_t delayed_quorum_losses;                 /* the number of those runs that lose quorum */
     uint32_t prompt[BAD_KINDS][SIM_HARM_KIND_RUNS]; /* in each run of the other kinds */
     uint32_t runs[BAD_KINDS];
+    /* In each run of a kind in which the update harms every node but the canaries. */
+    uint32_t past_canaries[BAD_KINDS][SIM_HARM_KIND_RUNS];
     /* Of all kinds: weighted by their rates, or equally if they have none. */
     double overall, overall_error;
 };
+
+/* A canary stops an update that is bad on every node, which hides the limits on failed and lost
+ * nodes. The kinds that those limits stop are therefore also tried on all nodes but the canaries.
+ */
+static inline bool sim_harm_tries_past_canaries(enum scenario_bad_kind kind)
+{
+    return kind == BAD_FAILS || kind == BAD_KILLS;
+}
 
 /* Uses the scenario, engine, seed and jobs of the options. A run that cannot be simulated counts as
  * harming every node. */
@@ -45,7 +55,21 @@ enum scenario_bad_kind sim_harm_find_worse(const struct sim_harm *harm, const st
 bool sim_harm_is_clearly_worse(const struct sim_harm *harm, const struct sim_harm *than,
                                enum scenario_bad_kind kind);
 
-/* The same for the share of the runs in which an update that crashes its node later costs quorum.
+/* The mean of `past_canaries`; NAN if the scenario cannot have that kind. */
+double sim_harm_past_canaries(const struct sim_harm *harm, enum scenario_bad_kind kind);
+
+/* As sim_harm_is_clearly_worse, for an update that spares the canaries. With `net`, the nodes that
+ * `harm` saves if that kind is bad on every node are subtracted first. */
+bool sim_harm_is_worse_past_canaries(const struct sim_harm *harm, const struct sim_harm *than,
+                                     enum scenario_bad_kind kind, bool net);
+
+/* Returns "an update that does not boot but spares the canaries harms 5.0 nodes instead of 2.0"
+ * (malloc'd). */
+char *sim_harm_describe_past_canaries(const struct sim_harm *harm, const struct sim_harm *than,
+                                      enum scenario_bad_kind kind);
+
+/* The same as sim_harm_is_clearly_worse for the share of the runs in which an update that crashes
+ * its node later costs quorum.
  */
 bool sim_harm_clearly_costs_quorum(const struct sim_harm *harm, const struct sim_harm *than);
 

@@ -214,6 +214,7 @@ int design_init(struct design *design, const struct campaign *campaign, char **r
 {
     *design = (struct design){.campaign = campaign, .rate_factor = 1};
     *reterr_why = NULL;
+    campaign_list_minimums(campaign, &design->minimums);
     int rc = count_points(design, reterr_why);
     rc = rc == 0 ? check_factors(campaign, reterr_why) : rc;
     rc = rc == 0 ? design_deciders_init(design, reterr_why) : rc;
@@ -234,6 +235,7 @@ void design_done(struct design *design)
 {
     free(design->places);
     free(design->deciders);
+    strv_clear(&design->minimums);
     *design = (struct design){0};
 }
 
@@ -302,8 +304,18 @@ struct scenario *design_scenario(const struct design *design, uint32_t cell, cha
     if (scenario == NULL) {
         CAU_OWNED char *name = design_name(design, cell);
         *reterr_why = xasprintf("%s: %s", name, why);
+        return NULL;
     }
+    const struct cau_options all = {.min_instances = design->minimums.list,
+                                    .min_instance_count = design->minimums.count};
+    scenario_raise_measured_minimums(scenario, &all);
     return scenario;
+}
+
+struct scenario *design_current(const struct design *design, uint32_t cell)
+{
+    STRV values = values_of(design, cell);
+    return campaign_current(design->campaign, values.list);
 }
 
 bool design_is_possible(const struct design *design, uint32_t cell)

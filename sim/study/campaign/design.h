@@ -6,6 +6,7 @@
 #ifndef CAMPAIGN_DESIGN_H
 #define CAMPAIGN_DESIGN_H
 
+#include "core/util/strv.h"
 #include "scenarios/format/campaign.h"
 #include "sim/rivals/rivals.h"
 #include "sim/study/sample.h"
@@ -15,6 +16,7 @@ struct design {
     uint32_t points, cells;
     double *places;                 /* points x factors, each in (0, 1); NULL: a grid */
     struct rival_decider *deciders; /* of each policy, before factors */
+    struct strv minimums;           /* items of min_instances, by which all cells are measured */
     double rate_factor;             /* multiplies the failure rates in design_open; usually 1 */
 };
 
@@ -42,6 +44,9 @@ char *design_shown(const char *json);
 
 /* The scenario of a cell; NULL with a sentence (malloc'd) that names the cell. */
 struct scenario *design_scenario(const struct design *design, uint32_t cell, char **reterr_why);
+
+/* The scenario with the current policy under the conditions of a cell; NULL if that is invalid. */
+struct scenario *design_current(const struct design *design, uint32_t cell);
 
 /* Returns false for a cell of a grid whose values give no valid scenario together. Such a cell
  * keeps its number, and gets no runs. This parses the scenario. */

@@ -7,6 +7,7 @@
 #include "core/util/json.h"
 #include "core/util/owned.h"
 #include "sim/study/stats/choice.h"
+#include "sim/study/stats/origin.h"
 #include "sim/study/stats/weighted.h"
 
 #include <errno.h>
@@ -162,8 +163,12 @@ static int move_into(const char *from, const char *to, const char *name, char **
 /* The store goes last, so that an interrupted move is completed by the next command. */
 int folder_set_aside(const char *path, const struct campaign *campaign, char **reterr_why)
 {
-    const char *const names[] = {sim_rate_scales[0].folder, sim_rate_scales[1].folder,
-                                 "results.csv", WEIGHTED_FILE, FOLDER_DB};
+    const char *const names[] = {sim_rate_scales[0].folder,
+                                 sim_rate_scales[1].folder,
+                                 "results.csv",
+                                 WEIGHTED_FILE,
+                                 ORIGIN_FILE,
+                                 FOLDER_DB};
     CAU_OWNED char *earlier = xasprintf("%s/" FOLDER_EARLIER, path);
     int rc = folder_make(earlier, campaign, reterr_why);
     if (rc == 0) {

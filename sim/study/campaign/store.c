@@ -279,11 +279,6 @@ int store_has_runs(struct store *store, bool with_aftermath, char **reterr_why)
     return has_run(store, RESULT_FIRST_WITH_AFTERMATH, with_aftermath, reterr_why);
 }
 
-int store_lacks_column(struct store *store, enum result_column column, char **reterr_why)
-{
-    return has_run(store, (int)column, false, reterr_why);
-}
-
 int store_measured_columns(struct store *store, char **reterr_why)
 {
     for (int count = RESULT_COLUMNS; count > 0; count--) {

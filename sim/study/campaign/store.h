@@ -51,9 +51,6 @@ int64_t store_count(struct store *store, uint32_t cell, char **reterr_why);
  * 0 if it has none, or < 0 with a message. */
 int store_has_runs(struct store *store, bool with_aftermath, char **reterr_why);
 
-/* Returns 1 if any run has no value in the column, 0 if all have one, or < 0 with a message. */
-int store_lacks_column(struct store *store, enum result_column column, char **reterr_why);
-
 /* Returns the number of columns up to the last one in which any run has a value, which tells some
  * earlier versions apart. Returns 0 if there is no run, or < 0 with a message. */
 int store_measured_columns(struct store *store, char **reterr_why);

@@ -393,8 +393,9 @@ static size_t find_first(const struct choice *choice, const struct choice_row *r
     size_t first = choice->count;
     for (size_t i = 0; i < choice->count; i++) {
         const struct choice_row *row = choice->rows[i];
-        bool qualifies =
-            rival == NULL ? choice_remains(row) : !row->excluded && dominates(choice, row, rival);
+        bool qualifies = rival == NULL
+                             ? choice_remains(row)
+                             : !row->excluded && !row->dropped && dominates(choice, row, rival);
         if (qualifies &&
             (first == choice->count || compare_tied(choice, row, choice->rows[first]) < 0)) {
             first = i;
@@ -428,6 +429,63 @@ size_t choice_make(const struct choice *choice)
         rows[i]->best = rows[best];
     }
     return best;
+}
+
+static bool gains_only_speed(const struct choice *choice, const struct choice_row *row,
+                             const struct choice_row *over)
+{
+    for (size_t c = 0; c < CHOICE_CRITERIA; c++) {
+        if (c != MEASURE_DURATION && choice_beats(choice, row, over, c, false)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Looks for a row that passes the check, and that the rejected one beats only by speed. Returns the
+ * rejected one if there is none. */
+static size_t find_slower(const struct choice *choice, size_t rejected, choice_check *check,
+                          void *ctx)
+{
+    struct choice_row **rows = choice->rows;
+    CAU_OWNED size_t *dropped = xcalloc(choice->count, sizeof *dropped);
+    size_t count = 0, eligible = 0;
+    for (size_t i = 0; i < choice->count; i++) {
+        eligible += !rows[i]->excluded && !rows[i]->dropped;
+    }
+    for (size_t best = rejected; count + 1 < eligible;) {
+        rows[best]->dropped = true;
+        dropped[count++] = best;
+        best = choice_make(choice);
+        if (!gains_only_speed(choice, rows[rejected], rows[best]) || !check(ctx, best, true)) {
+            break;
+        }
+        if (rows[best]->loss == NULL) {
+            return best;
+        }
+    }
+    while (count > 0) {
+        rows[dropped[--count]]->dropped = false;
+    }
+    return choice_make(choice);
+}
+
+size_t choice_make_checked(const struct choice *choice, choice_check *check, void *ctx)
+{
+    const struct choice_row *current = choice_current(choice);
+    for (;;) {
+        size_t best = choice_make(choice);
+        struct choice_row *row = choice->rows[best];
+        bool may_keep =
+            current != NULL && !current->excluded && gains_only_speed(choice, row, current);
+        if (row->preferred || !check(ctx, best, may_keep) || row->loss == NULL) {
+            return best;
+        }
+        if (!may_keep) {
+            return find_slower(choice, best, check, ctx);
+        }
+        row->dropped = true;
+    }
 }
 
 size_t choice_remaining(const struct choice *choice)

@@ -37,6 +37,10 @@ struct choice_row {
     bool excluded;  /* another row has a better verdict on the requirements */
     bool preferred; /* the current policy: of the rows that tie, the one closest to it wins */
 
+    /* Set by choice_make_checked. */
+    const char *loss; /* why `policy check` rejects a change to it; NULL: no, or it was not asked */
+    bool dropped;     /* that rules it out */
+
     /* Set by choice_make. */
     const struct choice_row *best;
     size_t beaten_in; /* the criterion that ruled it out, or CHOICE_CRITERIA */
@@ -111,9 +115,17 @@ const struct choice_row *choice_current(const struct choice *choice);
  * in one. */
 size_t choice_make(const struct choice *choice);
 
+/* Asks `policy check` about the change from the current policy to a row, and sets the row's `loss`
+ * (lent). `any_loss` is as for tune_change_find_loss. Returns false if it cannot be checked. */
+typedef bool choice_check(void *ctx, size_t row, bool any_loss);
+
+/* As choice_make, but checks the chosen row. One that is rejected is dropped if it gains only speed
+ * over the current policy, or over the next best row that passes. */
+size_t choice_make_checked(const struct choice *choice, choice_check *check, void *ctx);
+
 static inline bool choice_remains(const struct choice_row *row)
 {
-    return !row->excluded && row->beaten_in == CHOICE_CRITERIA;
+    return !row->excluded && !row->dropped && row->beaten_in == CHOICE_CRITERIA;
 }
 
 /* The number of rows that nothing has ruled out. */

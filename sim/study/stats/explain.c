@@ -153,6 +153,24 @@ static void append_price(struct cau_text *text, const struct choice *choice)
     cau_text_say(text, last != chosen ? "." : "");
 }
 
+/* Appends why the check rejects the chosen row, or else the slowest of the dropped ones. */
+static void append_rejection(struct cau_text *text, const struct choice *choice)
+{
+    const struct choice_row *chosen = choice->rows[0]->best, *slowest = NULL;
+    for (size_t i = 0; i < choice->count; i++) {
+        const struct choice_row *row = choice->rows[i];
+        if (row->dropped &&
+            (slowest == NULL || row->means[MEASURE_DURATION] > slowest->means[MEASURE_DURATION])) {
+            slowest = row;
+        }
+    }
+    if (chosen->loss != NULL) {
+        cau_text_item(text, " ", CHOICE_REJECTED, "this change", chosen->loss);
+    } else if (slowest != NULL) {
+        cau_text_item(text, " ", CHOICE_REJECTED, slowest->name, slowest->loss);
+    }
+}
+
 void choice_append_explanation(struct cau_text *text, const struct choice *choice,
                                const char *first_reason)
 {
@@ -163,6 +181,7 @@ void choice_append_explanation(struct cau_text *text, const struct choice *choic
     append_reasons(text, choice, first_reason != NULL);
     append_ties(text, choice);
     cau_text_say(text, ".");
+    append_rejection(text, choice);
     append_price(text, choice);
 }
 
@@ -182,9 +201,10 @@ static const struct choice_row *find_neighbour(const struct choice *choice, size
 static void append_gain(struct cau_text *text, const struct choice *choice,
                         const struct choice_row *without)
 {
-    if (without == NULL || without->excluded) {
-        cau_text_say(text,
-                     without == NULL ? "the other change needs it" : "the requirements need it");
+    if (without == NULL || without->excluded || without->dropped) {
+        cau_text_say(text, without == NULL     ? "the other change needs it"
+                           : without->excluded ? "the requirements need it"
+                                               : "`caucus policy check` needs it");
         return;
     }
     size_t step = find_step(choice, without->best, without), c = choice_criterion_at(step);

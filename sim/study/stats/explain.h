@@ -22,7 +22,10 @@ size_t choice_find_reasons(const struct choice *choice,
 bool choice_quotes_means(const struct choice_row *better, const struct choice_row *worse,
                          size_t criterion);
 
-/* Appends "NAME: REASONS. But PRICE." `first_reason` is the caller's own, or NULL. */
+/* A sentence about a change, and the loss for which it is rejected. */
+#define CHOICE_REJECTED "`caucus policy check` rejects %s, because %s."
+
+/* Appends "NAME: REASONS. REJECTION. But PRICE." `first_reason` is the caller's own, or NULL. */
 void choice_append_explanation(struct cau_text *text, const struct choice *choice,
                                const char *first_reason);
 

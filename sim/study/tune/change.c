@@ -3,10 +3,13 @@
 
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
+#include "sim/study/timing.h"
 #include "sim/study/tune/limit.h"
 
 #include <inttypes.h>
 #include <math.h>
+#include <string.h>
+#include <sys/param.h>
 
 #define TASK_RUNS 32u
 
@@ -34,7 +37,7 @@ static const struct {
 
 /* What is known about one of the two policies. */
 struct side {
-    const struct scenario *scenario;
+    struct scenario scenario; /* a view, with the measured minimums of both */
     const char *name;
     struct tune_sample sample;
     uint32_t handed_out;
@@ -43,12 +46,32 @@ struct side {
     char *risks[TUNE_RISKS]; /* that the other policy does not have */
 };
 
-static void side_clear(struct side *side)
+enum { OLD, NEW, SIDES };
+
+struct pair {
+    struct side sides[SIDES];
+    struct sim_estimate_options options;
+};
+
+static void pair_init(struct pair *ret, const struct sim_estimate_options *options,
+                      const struct scenario *before)
 {
-    free(side->sample.rows);
-    tune_faults_done(&side->faults);
-    for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
-        free(side->risks[risk]);
+    *ret = (struct pair){.sides = {{.name = "old"}, {.name = "new"}}, .options = *options};
+    sim_view_init(&ret->sides[OLD].scenario, before);
+    sim_view_init(&ret->sides[NEW].scenario, options->scenario);
+    scenario_raise_measured_minimums(&ret->sides[OLD].scenario, &options->scenario->options);
+    scenario_raise_measured_minimums(&ret->sides[NEW].scenario, &before->options);
+}
+
+static void pair_clear(struct pair *pair)
+{
+    for (struct side *side = pair->sides; side < pair->sides + SIDES; side++) {
+        free(side->sample.rows);
+        tune_faults_done(&side->faults);
+        for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
+            free(side->risks[risk]);
+        }
+        sim_view_done(&side->scenario);
     }
 }
 
@@ -56,24 +79,28 @@ static void side_clear(struct side *side)
 
 static bool next_task(void *ctx, struct sim_task *ret)
 {
-    struct side *side = ctx;
-    return sim_task_cut(ret, TASK_RUNS, &side->handed_out, side->sample.runs);
+    struct pair *pair = ctx;
+    for (uint32_t cell = 0; cell < SIDES; cell++) {
+        if (sim_task_cut(ret, TASK_RUNS, &pair->sides[cell].handed_out, pair->options.runs)) {
+            ret->cell = cell;
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
 {
-    const struct side *side = ctx;
-    (void)cell;
+    struct pair *pair = ctx;
     (void)reterr_why;
-    ret->scenario = (struct scenario *)side->scenario; /* the worker's copy; the only cell */
+    *ret = (struct sim_cell){.scenario = &pair->sides[cell].scenario, .lent = true};
     return true;
 }
 
 static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct result *result,
                       char **reterr_why)
 {
-    struct side *side = ctx;
-    (void)cell;
+    struct side *side = &((struct pair *)ctx)->sides[cell];
     if (result == NULL || result->of[RESULT_VIOLATIONS] > 0) {
         *reterr_why = xasprintf("run %" PRIu64 " of the %s policy %s, which is a bug in Caucus",
                                 run, side->name, result == NULL ? "crashed" : "broke an invariant");
@@ -84,32 +111,49 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
     return true;
 }
 
-static int simulate(struct side *side, struct sim_estimate_options options, char **reterr_why)
+/* Simulates the random runs and the bad updates of both policies. */
+static int simulate(struct pair *pair, char **reterr_why)
 {
-    const struct sim_sample sample = {.ctx = side,
+    struct sim_estimate_options options = pair->options;
+    const struct sim_sample sample = {.ctx = pair,
                                       .engine = options.engine,
                                       .seed = options.seed,
                                       .jobs = options.jobs,
+                                      .stop = options.stop,
                                       .next = next_task,
                                       .open = open_cell,
                                       .took = store_row};
-    side->sample = (struct tune_sample){xcalloc(options.runs, sizeof(struct result)), options.runs};
-    int rc = sim_sample_run(&sample, reterr_why);
-    if (rc != 0) {
-        return rc;
+    for (struct side *side = pair->sides; side < pair->sides + SIDES; side++) {
+        side->sample =
+            (struct tune_sample){xcalloc(options.runs, sizeof(struct result)), options.runs};
     }
-    options.scenario = side->scenario;
-    side->harm = sim_harm_measure(&options);
-    return tune_faults_init_quick(&side->faults, side->scenario, options.seed, reterr_why)
-               ? 0
-               : -EINVAL;
+    int rc = sim_sample_run(&sample, reterr_why);
+    for (struct side *side = pair->sides; rc == 0 && side < pair->sides + SIDES; side++) {
+        options.scenario = &side->scenario;
+        side->harm = sim_harm_measure(&options);
+    }
+    return rc;
 }
 
-static int search_faults(struct side *side, struct side *other, char **reterr_why)
+static bool prepare_faults(struct pair *pair, char **reterr_why)
 {
-    tune_faults_find_new(&side->faults, &other->faults, side->risks);
-    if (!side->faults.defect) {
-        return 0;
+    for (struct side *side = pair->sides; side < pair->sides + SIDES; side++) {
+        if (!tune_faults_init_quick(&side->faults, &side->scenario, pair->options.seed,
+                                    reterr_why)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Finds the single faults that cost more under the policy of this side than under the other. */
+static int search_faults(struct pair *pair, uint32_t index, char **reterr_why)
+{
+    struct side *side = &pair->sides[index], *other = &pair->sides[SIDES - 1 - index];
+    int rc = tune_faults_find_new(&side->faults, &other->faults, &pair->options, side->risks,
+                                  reterr_why);
+    if (rc != 0 || !side->faults.defect) {
+        return rc;
     }
     *reterr_why = xasprintf("a fault breaks an invariant under the %s policy, which is a bug in "
                             "Caucus; `caucus verify` shows it",
@@ -143,8 +187,8 @@ static void add_finding(struct tune_change *change, struct tune_finding finding)
 /* A run that checks nothing also ends sooner, so its figures can even look better [SPEC 9.4]. */
 static void compare_checks(const struct comparison *comparison)
 {
-    bool before = comparison->before->scenario->options.policy.recover_limit_ms > 0;
-    bool after = comparison->after->scenario->options.policy.recover_limit_ms > 0;
+    bool before = comparison->before->scenario.options.policy.recover_limit_ms > 0;
+    bool after = comparison->after->scenario.options.policy.recover_limit_ms > 0;
     enum tune_effect effect =
         effect_of(comparison, before && !after, after && !before, TUNE_LESS_SAFE);
     char *text = xasprintf("services and replicas are %s checked after a node's return",
@@ -203,6 +247,34 @@ static void compare_bad_updates(const struct comparison *comparison)
     add_finding(comparison->change, finding);
 }
 
+/* New canaries may pay for a further node that gets such an update before the run stops. Otherwise
+ * no policy could ever update more nodes at a time. */
+static void compare_past_canaries(const struct comparison *comparison)
+{
+    static const char *const keys[BAD_KINDS] = {
+        [BAD_FAILS] = "NodesHarmedIfUpdateFailsPastCanaries",
+        [BAD_KILLS] = "NodesHarmedIfUpdateKillsPastCanaries"};
+    const struct sim_harm *before = &comparison->before->harm, *after = &comparison->after->harm;
+    if (comparison->before->scenario.options.policy.canary == 0 &&
+        comparison->after->scenario.options.policy.canary == 0) {
+        return;
+    }
+    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
+        if (!sim_harm_tries_past_canaries(kind)) {
+            continue;
+        }
+        enum tune_effect effect =
+            effect_of(comparison, sim_harm_is_worse_past_canaries(after, before, kind, false),
+                      sim_harm_is_worse_past_canaries(before, after, kind, false),
+                      sim_harm_is_worse_past_canaries(after, before, kind, true) ? TUNE_LESS_SAFE
+                                                                                 : TUNE_COST);
+        add_finding(comparison->change,
+                    (struct tune_finding){keys[kind], effect, sim_harm_past_canaries(before, kind),
+                                          sim_harm_past_canaries(after, kind),
+                                          sim_harm_describe_past_canaries(after, before, kind)});
+    }
+}
+
 static double figure_of(enum measure measure, const struct side *side)
 {
     return measure == MEASURE_DURATION
@@ -233,8 +305,8 @@ static void compare_runs(const struct comparison *comparison)
     const struct side *before = comparison->before, *after = comparison->after;
     for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
         enum measure measure = rows[i].measure;
-        if (measure == MEASURE_OVERRUN && (before->scenario->options.window_count == 0 ||
-                                           after->scenario->options.window_count == 0)) {
+        if (measure == MEASURE_OVERRUN && (before->scenario.options.window_count == 0 ||
+                                           after->scenario.options.window_count == 0)) {
             continue;
         }
         char one[MEASURE_TEXT_MAX], other[MEASURE_TEXT_MAX];
@@ -251,30 +323,106 @@ static void compare_runs(const struct comparison *comparison)
     }
 }
 
-int tune_change_compare(struct tune_change *ret, const struct sim_estimate_options *options,
-                        const struct scenario *before, char **reterr_why)
+/* Lists the findings from what has been simulated so far. */
+static void list_findings(struct tune_change *ret, const struct pair *pair)
 {
-    CAU_AT_END(side_clear) struct side old = {.scenario = before, .name = "old"};
-    CAU_AT_END(side_clear) struct side new = {.scenario = options->scenario, .name = "new"};
-    int rc;
-    if ((rc = simulate(&old, *options, reterr_why)) != 0 ||
-        (rc = simulate(&new, *options, reterr_why)) != 0 ||
-        (rc = search_faults(&new, &old, reterr_why)) != 0 ||
-        (rc = search_faults(&old, &new, reterr_why)) != 0) {
-        return rc;
-    }
-    double more_aborts = figure_of(MEASURE_ABORTED, &new) - figure_of(MEASURE_ABORTED, &old);
-    bool gives_up = is_worse(MEASURE_ABORTED, &new, &old) && more_aborts >= TUNE_MORE_ABORTS;
-    const struct comparison comparison = {ret, &old, &new, gives_up};
+    const struct side *old = &pair->sides[OLD], *new = &pair->sides[NEW];
+    double more_aborts = figure_of(MEASURE_ABORTED, new) - figure_of(MEASURE_ABORTED, old);
+    bool gives_up = is_worse(MEASURE_ABORTED, new, old) && more_aborts >= TUNE_MORE_ABORTS;
+    const struct comparison comparison = {ret, old, new, gives_up};
     compare_checks(&comparison);
     compare_faults(&comparison);
     compare_bad_updates(&comparison);
+    compare_past_canaries(&comparison);
     compare_runs(&comparison);
-    ret->placements = new.faults.tried;
-    for (uint32_t i = 0; i < new.sample.runs; i++) {
-        ret->took_node_out |= new.sample.rows[i].took_node_out;
+    ret->placements = new->faults.tried;
+    for (uint32_t i = 0; i < new->sample.runs; i++) {
+        ret->took_node_out |= new->sample.rows[i].took_node_out;
     }
+}
+
+int tune_change_compare(struct tune_change *ret, const struct sim_estimate_options *options,
+                        const struct scenario *before, char **reterr_why)
+{
+    CAU_AT_END(pair_clear) struct pair pair;
+    pair_init(&pair, options, before);
+    int rc = simulate(&pair, reterr_why);
+    if (rc != 0) {
+        return rc;
+    }
+    if (!prepare_faults(&pair, reterr_why)) {
+        return -EINVAL;
+    }
+    if ((rc = search_faults(&pair, NEW, reterr_why)) != 0 ||
+        (rc = search_faults(&pair, OLD, reterr_why)) != 0) {
+        return rc;
+    }
+    list_findings(ret, &pair);
     return 0;
+}
+
+/* ---- the check of a recommendation ---- */
+
+const char *tune_change_assumption(const struct scenario *scenario)
+{
+    return sim_can_lose_votes(scenario) || scenario_bad_rate(scenario) > 0 ? NULL : "typical";
+}
+
+uint32_t tune_change_runs(uint32_t given, enum engine_id engine)
+{
+    return given > 0 ? MAX(given, TUNE_CHANGE_RUNS_MIN) : engine == ENGINE_HEAP ? 2000 : 200;
+}
+
+/* Returns the first finding that is less safe (malloc'd), or NULL. */
+static char *find_gravest_loss(const struct pair *pair)
+{
+    CAU_AT_END(tune_change_clear) struct tune_change change = {0};
+    list_findings(&change, pair);
+    for (uint32_t i = 0; i < change.count; i++) {
+        if (change.findings[i].effect == TUNE_LESS_SAFE) {
+            return xstrdup(change.findings[i].text);
+        }
+    }
+    return NULL;
+}
+
+static int find_loss(const struct sim_estimate_options *options, const struct scenario *before,
+                     bool any_loss, char **ret_loss, char **reterr_why)
+{
+    CAU_AT_END(pair_clear) struct pair pair;
+    pair_init(&pair, options, before);
+    int rc = simulate(&pair, reterr_why);
+    if (rc != 0 || (any_loss && (*ret_loss = find_gravest_loss(&pair)) != NULL)) {
+        return rc;
+    }
+    if (!prepare_faults(&pair, reterr_why)) {
+        return -EINVAL;
+    }
+    rc = search_faults(&pair, NEW, reterr_why);
+    *ret_loss = rc == 0 ? find_gravest_loss(&pair) : NULL;
+    return rc;
+}
+
+static struct scenario *copy_with_rates(const struct scenario *scenario, char **reterr_why)
+{
+    CAU_OWNED char *text = scenario_write(scenario);
+    const struct scenario_over over = {.assume = tune_change_assumption(scenario)};
+    return scenario_read(text, strlen(text), &over, reterr_why);
+}
+
+int tune_change_find_loss(const struct sim_estimate_options *options, const struct scenario *before,
+                          bool any_loss, char **ret_loss, char **reterr_why)
+{
+    struct sim_estimate_options all = *options;
+    struct scenario *old = copy_with_rates(before, reterr_why);
+    struct scenario *new = old != NULL ? copy_with_rates(options->scenario, reterr_why) : NULL;
+    all.scenario = new;
+    all.runs = tune_change_runs(options->runs, options->engine);
+    *ret_loss = NULL;
+    int rc = new != NULL ? find_loss(&all, old, any_loss, ret_loss, reterr_why) : -EINVAL;
+    scenario_free(old);
+    scenario_free(new);
+    return rc;
 }
 
 void tune_change_clear(struct tune_change *change)

@@ -3,7 +3,10 @@
 #include "sim/study/tune/faults.h"
 
 #include "core/util/owned.h"
+#include "sim/study/pool.h"
 #include "sim/study/verify/describe.h"
+
+#include <stdio.h>
 
 /* Downtime beyond a failover that is no loss. For the present policy it is that of `verify`. A
  * candidate gets more, since in another order of nodes a role may well move once or twice more. */
@@ -245,8 +248,9 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
 }
 
 /* Calls `visit` for the placements that fit into the budget, until it returns false. Returns their
- * number. */
-static uint64_t visit_placements(struct verify_space *space, uint64_t budget,
+ * number. It visits only one of so many `parts`, which are consecutive. */
+static uint64_t visit_placements(struct verify_space *space, uint64_t budget, uint32_t part,
+                                 uint32_t parts,
                                  bool (*visit)(void *ctx, struct verify_space *space,
                                                const struct verify_placement *placement),
                                  void *ctx)
@@ -256,7 +260,8 @@ static uint64_t visit_placements(struct verify_space *space, uint64_t budget,
     for (uint32_t i = space->catalog.timeless; i < space->catalog.count; i++) {
         by_cause[verify_kinds[space->catalog.faults[i].kind].cause]++;
     }
-    for (uint64_t number = 0; more && number < space->plain.size; number++) {
+    uint64_t end = space->plain.size * (part + 1) / parts;
+    for (uint64_t number = space->plain.size * part / parts; more && number < end; number++) {
         uint64_t alike = by_cause[verify_kinds[fault_of(space, number)->kind].cause];
         struct verify_placement placement;
         if (find(space, number, stride_for(space, alike, budget), &placement)) {
@@ -286,7 +291,7 @@ static bool seek_first_loss(void *ctx, struct verify_space *space,
 static char *check_timing(struct tune_faults *faults, struct verify_space *space, uint64_t budget)
 {
     struct first_loss first = {.faults = faults};
-    faults->tried = visit_placements(space, budget, seek_first_loss, &first);
+    faults->tried = visit_placements(space, budget, 0, 1, seek_first_loss, &first);
     faults->total = space->plain.size;
     return first.why;
 }
@@ -324,38 +329,100 @@ char *tune_faults_check(struct tune_faults *faults, const struct scenario *candi
 
 /* ---- two policies side by side ---- */
 
-struct new_risks {
+#define PARTS           8u /* of each timing; each is a task of the pool */
+#define DESCRIPTION_MAX 512u
+
+/* The result of one part. */
+struct part_risks {
+    uint64_t tried;
+    bool defect;
+    char found[TUNE_RISKS][DESCRIPTION_MAX]; /* "": none */
+};
+
+struct risk_search {
     struct tune_faults *faults, *other;
-    char **found;
+    uint32_t handed_out;
+    struct part_risks *parts;   /* by timing and part */
+    struct part_risks *current; /* in a worker */
 };
 
 static bool seek_new_risks(void *ctx, struct verify_space *space,
                            const struct verify_placement *placement)
 {
-    const struct new_risks *risks = ctx;
+    const struct risk_search *search = ctx;
+    struct part_risks *risks = search->current;
     const struct scenario *scenario = &space->base.scenario;
     CAU_OWNED uint8_t *losses = xcalloc(loss_count(scenario), 1);
-    risks->faults->defect |= !run(space, placement, CANDIDATE_SLACK, losses);
+    risks->defect |= !run(space, placement, CANDIDATE_SLACK, losses);
     for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
-        if (risks->found[risk] == NULL && losses[scenario->service_count + risk] > NO_LOSS &&
-            !has_risk(risks->other, placement->faults, risk)) {
+        if (*risks->found[risk] == '\0' && losses[scenario->service_count + risk] > NO_LOSS &&
+            !has_risk(search->other, placement->faults, risk)) {
             CAU_TEXT(text);
             verify_describe_faults(
                 &text, scenario,
                 &(struct verify_result){.placement = *placement, .timing = space->base.timing});
-            risks->found[risk] = cau_text_take(&text);
+            snprintf(risks->found[risk], DESCRIPTION_MAX, "%s", text.data);
         }
     }
-    return !risks->faults->defect;
+    return !risks->defect;
 }
 
-void tune_faults_find_new(struct tune_faults *faults, struct tune_faults *other,
-                          char *ret[TUNE_RISKS])
+static bool next_part(void *ctx, struct sim_task *ret)
 {
-    struct new_risks risks = {faults, other, ret};
-    faults->tried = 0;
-    for (uint32_t i = 0; i < faults->present.count && !faults->defect; i++) {
-        faults->tried +=
-            visit_placements(&faults->present.passes[i].space, BRIEF, seek_new_risks, &risks);
+    struct risk_search *search = ctx;
+    return sim_task_cut(ret, 1, &search->handed_out, search->faults->present.count * PARTS);
+}
+
+static bool search_part(void *ctx, uint32_t cell, uint64_t part, void *row)
+{
+    struct risk_search *search = ctx;
+    struct part_risks risks = {0};
+    (void)cell;
+    search->current = &risks;
+    risks.tried = visit_placements(&search->faults->present.passes[part / PARTS].space, BRIEF,
+                                   (uint32_t)(part % PARTS), PARTS, seek_new_risks, search);
+    search->current = NULL;
+    memcpy(row, &risks, sizeof risks);
+    return true;
+}
+
+static bool store_part(void *ctx, uint32_t cell, uint64_t part, const void *row, char **reterr_why)
+{
+    struct risk_search *search = ctx;
+    (void)cell;
+    (void)reterr_why;
+    if (row != NULL) {
+        memcpy(&search->parts[part], row, sizeof *search->parts);
+    } else {
+        search->parts[part].defect = true;
     }
+    return true;
+}
+
+int tune_faults_find_new(struct tune_faults *faults, struct tune_faults *other,
+                         const struct sim_estimate_options *options, char *ret[TUNE_RISKS],
+                         char **reterr_why)
+{
+    uint32_t count = faults->present.count * PARTS;
+    CAU_OWNED struct part_risks *parts = xcalloc(count, sizeof *parts);
+    struct risk_search search = {.faults = faults, .other = other, .parts = parts};
+    const struct sim_pool pool = {.ctx = &search,
+                                  .jobs = options->jobs,
+                                  .row_size = sizeof *parts,
+                                  .stop = options->stop,
+                                  .next = next_part,
+                                  .make = search_part,
+                                  .took = store_part};
+    int rc = sim_pool_run(&pool, reterr_why);
+    faults->tried = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        faults->tried += parts[i].tried;
+        faults->defect |= parts[i].defect;
+        for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
+            if (ret[risk] == NULL && *parts[i].found[risk] != '\0') {
+                ret[risk] = xstrdup(parts[i].found[risk]);
+            }
+        }
+    }
+    return rc;
 }

@@ -6,6 +6,7 @@
 #ifndef TUNE_FAULTS_H
 #define TUNE_FAULTS_H
 
+#include "sim/study/estimate.h"
 #include "sim/study/verify/costs.h"
 #include "sim/study/verify/timings.h"
 
@@ -48,8 +49,10 @@ enum tune_risk { TUNE_QUORUM, TUNE_WRITES, TUNE_RISKS };
 
 /* For each risk, finds a fault that causes it under the policy of `faults` but in no timing under
  * that of `other`: "n1 loses power while n2 restarts" (malloc'd), or NULL. `ret` starts as NULL.
- * Sets faults->tried and faults->defect. */
-void tune_faults_find_new(struct tune_faults *faults, struct tune_faults *other,
-                          char *ret[TUNE_RISKS]);
+ * Sets faults->tried and faults->defect. Uses `jobs` and `stop` of the options, and returns as
+ * sim_pool_run does. */
+int tune_faults_find_new(struct tune_faults *faults, struct tune_faults *other,
+                         const struct sim_estimate_options *options, char *ret[TUNE_RISKS],
+                         char **reterr_why);
 
 #endif

@@ -68,6 +68,7 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
         }
     }
     ret->event_count = ret->count;
+    ret->loosened = may_risk_quorum || may_fail_more;
     add_measure(ret, "the worst downtime", MEASURE_DOWNTIME, TUNE_NOT_MORE);
     add_measure(ret, "the total downtime", MEASURE_TOTAL_DOWNTIME, TUNE_NOT_MORE);
     add_measure(ret, "services still down", MEASURE_SERVICE_LOST, TUNE_NOT_SIGNIFICANTLY);

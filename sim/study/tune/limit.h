@@ -38,6 +38,7 @@ struct tune_limits {
     struct tune_limit list[TUNE_LIMITS_MAX]; /* events first */
     const struct sim_requirement *given;     /* lent */
     uint32_t count, event_count, given_count;
+    bool loosened; /* a given requirement replaces a limit that the present policy sets */
 };
 
 /* The given requirements, and for all that they leave open: no worse than the present policy. */

@@ -129,7 +129,7 @@ static bool passes_test(struct tune *tune, uint32_t index)
     cau_replace(&tune->trials[index].rejected, NULL); /* if the search for speed has tried it */
     return passes && tune_check_faults(tune, index, TUNE_THOROUGH) &&
            tune_check_faults(tune, index, TUNE_RETIMED) &&
-           tune_check_requirements(tune, index, false);
+           tune_check_requirements(tune, index, false) && tune_check_change(tune, index, false);
 }
 
 void tune_find_safer(struct tune *tune)

@@ -8,6 +8,7 @@
 
 #include "core/util/owned.h"
 #include "sim/study/sample.h"
+#include "sim/study/tune/change.h"
 #include "sim/study/tune/steps.h"
 
 #include <float.h>
@@ -251,7 +252,15 @@ static bool check_harm(struct tune *tune, uint32_t index)
     if (trial->rejected == NULL && tune->max_harmed == 0) {
         trial->rejected = sim_harm_describe_quorum(&trial->harm, &tune->trials[0].harm);
     }
-    trial->by_harm = trial->by_fault = trial->rejected != NULL;
+    trial->by_harm = trial->rejected != NULL; /* a canary cannot help with what follows */
+    for (enum scenario_bad_kind kind = 0; tune->max_harmed == 0 && kind < BAD_KINDS; kind++) {
+        const struct sim_harm *present = &tune->trials[0].harm;
+        if (trial->rejected == NULL && sim_harm_tries_past_canaries(kind) &&
+            sim_harm_is_worse_past_canaries(&trial->harm, present, kind, true)) {
+            trial->rejected = sim_harm_describe_past_canaries(&trial->harm, present, kind);
+        }
+    }
+    trial->by_fault = trial->rejected != NULL;
     return trial->rejected == NULL;
 }
 
@@ -303,6 +312,27 @@ bool tune_check_requirements(struct tune *tune, uint32_t index, bool quick)
                 tune->required->texts[i], reason.data);
             return false;
         }
+    }
+    return tune->rc == 0;
+}
+
+bool tune_check_change(struct tune *tune, uint32_t index, bool may_lose)
+{
+    struct tune_trial *trial = &tune->trials[index];
+    struct scenario *scenario = tune_candidate_scenario(tune->space, &trial->candidate, &tune->why);
+    const struct sim_estimate_options options = {.scenario = scenario,
+                                                 .engine = tune->again.engine,
+                                                 .seed = tune->again.seed,
+                                                 .jobs = tune->jobs,
+                                                 .stop = tune->stop};
+    cau_replace(&trial->loss, NULL);
+    tune->rc = scenario == NULL ? -EINVAL
+                                : tune_change_find_loss(&options, tune->space->base, !may_lose,
+                                                        &trial->loss, &tune->why);
+    scenario_free(scenario);
+    if (trial->loss != NULL && !may_lose) {
+        cau_replace(&trial->rejected, xstrdup(trial->loss));
+        return false;
     }
     return tune->rc == 0;
 }
@@ -360,8 +390,8 @@ static void reject_if_similar(struct tune *tune, uint32_t index)
     }
 }
 
-/* The thorough check of single faults, then the held-out runs. If it passes, it is recommended.
- * Returns the limit that it failed, if any. */
+/* The thorough check of single faults, the held-out runs, and `policy check`. If it passes, it is
+ * recommended. Returns the limit that it failed, if any. */
 static const struct tune_limit *test(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
@@ -387,8 +417,15 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
     /* Other timings stand in for runs that are too rare to be sampled. If the runs prove that
      * quorum is lost less often all the same, a loss of it in these timings is only a trade-off. */
     const struct tune_limit quorum = {.measure = MEASURE_QUORUM_LOST};
-    if (tune_check_faults(tune, index, TUNE_RETIMED) ||
-        (tune->faults.about_quorum && tune_excess(&quorum, sample, present, 1).high < 0)) {
+    bool trades_quorum = !tune_check_faults(tune, index, TUNE_RETIMED);
+    if (trades_quorum &&
+        !(tune->faults.about_quorum && tune_excess(&quorum, sample, present, 1).high < 0)) {
+        return NULL;
+    }
+    /* A loss needs a gain other than speed, or the user's permission. */
+    bool may_lose =
+        trades_quorum || tune_present_fails(tune) || tune->max_harmed > 0 || tune->limits.loosened;
+    if (tune_check_change(tune, index, may_lose)) {
         cau_replace(&tune->caveat, trial->rejected);
         trial->rejected = NULL;
         trial->by_fault = false;
@@ -674,6 +711,7 @@ void tune_done(struct tune *tune)
             free(tune->trials[i].samples[phase].rows);
         }
         free(tune->trials[i].rejected);
+        free(tune->trials[i].loss);
         sim_assessment_clear(&tune->trials[i].assessment);
     }
     for (uint32_t k = 0; k < TUNE_KNOBS_MAX; k++) {

@@ -32,6 +32,7 @@ struct tune_trial {
     bool by_harm;                     /* it is rejected because a bad update harms more nodes */
     bool by_fault;                    /* a single fault is why it is rejected */
     char *rejected;                   /* why; malloc'd. NULL: it is not */
+    char *loss; /* why `policy check` rejects the change to it; malloc'd, or NULL */
 };
 
 struct tune {

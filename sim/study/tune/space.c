@@ -153,6 +153,26 @@ char *tune_space_hold(struct tune_space *space, const char *name)
     return option != NULL ? NULL : xasprintf("%s is not an option", name);
 }
 
+void tune_space_share_minimums(struct tune_space *space, struct scenario *base)
+{
+    const struct tune_knob *knob = find(space, cau_option_find("min_instances"));
+    if (knob == NULL) {
+        return;
+    }
+    scenario_raise_measured_minimums(base, &base->options);
+    for (uint32_t i = 0; i < knob->choices.count; i++) {
+        struct tune_candidate candidate = tune_candidate_present();
+        CAU_OWNED char *why = NULL;
+        candidate.values[knob - space->knobs] = i + 1;
+        struct scenario *scenario = tune_candidate_scenario(space, &candidate, &why);
+        if (scenario != NULL) {
+            scenario_raise_measured_minimums(base, &scenario->options);
+        }
+        scenario_free(scenario);
+    }
+    cau_replace(&space->text, scenario_write(base));
+}
+
 /* In ms. A distribution may have no longest time, so one in ten thousand may take longer. */
 static double longest(const struct scenario_dist *dist)
 {
@@ -329,22 +349,30 @@ bool tune_candidate_protect(const struct tune_space *space, struct tune_candidat
     return candidate->values[soak] <= space->knobs[soak].to;
 }
 
+bool tune_candidate_holds_max_lost(const struct tune_space *space,
+                                   const struct tune_candidate *candidate)
+{
+    bool sets_failed = false, sets_lost = space->base->options.max_lost_nodes_given;
+    for (uint32_t i = 0; i < space->count; i++) {
+        const char *name = space->knobs[i].option->name;
+        sets_failed |= !isnan(candidate->values[i]) && streq(name, "max_failed_nodes");
+        sets_lost |= !isnan(candidate->values[i]) && streq(name, "max_lost_nodes");
+    }
+    return sets_failed && !sets_lost;
+}
+
 void tune_candidate_settings(const struct tune_space *space, const struct tune_candidate *candidate,
                              struct sim_over *over)
 {
-    const struct cau_options *present = &space->base->options;
     char buf[CAU_UNIT_MAX];
-    bool sets_failed = false, sets_lost = present->max_lost_nodes_given;
     for (uint32_t i = 0; i < space->count; i++) {
         const struct tune_knob *knob = &space->knobs[i];
         if (!isnan(candidate->values[i])) {
             sim_over_option(over, knob->option, tune_knob_text(knob, candidate->values[i], buf));
-            sets_failed |= streq(knob->option->name, "max_failed_nodes");
-            sets_lost |= streq(knob->option->name, "max_lost_nodes");
         }
     }
-    if (sets_failed && !sets_lost) { /* max_lost_nodes would follow it */
-        snprintf(buf, sizeof buf, "%" PRIu32, present->policy.max_lost_nodes);
+    if (tune_candidate_holds_max_lost(space, candidate)) {
+        snprintf(buf, sizeof buf, "%" PRIu32, space->base->options.policy.max_lost_nodes);
         sim_over_option(over, cau_option_find("max_lost_nodes"), buf);
     }
 }

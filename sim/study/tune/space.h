@@ -43,6 +43,10 @@ char *tune_space_hold(struct tune_space *space, const char *name);
 /* Raises timeouts above the times that they have to cover, and checks both ends of each knob. */
 char *tune_space_finish(struct tune_space *space);
 
+/* If min_instances is a knob, has all policies measured against its highest values. `base` must be
+ * that of the space. */
+void tune_space_share_minimums(struct tune_space *space, struct scenario *base);
+
 /* The value at a place in the knob's range, 0 to 1. */
 double tune_knob_value(const struct tune_knob *knob, double place);
 /* Moves a value by `side` (-1, 0 or 1) times that share of the range, or by at least 1. */
@@ -60,6 +64,11 @@ bool tune_candidate_set(const struct tune_space *space, struct tune_candidate *c
 /* Gives the candidate a canary, or else a longer soak for it. Returns false if neither is possible.
  */
 bool tune_candidate_protect(const struct tune_space *space, struct tune_candidate *candidate);
+
+/* Returns whether the candidate needs a setting of max_lost_nodes to keep its present value, which
+ * would otherwise follow max_failed_nodes. */
+bool tune_candidate_holds_max_lost(const struct tune_space *space,
+                                   const struct tune_candidate *candidate);
 
 /* Appends the settings that turn the present policy into the candidate. */
 void tune_candidate_settings(const struct tune_space *space, const struct tune_candidate *candidate,

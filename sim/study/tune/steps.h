@@ -21,6 +21,9 @@ bool tune_check_faults(struct tune *tune, uint32_t index, enum tune_check check)
 /* Rejects it for the first requirement that it does not pass; if `quick`, that it fails. */
 bool tune_check_requirements(struct tune *tune, uint32_t index, bool quick);
 
+/* Rejects it if `policy check` would, unless it `may_lose`. */
+bool tune_check_change(struct tune *tune, uint32_t index, bool may_lose);
+
 /* safer.c: sets tune->safer. */
 void tune_find_safer(struct tune *tune);
 

@@ -81,7 +81,6 @@ def generate(number):
         "policy": policy,
     }
     if comparison == "max_failed_nodes":
-        # Without a value of its own, max_lost_nodes would follow max_failed_nodes in the reference's scenarios.
         policy.update(max_failed_nodes=count // 3, max_lost_nodes=1)
         return scenario, comparison, [str(value) for value in sorted({0, count // 3, count - 1})]
     if comparison == "sites":

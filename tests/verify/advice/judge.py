@@ -127,8 +127,13 @@ class Judge:
             answer = self.run_forecast(path, seed, "--vary", f"{option}={';'.join(values)}")
             choice = answer["Recommended"]["Options"][option]
             choices.append(choice)
-            self.counts.update(recommendations=1, exact=choice not in losers, acceptable=choice in acceptable)
-            if choice not in acceptable:
+            # The check's verdicts have a judge of their own.
+            dropped = {row["Options"][option] for row in answer["Rows"] if row.get("RejectedByCheck")} - {choice}
+            rest = {value: batches for value, batches in rows.items() if value not in dropped}
+            exact = choice not in reference.rule_out({value: reference.average(rest[value]) for value in rest})
+            is_acceptable = exact or choice in acceptable
+            self.counts.update(recommendations=1, exact=exact, acceptable=is_acceptable)
+            if not is_acceptable:
                 print(f"  wrong advice: seed {seed}: {option}={choice} loses in {losers[choice]}")
             for value, row in {row["Options"][option]: row for row in answer["Rows"] + [answer["Current"]]}.items():
                 self.check_figures(f"seed {seed}, {option}={value}", row, answer["Runs"], rows[value])
