@@ -2,11 +2,12 @@
 """Judges `caucus policy check` on generated clusters, against plain runs of $CAUCUS_BUILD/tests/plain_runs.
 
 Each cluster has a profile and three variants of it: with another safeguard, with another ordinary option, and with
-both. Each variant gives two changes, from the profile and back to it.
+both. Each variant gives two changes, from the profile and back to it. Every other profile has canaries.
 
-The reference simulates a profile with the cluster's own failure rates, and with each kind of bad update alone. A change
-is clearly less safe if some figure of safety rises by over twice its documented threshold, with 99 % confidence. It is
-harmless if none rises by over half of its threshold. Other changes are only counted.
+The reference simulates a profile with the cluster's own failure rates, and with each kind of bad update alone, on all
+nodes and for two kinds also on a random half of them. A change is clearly less safe if some figure of safety rises by over
+twice its documented threshold, with 99 % confidence. It is harmless if none rises by over half of its threshold. Other
+changes are only counted.
 
 Exits with 1 unless at least 95 % of the former are rejected, at most 5 % of the latter, and no unchanged profile.
 """
@@ -19,6 +20,7 @@ import subprocess
 import sys
 import tempfile
 from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -40,6 +42,8 @@ FIGURES = {
     "fails": [BY_NAME["harmed"]],
     "breaks": [BY_NAME["harmed"]],
     "kills": [BY_NAME["harmed"]],
+    "fails on some nodes": [BY_NAME["harmed"]],
+    "kills on some nodes": [BY_NAME["harmed"]],
     "crashes": [BY_NAME["harmed"], BY_NAME["quorum_lost"]],
 }
 
@@ -50,8 +54,12 @@ def generate(number):
     names = [node["name"] for node in scenario["nodes"]]
     parallel = scenario.pop("policy").get("max_parallel_nodes", 1)
     profile = {"max_parallel_nodes": parallel}
+    canaries = ({"canary": "1", "canary_soak": "15m"}, {"canary": "auto"})
+    if number % 2 == 1:
+        profile.update(canaries[number // 2 % 2])
+        canaries = ({"canary": "0"}, {"canary_soak": "0s"})
     safeguards = ({"max_failed_nodes": len(names) - 1}, {"max_failed_nodes": 0}, {"max_lost_nodes": len(names) - 1},
-                  {"max_parallel_nodes": parallel + 1}, {"canary": "1", "canary_soak": "15m"}, {"canary": "auto"},
+                  {"max_parallel_nodes": parallel + 1}, *canaries,
                   {"soak": "10m"}, {"force_pause_no_drain": True}, {"stop_after": "10m"})
     ordinary = ({"node_order": names[::-1]}, {"failback_mode": "NoFailback"}, {"max_retries_per_node": 0},
                 {"max_retries_per_node": 5}, {"reboot_timeout_minutes": 30}, {"quorum_wait_minutes": 1},
@@ -77,7 +85,8 @@ def run_reference(folder, number, scenario, profile):
         content, runs = {**scenario, "policy": profile}, OWN_RUNS
         if condition != "own rates":
             delay = {key: value for key, value in scenario["bad_updates"].items() if key == "crash_delay"}
-            content, runs = {**content, "faults": [], "bad_updates": {condition: 1, **delay}}, KIND_RUNS
+            rates = {condition.split()[0]: 1, "some_nodes": int("some nodes" in condition), **delay}
+            content, runs = {**content, "faults": [], "bad_updates": rates}, KIND_RUNS
         path = save(folder, content)
         kept = path.with_suffix(".ndjson")
         if not kept.exists():
@@ -120,24 +129,33 @@ def run_check(folder, scenario, old, new):
     return done.returncode == 1, [finding["Key"] for finding in findings if finding["Effect"] == "LessSafe"]
 
 
+def judge_cluster(folder: Path, number: int) -> list[tuple[str, bool]]:
+    """Returns the class of each change, and whether it is rejected."""
+    folder = folder / str(number)
+    folder.mkdir(exist_ok=True)
+    scenario, profile, variants = generate(number)
+    verdicts = []
+    for edited in variants:
+        edit = {key: value for key, value in edited.items() if profile.get(key) != value}
+        truths = [run_reference(folder, number, scenario, one) for one in (profile, edited)]
+        for verb, old, new, truth in (("add", profile, edited, truths), ("remove", edited, profile, truths[::-1])):
+            label, figure = classify(*truth)
+            rejects, keys = run_check(folder, scenario, old, new)
+            verdicts.append((label, rejects))
+            wrong = label == ("harmless" if rejects else "less safe")
+            print(f"{'WRONG ' if wrong else ''}cluster {number}, {verb} {json.dumps(edit)}: {label} ({figure}); "
+                  f"{'rejected for ' + ', '.join(keys) if rejects else 'passed'}\n", end="", flush=True)
+        verdicts.append(("unchanged", run_check(folder, scenario, edited, dict(reversed(edited.items())))[0]))
+    return verdicts
+
+
 def judge(folder, numbers):
     total, rejected = Counter(), Counter()
-    for variant in range(VARIANTS):
-        for number in numbers:
-            scenario, profile, variants = generate(number)
-            edited = variants[variant]
-            edit = {key: value for key, value in edited.items() if profile.get(key) != value}
-            truths = [run_reference(folder, number, scenario, one) for one in (profile, edited)]
-            for verb, old, new, truth in (("add", profile, edited, truths), ("remove", edited, profile, truths[::-1])):
-                label, figure = classify(*truth)
-                rejects, keys = run_check(folder, scenario, old, new)
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        for verdicts in pool.map(lambda number: judge_cluster(folder, number), numbers):
+            for label, rejects in verdicts:
                 total[label] += 1
                 rejected[label] += rejects
-                wrong = label == ("harmless" if rejects else "less safe")
-                print(f"{'WRONG ' if wrong else ''}cluster {number}, {verb} {json.dumps(edit)}: {label} ({figure}); "
-                      f"{'rejected for ' + ', '.join(keys) if rejects else 'passed'}", flush=True)
-            total["unchanged"] += 1
-            rejected["unchanged"] += run_check(folder, scenario, edited, dict(reversed(edited.items())))[0]
     for label in ("less safe", "harmless", "in between", "unchanged"):
         print(f"{label}: {rejected[label]} of {total[label]} rejected")
     return (total["less safe"] > 0 and rejected["less safe"] >= 0.95 * total["less safe"] and
