@@ -298,7 +298,7 @@ caucus_executable(caucus-sim sim/cmd/main.c caucus_commands)
 target_link_options(caucus-sim PRIVATE ${whole_program} ${tuned})
 caucus_executable(caucus-report analysis/main.c caucus_campaign_report caucus_tune_report caucus_serve
                   caucus_verify_report caucus_analysis caucus_cli)
-caucus_executable(caucus-run real-backend/run/main.c caucus_run)
+caucus_executable(caucus-run real-backend/run/main.c caucus_run ${CMAKE_THREAD_LIBS_INIT})
 caucus_executable(caucus-testbed real-backend/testbed/main.c caucus_testbed)
 
 # The SimGrid engine, which caucus-sim loads on demand from its own directory or from where it is installed.
@@ -330,6 +330,13 @@ target_link_libraries(caucus-node PRIVATE "$<TARGET_FILE:caucus_node>"
                       "$<TARGET_FILE:caucus_driver>" "$<TARGET_FILE:caucus_util>" "$<TARGET_FILE:caucus_core>")
 if(NOT CAUCUS_SANITIZE)
     target_link_options(caucus-node PRIVATE "$<IF:$<BOOL:${have_static_pie}>,-static-pie,-no-pie;-static>")
+endif()
+# A static PIE with an RPATH links, but crashes as it starts. Some compilers add one by themselves.
+set_target_properties(caucus-node PROPERTIES SKIP_BUILD_RPATH ON INSTALL_RPATH "")
+if(NOT CMAKE_CROSSCOMPILING)
+    add_custom_command(TARGET caucus-node POST_BUILD VERBATIM
+                       COMMAND "${CMAKE_COMMAND}" "-DHELPER=$<TARGET_FILE:caucus-node>"
+                               -P "${CMAKE_SOURCE_DIR}/real-backend/dist/try_helper.cmake")
 endif()
 install(TARGETS caucus-node DESTINATION ${CMAKE_INSTALL_LIBEXECDIR}/caucus)
 include(real-backend/dist/helpers.cmake)

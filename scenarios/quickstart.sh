@@ -1,7 +1,7 @@
 #!/bin/sh
-# quickstart.sh [SCENARIO] - from a clean Debian 12 or 13 to a first report: installs what is missing, builds
-# the program, updates the simulated cluster of the scenario (shop.json beside this file when
-# none is named), shows what happened and where the pictures are.
+# quickstart.sh [SCENARIO] - from a clean machine to a first report: installs what is missing (without apt, it
+# names that instead), builds the program, updates the simulated cluster of the scenario (shop.json beside this
+# file when none is named), shows what happened and where the pictures are.
 #
 # One line a phase; the whole talk of a phase is in build/NAME.log and shown when the phase fails.
 set -eu

@@ -1,6 +1,7 @@
 #!/bin/sh
 # install.sh KIND - installs the missing packages of one kind in tests/packages.txt, and of the kinds that it builds on,
-# as root or through sudo.
+# as root or through sudo. Without apt it installs nothing. For `build`, it then only demands the tools that CMake needs,
+# because CMake itself names the libraries that are missing, and knows which of them are optional.
 set -eu
 list=$(cd "$(dirname "$0")" && pwd)/packages.txt
 known=$(awk '$1 !~ /^#/ && NF && !seen[$3]++ { printf "%s%s", count++ ? "|" : "", $3 }' "$list")
@@ -25,7 +26,23 @@ while read -r package sign for; do
 done <"$list"
 [ -n "$missing" ] || exit 0
 
-if ! command -v apt-get >/dev/null; then
+if ! command -v apt-get >/dev/null && [ "$1" = build ]; then
+    installer='' tools=''
+    ! command -v zypper >/dev/null || installer=zypper
+    ! command -v dnf >/dev/null || installer=dnf
+    for package in $missing; do
+        case $installer:$package in
+        dnf:libc6-dev | zypper:libc6-dev) tools="$tools glibc-devel" ;;
+        dnf:pkg-config) tools="$tools pkgconf-pkg-config" ;;
+        zypper:ninja-build | :ninja-build) tools="$tools ninja" ;;
+        *:gcc | *:cmake | *:ninja-build | *:pkg-config) tools="$tools $package" ;;
+        *:gnuplot-nox) echo "Left out: the pictures, because gnuplot is missing" ;;
+        esac
+    done
+    [ -n "$tools" ] || exit 0
+    echo "install.sh: the build needs more tools; ${installer:+run: $installer }install$tools" >&2
+    exit 1
+elif ! command -v apt-get >/dev/null; then
     echo "install.sh: please install what Debian calls$missing: there is no apt-get here" >&2
     exit 1
 fi

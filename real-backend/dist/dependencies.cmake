@@ -3,11 +3,12 @@
 find_package(PkgConfig)
 if(NOT PKG_CONFIG_FOUND)
     message(FATAL_ERROR "Caucus cannot be built: pkg-config is missing "
-                        "(Debian: pkg-config; Red Hat: pkgconf-pkg-config).")
+                        "(Debian and SUSE: pkg-config; Red Hat: pkgconf-pkg-config).")
 endif()
 set(problems "")
 
 # caucus_find(NAME REQUIRED|OPTIONAL MODULE VERSION DEB RPM): defines NAME_FOUND and PkgConfig::NAME, or NAME_PROBLEM.
+# SUSE's names vary between its releases, but zypper accepts the module as a capability.
 macro(caucus_find name need module version deb rpm)
     pkg_check_modules(${name} QUIET IMPORTED_TARGET "${module}>=${version}")
     if(NOT ${name}_FOUND)
@@ -15,6 +16,9 @@ macro(caucus_find name need module version deb rpm)
                         OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
         if(installed STREQUAL "")
             set(${name}_PROBLEM "${module} ${version} or newer is missing (Debian: ${deb}, Red Hat: ${rpm})")
+            if(EXISTS /etc/products.d/baseproduct)
+                set(${name}_PROBLEM "${module} ${version} or newer is missing (zypper install 'pkgconfig(${module})')")
+            endif()
         else()
             set(${name}_PROBLEM "${module} ${installed} is too old: ${version} or newer is needed")
         endif()
@@ -40,7 +44,8 @@ caucus_find(CUNIT OPTIONAL cunit 2.1 libcunit1-dev CUnit-devel)
 find_path(RANDOM123_INCLUDE_DIR Random123/threefry.h)
 mark_as_advanced(RANDOM123_INCLUDE_DIR)
 if(NOT EXISTS "${RANDOM123_INCLUDE_DIR}/Random123/threefry.h")
-    list(APPEND problems "Random123 is missing (Debian: librandom123-dev, Red Hat: Random123-devel)")
+    list(APPEND problems
+         "Random123 is missing (Debian: librandom123-dev, Red Hat: Random123-devel, or set RANDOM123_INCLUDE_DIR)")
 endif()
 
 # The helper is linked statically.
@@ -51,7 +56,8 @@ if(NOT CAUCUS_SANITIZE)
         check_linker_flag(C "-fPIE;-static-pie" have_static_pie) # Debian 12 has none for ppc64le and s390x
     else()
         unset(have_static_libc CACHE) # test again after it has been installed
-        list(APPEND problems "the static C library is missing (Debian: libc6-dev, Red Hat: glibc-static)")
+        list(APPEND problems
+             "the static C library is missing (Debian: libc6-dev, Red Hat: glibc-static, SUSE: glibc-devel-static)")
     endif()
 endif()
 
@@ -59,6 +65,9 @@ if(problems)
     list(JOIN problems "\n  " problems)
     message(FATAL_ERROR "Caucus cannot be built:\n  ${problems}\nSee real-backend/manual/BUILDING.md.")
 endif()
+
+# Before glibc 2.34, threads need a library of their own.
+find_package(Threads REQUIRED)
 
 # glibc has close_range() since 2.34.
 include(CheckSymbolExists)
