@@ -13,7 +13,10 @@ static inline uint32_t cau_conditions_of(const struct cau_node_facts *facts,
     bool ours = facts->standby == CAU_STANDBY_OURS;
     uint32_t found = facts->reachable ? 0u : CAU_CONDITION_UNREACHABLE;
     if (!facts->member || !(facts->clean || facts->blocked || facts->fencing_failed)) {
-        found = facts->shut_down ? CAU_CONDITION_SHUT_DOWN : CAU_CONDITION_DOWN;
+        bool is_up = facts->reachable && facts->clean && !facts->fencing_failed;
+        found = facts->shut_down ? CAU_CONDITION_SHUT_DOWN
+                : is_up          ? CAU_CONDITION_NOT_JOINED
+                                 : CAU_CONDITION_DOWN;
     }
     found |= facts->fencing_failed ? CAU_CONDITION_UNFENCED : 0u;
     found |= facts->member && facts->blocked ? CAU_CONDITION_BLOCKED : 0u;

@@ -171,10 +171,15 @@ enum cau_condition {
     CAU_CONDITION_OLD_KERNEL = 1u << 6,
     CAU_CONDITION_RESTART_NEEDED = 1u << 7,
     CAU_CONDITION_MARKED = 1u << 8,
-    CAU_CONDITION_LOCKED_OUT = 1u << 9, /* away, and older than every member [SPEC 5.8] */
-    CAU_CONDITION_UNFENCED = 1u << 10,  /* its fencing has failed [SPEC 9.21] */
-    CAU_CONDITION_BLOCKED = 1u << 11,   /* a member with a failed service that awaits a cleanup */
+    CAU_CONDITION_LOCKED_OUT = 1u << 9,  /* away, and older than every member [SPEC 5.8] */
+    CAU_CONDITION_UNFENCED = 1u << 10,   /* its fencing has failed [SPEC 9.21] */
+    CAU_CONDITION_BLOCKED = 1u << 11,    /* a member with a failed service that awaits a cleanup */
+    CAU_CONDITION_NOT_JOINED = 1u << 12, /* its machine answers, but it is no member */
 };
+
+/* The conditions of a node that is not in the cluster. It has at most one of them. */
+#define CAU_CONDITIONS_ABSENT                                                                      \
+    (CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN | CAU_CONDITION_NOT_JOINED)
 
 /* Is the node absent from the membership, other than for its restart or under its installer? */
 static inline bool cau_counts_as_down(uint8_t state, bool member, bool reachable)

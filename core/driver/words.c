@@ -131,11 +131,11 @@ WORDS(note, "note", 24);
 _Static_assert(CAU_NOTE_LAGGING_PROMOTED == 1u << 23, "the last note is the last bit");
 
 static const char *const list_condition[] = {
-    "Down",      "ShutDown",      "Unreachable", "Suspended", "Standby",  "Maintenance",
-    "OldKernel", "RestartNeeded", "Marked",      "LockedOut", "Unfenced", "Blocked",
+    "Down",          "ShutDown", "Unreachable", "Suspended", "Standby", "Maintenance", "OldKernel",
+    "RestartNeeded", "Marked",   "LockedOut",   "Unfenced",  "Blocked", "NotJoined",
 };
-WORDS(condition, "condition", 12);
-_Static_assert(CAU_CONDITION_BLOCKED == 1u << 11, "the last condition is the last bit");
+WORDS(condition, "condition", 13);
+_Static_assert(CAU_CONDITION_NOT_JOINED == 1u << 12, "the last condition is the last bit");
 
 static const char *const list_pause[] = {
     [CAU_PAUSE_AUTO] = "Auto",

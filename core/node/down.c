@@ -26,7 +26,10 @@ void cau_down_overdue(struct cau_core *core, struct cau_node *node, struct cau_a
             cau_run_stop(core, CAU_WHY_MAX_LOST_NODES_EXCEEDED);
         }
     }
-    cau_node_fail_attempt(core, node, CAU_WHY_REBOOT_TIMEOUT, ret);
+    const struct cau_node_facts *facts = &node->facts;
+    bool booted = facts->reachable && facts->boot_id != 0 && facts->boot_id != node->boot_before;
+    bool outside = !blind && booted && !facts->member;
+    cau_node_fail_attempt(core, node, outside ? CAU_WHY_NOT_REJOINED : CAU_WHY_REBOOT_TIMEOUT, ret);
 }
 
 void cau_down_seen(struct cau_core *core, struct cau_node *node)

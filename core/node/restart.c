@@ -73,6 +73,7 @@ void cau_restart_advance(struct cau_core *core, struct cau_node *node, struct ca
     } else if (was_not_done(core, node)) {
         node->stored.reboot = CAU_REBOOT_NONE;
         node->restarts--;
+        node->stored.no_retry |= node->restart_cause == CAU_WHY_WOULD_NOT_RETURN; /* [SPEC 5.10] */
         cau_node_fail_attempt(core, node, (enum cau_reason)node->restart_cause, ret);
     } else if (core->now >= node->step.limit) {
         cau_down_overdue(core, node, ret);

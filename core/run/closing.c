@@ -234,7 +234,8 @@ static struct cause cause_of(const struct cau_core *core, const struct cau_node 
     }
     if (node->stored.trouble_s != 0 && cau_result_counts_as_failed(node) && !is_limit(node->why)) {
         /* Its result keeps an earlier error, which did not end the run. */
-        bool lost = core->stop_why == CAU_WHY_MAX_LOST_NODES_EXCEEDED && cau_restart_lost(node);
+        bool lost = core->stop_why == CAU_WHY_MAX_LOST_NODES_EXCEEDED && cau_restart_lost(node) &&
+                    node->why != CAU_WHY_NOT_REJOINED;
         return (struct cause){node->stored.trouble_s,
                               lost ? CAU_WHY_REBOOT_TIMEOUT : (enum cau_reason)node->why};
     }

@@ -128,7 +128,7 @@ static struct cau_node_mark mark_for_result(const struct cau_node *node, uint8_t
     } else if (node->stored.loss_shared) {
         mark.why = CAU_WHY_UNCHECKED; /* the loss says nothing about the update */
     } else if (cau_restart_lost(node)) {
-        mark.why = CAU_WHY_REBOOT_TIMEOUT;
+        mark.why = node->error == CAU_WHY_NOT_REJOINED ? node->error : CAU_WHY_REBOOT_TIMEOUT;
     } else if (node->stored.crashed && stop_why != CAU_WHY_CANARY_FAILED) {
         mark.why = CAU_WHY_NODE_CRASHED;
     } else if (stop_why == CAU_WHY_CANARY_FAILED && !incomplete) {
@@ -255,7 +255,7 @@ void cau_marks_at_end(struct cau_core *core)
         struct cau_node *node = cau_node_at(core, i);
         if (needs_mark(core, node, verdict) && cau_node_was_updated(core, node)) {
             struct cau_node_mark mark = mark_for_result(node, core->stop_why);
-            if (mark.why == CAU_WHY_REBOOT_TIMEOUT && is_lost_by_accident(core, node, verdict)) {
+            if (cau_why_is_late_return(mark.why) && is_lost_by_accident(core, node, verdict)) {
                 mark.why = CAU_WHY_UNCHECKED;
             }
             cau_mark_set(core, node, mark);

@@ -111,8 +111,8 @@ void cau_evidence_add_capability(struct cau_node_facts *facts, enum cau_capabili
 
 void cau_evidence_add_kernel(struct cau_node_facts *facts, enum cau_fact runs_newest)
 {
-    bool about_boot = facts->mark == CAU_WHY_KERNEL_FAILED ||
-                      facts->mark == CAU_WHY_REBOOT_TIMEOUT || is_unchecked(facts);
+    bool about_boot = facts->mark == CAU_WHY_KERNEL_FAILED || cau_why_is_late_return(facts->mark) ||
+                      is_unchecked(facts);
     if (facts->mark == CAU_WHY_KERNEL_FAILED && runs_newest == CAU_FACT_BAD) {
         lower(facts, CAU_EVIDENCE_FAILED, 0); /* whatever else was rolled back */
     } else if (about_boot && runs_newest != CAU_FACT_GOOD) {

@@ -258,10 +258,13 @@ void node_restart(struct node_job *job)
         CAU_OWNED char *unfinished = node_packages_unfinished();
         unfinished = unfinished != NULL ? unfinished : rpm_unfinished();
         CAU_OWNED char *unfit = unfinished == NULL ? next_boot_check(job) : NULL;
+        CAU_OWNED char *bad_file = next_boot_check_files(job, true);
         if (unfinished != NULL) { /* it might not come up again */
             node_say_end(job, CAU_RC_FAILED, 0, "%s", unfinished);
         } else if (unfit != NULL) {
             node_say_end(job, CAU_RC_FAILED, 0, "not restarted: %s", unfit);
+        } else if (bad_file != NULL) {
+            node_say_unfit(job, CAU_WHY_WOULD_NOT_RETURN, 0, bad_file);
         } else {
             begin(job, boot);
         }

@@ -6,6 +6,7 @@
 #include "real-backend/node/stack.h"
 
 #include "core/util/clock.h"
+#include "real-backend/node/base/boot_files.h"
 #include "real-backend/node/base/busy.h"
 #include "real-backend/node/base/note.h"
 #include "real-backend/node/cluster/look_cluster.h"
@@ -49,6 +50,10 @@ static char *stop_stack(void)
     if (!strv_contains(&active, "pacemaker")) {
         return xstrdup("the cluster stack cannot be stopped: Pacemaker does not run as a unit "
                        "of systemd; see the option stop_cluster_stack");
+    }
+    CAU_OWNED char *bad_file = corosync_conf_check();
+    if (bad_file != NULL) {
+        return xasprintf("the cluster stack was not stopped: %s", bad_file);
     }
     CAU_OWNED char *units = strv_join(&active, " ");
     int rc = node_write(STACK_MARKER, units);

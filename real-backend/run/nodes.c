@@ -86,11 +86,18 @@ static void take(void *ctx, const struct wire_said *said)
     }
 }
 
-/* `extra` (or NULL) is a further request, whose notes are collected. */
+static void ignore_reply(void *ctx, const struct wire_said *reply)
+{
+    (void)ctx;
+    (void)reply;
+}
+
+/* `extra` (or NULL) is a further request, whose notes are collected. With `ping_absent`, the nodes
+ * that are no members are only asked whether they are up. */
 static struct run_told *ask_nodes(const struct real_cluster *cluster, struct snapshot *snapshot,
                                   const struct cau_options *drains,
                                   const struct wire_request *extra, const struct wire_request *own,
-                                  cau_msec patience_ms)
+                                  bool ping_absent, cau_msec patience_ms)
 {
     uint32_t count = 0;
     struct run_told *told = xcalloc(snapshot->node_count + 1, sizeof *told);
@@ -98,7 +105,7 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
     CAU_OWNED struct real_asked *asked = xcalloc(snapshot->node_count, sizeof *asked);
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         struct snapshot_node *node = &snapshot->nodes[i];
-        if (!node->facts.member || node->facts.kind != CAU_KIND_MEMBER) {
+        if ((!node->facts.member && !ping_absent) || node->facts.kind != CAU_KIND_MEMBER) {
             continue;
         }
         asking[i] = (struct asking){
@@ -120,13 +127,18 @@ static struct run_told *ask_nodes(const struct real_cluster *cluster, struct sna
         asked[count++] =
             (struct real_asked){.destination = real_cluster_destination(cluster, node->name),
                                 .requests = asking[i].requests,
-                                .request_count = requests,
-                                .said = take,
+                                .request_count = node->facts.member ? requests : 1,
+                                .said = node->facts.member ? take : ignore_reply,
                                 .ctx = &asking[i]};
     }
     real_ask_each(cluster, asked, count, patience_ms);
     for (uint32_t i = 0; i < count; i++) {
-        struct run_told *result = ((struct asking *)asked[i].ctx)->told;
+        const struct asking *one = asked[i].ctx;
+        struct run_told *result = one->told;
+        if (!one->node->facts.member) {
+            result->is_up_outside = asked[i].answered;
+            continue;
+        }
         if (!asked[i].answered) {
             cau_replace(&result->failure, xstrdup(asked[i].why));
         }
@@ -140,11 +152,11 @@ struct run_told *run_nodes_ask(const struct real_cluster *cluster, struct snapsh
                                const struct wire_request *own, cau_msec patience_ms)
 {
     if (probes == NULL) {
-        return ask_nodes(cluster, snapshot, drains, NULL, own, patience_ms);
+        return ask_nodes(cluster, snapshot, drains, NULL, own, false, patience_ms);
     }
     const struct wire_request check = {
         .verb = WIRE_CHECK, .arguments = probes->list, .argument_count = probes->count};
-    return ask_nodes(cluster, snapshot, drains, &check, own, patience_ms);
+    return ask_nodes(cluster, snapshot, drains, &check, own, false, patience_ms);
 }
 
 struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snapshot *snapshot,
@@ -156,7 +168,7 @@ struct run_told *run_nodes_fetch(const struct real_cluster *cluster, struct snap
             .verb = WIRE_FETCH, .node = snapshot->nodes[i].name, .name = other_file};
     }
     const struct wire_request fetch = {.verb = WIRE_FETCH, .name = file};
-    return ask_nodes(cluster, snapshot, NULL, &fetch, others, patience_ms);
+    return ask_nodes(cluster, snapshot, NULL, &fetch, others, true, patience_ms);
 }
 
 bool run_takes_part(const struct snapshot_node *node, const struct cau_options *options)

@@ -29,6 +29,7 @@ struct run_told {
     struct run_pairs notes;  /* of the probes */
     cau_msec ahead;          /* its clock of ours, at least; negative: behind */
     bool answered;
+    bool is_up_outside; /* it is no member, but its helper runs; only run_nodes_fetch asks that */
 };
 
 /* Sets `drained` and `stuck` from the scheduler's answer to the node's drain. */

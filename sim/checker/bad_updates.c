@@ -102,7 +102,7 @@ static bool explains(const struct sim_checker *c, const struct scenario_update *
         }
     }
     return (failure->why == CAU_WHY_KERNEL_FAILED && update->fate == FATE_FALLS_BACK) ||
-           (failure->why == CAU_WHY_REBOOT_TIMEOUT && update->fate == FATE_KILLS &&
+           (cau_why_is_late_return(failure->why) && update->fate == FATE_KILLS &&
             checker_fitted_policy(c).max_lost_nodes == 0) ||
            (failure->why == CAU_WHY_GATE_STOPPED && update->fails_gate);
 }

@@ -7,14 +7,14 @@
 #include "core/driver/words.h"
 #include "sim/checker/state.h"
 
-#define ABSENT (CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN | CAU_CONDITION_UNREACHABLE)
+#define ABSENT (CAU_CONDITIONS_ABSENT | CAU_CONDITION_UNREACHABLE)
 
 /* The facts about a node that the closing account has to name. */
 static const struct {
     uint32_t conditions; /* any of these names it */
     const char *text;
 } facts[JUDGED_FACTS] = {
-    [FACT_DOWN] = {CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN, "down"},
+    [FACT_DOWN] = {CAU_CONDITIONS_ABSENT, "down"},
     [FACT_SUSPENDED] = {CAU_CONDITION_SUSPENDED, "suspended"},
     [FACT_STANDBY] = {CAU_CONDITION_STANDBY, "in standby"},
     [FACT_MAINTENANCE] = {CAU_CONDITION_MAINTENANCE, "in maintenance mode"},
@@ -480,6 +480,8 @@ static void check_absence(struct sim_checker *c, uint32_t node)
     } else if ((named & CAU_CONDITION_SHUT_DOWN) && judged->holds[FACT_DOWN] &&
                !judged->exit_was_orderly && c->last_cut_change == LONG_AGO) {
         flaw = "was not shut down";
+    } else if ((named & CAU_CONDITION_NOT_JOINED) && !has_way) {
+        flaw = "does not answer";
     }
     if (violates(c, RULE_S67, flaw != NULL)) {
         checker_violation(c, c->now, "S67: %s %s, but the account says otherwise",

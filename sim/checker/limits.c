@@ -140,7 +140,7 @@ void check_storage_wait(struct sim_checker *c, uint32_t coordinator,
 {
     const cau_msec pause = 30000, slack = (2 + record->attempt) * pause + c->in_flight / 1000000;
     struct storage_wait *wait = &result_of(c, coordinator, record->node)->storage;
-    if (record->transient && record->why == CAU_WHY_REBOOT_TIMEOUT) {
+    if (record->transient && cau_why_is_late_return(record->why)) {
         result_of(c, coordinator, record->node)->overdue_at = c->now;
     }
     if (record->transient || record->why == CAU_WHY_WARN_AFTER || cau_final(record->state)) {

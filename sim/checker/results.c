@@ -34,7 +34,7 @@ void check_error(struct sim_checker *c, const struct cau_record *record)
         attempt->other_error = true;
         break;
     }
-    c->run.lost_nodes += record->why == CAU_WHY_REBOOT_TIMEOUT ||
+    c->run.lost_nodes += cau_why_is_late_return(record->why) ||
                          record->why == CAU_WHY_NODE_CRASHED ||
                          (record->why == CAU_WHY_NODE_LOST && c->turns[record->node].worked);
 }

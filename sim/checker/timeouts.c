@@ -232,7 +232,7 @@ void check_timeout_error(struct sim_checker *c, const struct cau_record *record)
 {
     const struct cau_policy *policy = &run_options(c)->policy;
     const struct turn_state *turn = &c->turns[record->node];
-    if ((record->why == CAU_WHY_REBOOT_TIMEOUT || record->why == CAU_WHY_NOT_RESTARTED) &&
+    if ((cau_why_is_late_return(record->why) || record->why == CAU_WHY_NOT_RESTARTED) &&
         turn->attempt.restart_sent_at != 0) {
         check_waited(c, record->node, c->now - turn->attempt.restart_sent_at,
                      policy->reboot_timeout_ms, "reboot_timeout_minutes", EXEMPT_NONE);

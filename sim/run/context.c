@@ -100,6 +100,7 @@ static bool can_cause(const struct scenario_update *update, uint8_t why)
         return update->fate == FATE_LOOPS;
     case CAU_WHY_KERNEL_FAILED:
     case CAU_WHY_REBOOT_TIMEOUT:
+    case CAU_WHY_NOT_REJOINED:
         return downs_node || update->fate == FATE_FALLS_BACK;
     case CAU_WHY_NODE_CRASHED:
     case CAU_WHY_OFFLINE_AT_START:

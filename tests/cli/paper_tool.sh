@@ -55,12 +55,18 @@ identify() {
     while read -r name && [ "$name" != "$host" ]; do node_id=$((node_id + 1)); done <"$paper/nodes"
 }
 
+# A node with the file PAPER/NODE/outside is up, but runs no cluster software.
+case $tool in
+cibadmin | crm_* | corosync-*) [ ! -e "${CAUCUS_NODE_ROOT:-$paper}/outside" ] || exit 102 ;;
+esac
+
 case $tool in
 ssh)
     while [ "$1" != -- ]; do shift; done
     node=${2#*@}
     echo "$node" >>"$paper/logins"
-    grep -qx "$node" "$paper/members" || { echo "ssh: $node: No route to host" >&2 && exit 255; }
+    [ -e "$paper/$node/outside" ] || grep -qx "$node" "$paper/members" ||
+        { echo "ssh: $node: No route to host" >&2 && exit 255; }
     echo $$ >>"$paper/$node/sessions"
     set --
     [ ! -e "$paper/$node/enter" ] || set -- "$paper/$node/enter" # see paper_apt.sh
@@ -109,6 +115,10 @@ boot) # NODE JOB: the node goes down with its processes, and joins again; needs 
     "$paper/bin/converge" --node-down "$1"
     find "$paper/$1/run" -mindepth 1 -delete
     cat /proc/sys/kernel/random/uuid >"$paper/$1/boot_id"
+    if [ -e "$paper/$1/fails-at-boot" ]; then # it has the name of a unit
+        echo "$(cat "$paper/$1/fails-at-boot") failed" >>"$paper/$1/units"
+        exec touch "$paper/$1/outside"
+    fi
     "$paper/bin/converge" --node-up "$1"
     echo "$1" >>"$paper/members"
     ;;

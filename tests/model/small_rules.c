@@ -127,7 +127,7 @@ static void judge_node_result(struct small_model *model, const struct small_clus
                     !observed || (small_is_member(node) && !node->crashed));
     }
     if (observed && node->status != CAU_STATUS_NONE) {
-        bool down = (node->conditions & (CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN)) != 0;
+        bool down = (node->conditions & CAU_CONDITIONS_ABSENT) != 0;
         bool suspended = (node->conditions & CAU_CONDITION_SUSPENDED) != 0;
         small_judge(model, SMALL_RULE_NAMED,
                     down == !small_is_member(node) && suspended == node->standby);

@@ -4,7 +4,7 @@
 #include "sim/run/expect.h"
 #include "tests/lib/forms.h"
 
-#define AWAY (CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN)
+#define AWAY CAU_CONDITIONS_ABSENT
 #define OUT                                                                                        \
     (AWAY | CAU_CONDITION_UNREACHABLE | CAU_CONDITION_SUSPENDED | CAU_CONDITION_STANDBY |          \
      CAU_CONDITION_MAINTENANCE)
@@ -16,7 +16,8 @@ static const struct {
 } facts_by_condition[] = {
     {CAU_CONDITION_DOWN, "Down"},
     {CAU_CONDITION_SHUT_DOWN, "ShutDown"},
-    {AWAY | CAU_CONDITION_UNREACHABLE, "Down ShutDown Unreachable"},
+    {CAU_CONDITION_NOT_JOINED, "NotJoined"},
+    {AWAY | CAU_CONDITION_UNREACHABLE, "Down ShutDown NotJoined Unreachable"},
     {CAU_CONDITION_UNFENCED, "Unfenced"},
     {CAU_CONDITION_BLOCKED, "Blocked"},
     {CAU_CONDITION_SUSPENDED, "Suspended"},

@@ -37,7 +37,8 @@ static bool may_be_an_update(const struct cau_report *report)
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         possible |= cau_reason_has(node->error.why, CAU_REASON_NAMES_SERVICE) ||
-                    (node->changed && node->has_failed && node->error.why != CAU_WHY_NODE_LOST);
+                    (node->changed && node->has_failed && node->error.why != CAU_WHY_NODE_LOST &&
+                     node->error.why != CAU_WHY_WOULD_NOT_RETURN);
     }
     return possible;
 }

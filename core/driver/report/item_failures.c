@@ -1,5 +1,6 @@
 /* The items for what went wrong in a run, and the steps that its reasons call for. */
 #include "core/driver/report/item_sources.h"
+#include "core/mark.h"
 
 #define UPDATES_LISTED 3u
 
@@ -26,7 +27,7 @@ static bool is_back(const struct item_sources *from, struct cau_failure_report f
     const uint32_t away =
         CAU_CONDITIONS_ABSENT | CAU_CONDITION_UNREACHABLE | CAU_CONDITION_SUSPENDED;
     int why = failure.why;
-    bool was_away = why == CAU_WHY_REBOOT_TIMEOUT || why == CAU_WHY_NODE_CRASHED ||
+    bool was_away = cau_why_is_late_return(why) || why == CAU_WHY_NODE_CRASHED ||
                     why == CAU_WHY_OFFLINE_AT_START || why == CAU_WHY_DRAIN_FENCED ||
                     (cau_reason_has(why, CAU_REASON_NODE_DOWN) && why != CAU_WHY_NODE_UNCLEAN);
     return was_away && standing->observed && !standing->no_quorum && !standing->unsettled &&
@@ -40,7 +41,7 @@ static enum cau_item_id choose_step(const struct item_sources *from,
     /* The steps for these conditions are more specific than the hint of any reason. */
     const uint32_t advised = CAU_CONDITIONS_ABSENT | CAU_CONDITION_UNFENCED |
                              CAU_CONDITION_BLOCKED | CAU_CONDITION_OLD_KERNEL;
-    bool is_late = failure.why == CAU_WHY_REBOOT_TIMEOUT;
+    bool is_late = cau_why_is_late_return(failure.why);
     enum cau_item_id step = step_of(failure.why);
     if (step != CAU_ADVICE_REMEDY && step != CAU_ADVICE_RECONNECT) {
         return step;

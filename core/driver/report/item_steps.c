@@ -35,7 +35,7 @@ static void advise_on_each_node(struct cau_items *items, const struct cau_standi
 /* Returns whether another banned copy of the service stopped later, and so lacks fewer writes. */
 static bool has_newer_copy(const struct cau_standing *standing, const struct cau_banned_copy *ban)
 {
-    STRV down = cau_standing_nodes_with(standing, CAU_CONDITION_DOWN);
+    STRV down = cau_standing_nodes_with(standing, CAU_CONDITION_DOWN | CAU_CONDITION_NOT_JOINED);
     for (size_t i = 0; ban->since != 0 && i < standing->ban_count; i++) {
         const struct cau_banned_copy *other = &standing->bans[i];
         if (other->since > ban->since && strcmp(other->service, ban->service) == 0 &&
@@ -71,6 +71,7 @@ void cau_items_add_repairs(struct cau_items *items, const struct cau_standing *s
 {
     cau_items_add_urgent_steps(items, standing);
     advise_on_nodes(items, standing, CAU_CONDITION_DOWN, CAU_ADVICE_BRING_BACK);
+    advise_on_nodes(items, standing, CAU_CONDITION_NOT_JOINED, CAU_ADVICE_REJOIN);
     advise_on_nodes(items, standing, CAU_CONDITION_LOCKED_OUT, CAU_ADVICE_UPGRADE_PACEMAKER);
     advise_on_nodes(items, standing, CAU_CONDITION_UNREACHABLE, CAU_ADVICE_RECONNECT);
     advise_on_nodes(items, standing, CAU_CONDITION_OLD_KERNEL, CAU_ADVICE_FIX_KERNEL);
@@ -143,7 +144,8 @@ static void advise_on_absences(struct cau_items *items, const struct cau_report 
         advise_on_nodes(items, &failed, CAU_CONDITION_MAINTENANCE, CAU_ADVICE_END_MAINTENANCE);
     }
     if ((standing->no_quorum || standing->unsettled || is_about_votes(report->first_cause.why)) &&
-        !any_node_has(standing, CAU_CONDITION_DOWN) && !standing->no_witness) {
+        !any_node_has(standing, CAU_CONDITION_DOWN | CAU_CONDITION_NOT_JOINED) &&
+        !standing->no_witness) {
         CAU_ADD(items, CAU_ADVICE_CHECK_VOTES, 0);
     }
 }

@@ -5,8 +5,6 @@
 #include "core/time.h"
 #include "core/util/strv.h"
 
-#define CAU_CONDITIONS_ABSENT (CAU_CONDITION_DOWN | CAU_CONDITION_SHUT_DOWN)
-
 struct cau_node_standing {
     const char *name;    /* borrowed */
     uint32_t conditions; /* enum cau_condition */

@@ -1,6 +1,7 @@
 /* See next_boot.h. */
 #include "real-backend/node/base/next_boot.h"
 
+#include "real-backend/node/base/boot_files.h"
 #include "real-backend/node/base/bootloader.h"
 #include "real-backend/node/base/kernel.h"
 #include "real-backend/node/base/modules.h"
@@ -46,6 +47,12 @@ char *next_boot_check(struct node_job *job)
         node_say_note(job, "boot", note);
     }
     return release != NULL ? next_boot_check_kernel(release) : NULL;
+}
+
+char *next_boot_check_files(const struct node_job *job, bool boots)
+{
+    char *problem = job->clusterless ? NULL : corosync_conf_check();
+    return problem == NULL && boots ? fstab_check() : problem;
 }
 
 /* A node that has not run a service yet may not have loaded its module. */

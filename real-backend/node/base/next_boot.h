@@ -12,6 +12,10 @@ char *next_boot_check_kernel(const char *release);
  * a note. */
 char *next_boot_check(struct node_job *job);
 
+/* Returns why the node's own configuration would keep it from returning, malloc'd; else NULL.
+ * Without `boots`, only its cluster software is restarted. See boot_files.h. */
+char *next_boot_check_files(const struct node_job *job, bool boots);
+
 /* After a scan or an installation: reports that result and other missing modules as omissions. */
 void next_boot_report(struct node_job *job);
 

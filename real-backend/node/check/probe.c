@@ -3,6 +3,7 @@
 
 #include "core/util/file.h"
 #include "core/util/plain.h"
+#include "real-backend/node/base/boot_files.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/base/self.h"
 #include "real-backend/node/base/xml.h"
@@ -122,6 +123,22 @@ static void restart(const struct probe *probe)
             strcmp(columns.list[columns.count - 1], "block") == 0) {
             probe_say(probe, "systemd-inhibit --list", "%s inhibits restarts", columns.list[0]);
         }
+    }
+}
+
+static void boot_files(const struct probe *probe)
+{
+    CAU_OWNED char *corosync = probe->job->clusterless ? NULL : corosync_conf_check();
+    CAU_OWNED char *fstab = fstab_check();
+    if (corosync != NULL) {
+        probe_say(probe, "${EDITOR:-vi} " COROSYNC_CONF,
+                  "will not be restarted, because it might not rejoin: %s", corosync);
+    }
+    if (fstab != NULL) {
+        probe_say(probe, "${EDITOR:-vi} " FSTAB,
+                  "will not be restarted, because it would not boot: %s; correct the entry, or "
+                  "add the option nofail",
+                  fstab);
     }
 }
 
@@ -284,6 +301,7 @@ static const struct {
     {"auto-updates", probe_auto_updates},
     {"sources", probe_sources},
     {"restart", restart},
+    {"boot-files", boot_files},
     {"proxy", probe_proxy},
     {"role-installed", role},
     {"plugins", plugin},

@@ -96,14 +96,17 @@ void plugin_ask(struct plugin_order *order, struct plugin_end *ret)
 /* A job that asks a plug-in. */
 struct talk {
     struct node_job *job;
-    struct utsname running; /* INSTALL */
-    char *kernel;           /* ... which waited for a restart before it, or NULL */
-    bool told;              /* ... that another one does now */
+    struct utsname running;            /* INSTALL */
+    char *kernel;                      /* ... which waited for a restart before it, or NULL */
+    bool told;                         /* ... that another one does now */
+    bool offers_restart, offers_stack; /* SCAN: some update has that flag */
 };
 
 static void pass_update(void *ctx, const struct wire_update *update)
 {
-    const struct talk *talk = ctx;
+    struct talk *talk = ctx;
+    talk->offers_restart |= update->outcome == CAU_UPDATE_OFFERED && update->restart;
+    talk->offers_stack |= update->outcome == CAU_UPDATE_OFFERED && update->cluster_stack;
     node_say_update(talk->job, update);
 }
 
@@ -187,6 +190,15 @@ static void run_between(const struct plugin_order *order, plugin_step *before, p
     }
 }
 
+/* A restart would be refused in the end, so the scan fails, and the node is not drained in vain. */
+static char *check_return(const struct plugin_order *scan)
+{
+    const struct talk *talk = scan->ctx;
+    return !scan->request->skip_checks && (talk->offers_restart || talk->offers_stack)
+               ? next_boot_check_files(talk->job, talk->offers_restart)
+               : NULL;
+}
+
 static void carry_out(struct node_job *job, const struct plugin_order *order, plugin_step *before,
                       plugin_step *after)
 {
@@ -216,7 +228,13 @@ static void carry_out(struct node_job *job, const struct plugin_order *order, pl
     if (verb != PLUGIN_STAGE && !node_canceled()) {
         next_boot_report(job);
     }
-    say_end(job, &end);
+    CAU_OWNED char *bad_file =
+        verb == PLUGIN_SCAN && end.code == CAU_RC_OK ? check_return(order) : NULL;
+    if (bad_file != NULL) {
+        node_say_unfit(job, CAU_WHY_WOULD_NOT_RETURN, 0, bad_file);
+    } else {
+        say_end(job, &end);
+    }
 }
 
 /* The run's id, for plug-ins that remember. A helper that is not told it takes the owner of the

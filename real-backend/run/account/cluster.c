@@ -121,7 +121,7 @@ static void add_nodes(struct cau_standing *standing, const struct snapshot *snap
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
         const struct snapshot_node *node = &snapshot->nodes[i];
         struct cau_node_facts facts = node->facts;
-        facts.reachable = told[i].answered;
+        facts.reachable = told[i].answered || told[i].is_up_outside;
         bool marked = marks_find(marks, node->name) != NULL;
         bool locked_out = json_get_bool(past_node(past, node->name), "LockedOut");
         cau_standing_add_node(standing, node->name,

@@ -248,6 +248,19 @@ static void ask_plugins(struct check *check)
     }
 }
 
+/* The repositories are those of the package manager that the options name, or else the node's. */
+static void ask_sources(struct check *check)
+{
+    const struct cau_options *options = &check->request->options;
+    const char *manager = "";
+    for (uint32_t i = 0; i < options->plugin_name_count; i++) {
+        const char *name = options->plugin_names[i];
+        manager =
+            streq(name, "apt") || streq(name, "dnf") || streq(name, "zypper") ? name : manager;
+    }
+    check_ask(check, "sources", manager);
+}
+
 static bool all_nodes_report(const struct check *check, const struct wire_pair *note)
 {
     EACH_NODE(i)
@@ -357,10 +370,12 @@ const struct check_rule check_rules[] = {
     /* No timer of unattended-upgrades, dnf-automatic, os-update or transactional-update installs
      * updates. Cron jobs and your own timers are not detected. */
     {"auto-updates", CHECK_ERROR | CHECK_QUICK, ask, check_said, NULL},
-    /* All nodes have the same repositories enabled; none is contacted. Accounts and queries in URLs
-     * are neither compared nor shown. A path component that may be a token (16 characters or more,
-     * with a digit or a capital letter) is shown as a checksum. */
-    {"sources", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask, check_same_settings, NULL},
+    /* All nodes have the same repositories enabled, and the same lock on their release
+     * (`releasever`). No repository is contacted. Accounts and queries in URLs are neither compared
+     * nor shown. A path component that may be a token (16 characters or more, with a digit or a
+     * capital letter) is shown as a checksum. */
+    {"sources", CHECK_WARNING | CHECK_QUICK | CHECK_SEVERAL, ask_sources, check_same_settings,
+     NULL},
     /* `reboot.target` is not masked, and no program inhibits a shutdown. */
     {"restart", CHECK_WARNING | CHECK_QUICK, ask, check_said, NULL},
     /* The package managers of all nodes use the same proxy, or none. */
@@ -395,6 +410,10 @@ const struct check_rule check_rules[] = {
     {"unused-options", CHECK_WARNING | CHECK_OFFLINE, NULL, options_work, NULL},
     /* `/boot` has space for one more kernel, and `/usr` and `/var` have 500 MiB free. */
     {"room", CHECK_WARNING, ask, check_said, NULL},
+    /* Each node [could come back](NODES.md#before-a-restart) from a restart: its `corosync.conf`
+     * has the quorum settings and nodes that Corosync runs with, and `/etc/fstab` would not stop
+     * the boot. A run does not restart a node that fails this. */
+    {"boot-files", CHECK_ERROR | CHECK_QUICK, ask, check_said, NULL},
     /* `/var/lib/caucus` can be written on every node, and on this machine if it keeps the runs. */
     {"writable", CHECK_ERROR | CHECK_QUICK, ask, writable, NULL},
     /* Only root can change the packages that are kept for a rollback. */
