@@ -408,6 +408,13 @@ static void add_updates(struct output *out, const struct run *run)
         if (run->nodes[n].undo_obstacle != NULL) {
             output_paragraph(out, "%s: %s", run->nodes[n].name, run->nodes[n].undo_obstacle);
         }
+        for (size_t i = 0; i < run->nodes[n].edit_count; i++) {
+            const struct run_edit *edit = &run->nodes[n].edits[i];
+            output_paragraph(out, "%s: the edited file %s %s %s.", run->nodes[n].name, edit->path,
+                             edit->replaced ? "is no longer in effect, and was saved as"
+                                            : "was kept, and the package's version is",
+                             edit->sibling);
+        }
     }
 }
 

@@ -24,6 +24,15 @@ void reader_left_out(struct reader *reader, const cJSON *result, struct run_node
             (struct run_removal){json_text(reader, item, "PackageName"),
                                  json_text(reader, item, "PreviousVersion")};
     }
+    const cJSON *edits = json_get_array(result, "EditedFiles");
+    if (edits != NULL) {
+        node->edit_count = 0;
+    }
+    JSON_FOR_EACH (item, edits) {
+        *RUN_APPEND(reader->run->memory, node->edits, node->edit_count) =
+            (struct run_edit){json_text(reader, item, "Path"), json_text(reader, item, "Sibling"),
+                              json_get_bool(item, "Replaced")};
+    }
     if (!cJSON_IsArray(list)) {
         return;
     }

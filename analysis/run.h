@@ -82,6 +82,12 @@ struct run_removal {
     const char *name, *version;
 };
 
+/* An edited configuration file that an update has replaced, or given a new sibling. */
+struct run_edit {
+    const char *path, *sibling;
+    bool replaced;
+};
+
 struct run_node {
     const char *name;
     const char *site;            /* or "" */
@@ -105,6 +111,8 @@ struct run_node {
     size_t omission_count;
     struct run_removal *removals; /* packages that its updates removed */
     size_t removal_count;
+    struct run_edit *edits;
+    size_t edit_count;
     const char *undo_obstacle; /* or NULL */
     bool restart_pending, left_suspended, details_missing, excluded;
 };

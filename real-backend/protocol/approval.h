@@ -7,7 +7,12 @@
  *     not NAME=*       but not of this one,
  *     not ID           and not this version.
  *
- * The ids of such a list are only permitted: a scan does not fail if one is unavailable. */
+ * The ids of such a list are only permitted: a scan does not fail if one is unavailable.
+ *
+ * The list of a saved plan also limits which old kernels apt removes:
+ *
+ *     only planned removals
+ *     remove NODE NAME=VERSION */
 #ifndef PROTOCOL_APPROVAL_H
 #define PROTOCOL_APPROVAL_H
 
@@ -17,6 +22,8 @@
 #define APPROVAL_ANY          "any "
 #define APPROVAL_NOT          "not "
 #define APPROVAL_ALL_VERSIONS "=*"
+#define APPROVAL_ONLY_PLANNED "only planned removals"
+#define APPROVAL_REMOVAL      "remove %s %s"
 
 bool approval_has_rules(const struct strv *list);
 

@@ -33,7 +33,8 @@ repository_add() {
         >"$root/etc/yum.repos.d/$1.repo"
 }
 
-build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix), own_folder
+build() { # also by variable: header (a line of the spec), posttrans, bytes (of its file), reboot (with fix), own_folder,
+    # config_flags (of its conffile)
     folder=/${place-usr/share/$1}
     cat >"$root/tmp/spec" <<END
 Name: $1
@@ -61,7 +62,7 @@ ${posttrans-}
 %files
 ${own_folder:+%dir $folder}
 $folder/version
-${conffile:+%config(noreplace) /etc/$1.conf}
+${conffile:+%config${config_flags-(noreplace)} /etc/$1.conf}
 END
     inside rpmbuild -bb --quiet -D '_topdir /tmp/build' -D '_rpmdir /srv/updates' -D '__os_install_post %nil' \
         -D '_build_name_fmt %{NVRA}.rpm' /tmp/spec

@@ -48,6 +48,8 @@ char *cau_account_format_notice(const struct cau_items *items, const struct cau_
     }
     cau_text_say(&text, warnings.count > 0 ? ", WITH UNEXPECTED DOWNTIME" : "");
     strv_add_all(&causes, &warnings);
+    STRV replaced = cau_account_lines(items, "Replaced");
+    strv_add_all(&causes, &replaced);
     if (left_out->count > 0 && strlen(left_out->list[0].message) <= NOTICE_DETAIL_MAX) {
         strv_addf(&causes, "%s%s", left_out->list[0].message,
                   left_out->count > 1 ? "; more in the report" : "");

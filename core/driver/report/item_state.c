@@ -2,6 +2,7 @@
 #include "core/driver/report/item_sources.h"
 #include "core/driver/times.h"
 
+#define EDITS_LISTED    5u
 #define WITHHELD_LISTED 10u
 #define OMISSIONS_KEPT  3u /* in the short form */
 
@@ -241,6 +242,26 @@ static void add_omissions(struct cau_items *items, const struct cau_report *repo
     }
 }
 
+/* After an automatic rollback of the node, only that report knows which edits are still lost. */
+static void add_replaced_edits(const struct item_sources *from)
+{
+    for (size_t i = 0; i < from->report->node_count; i++) {
+        const struct cau_node_result *node = &from->report->nodes[i];
+        const struct cau_node_result *undone = cau_report_node(from->last, node->name);
+        STRV siblings = {0};
+        JSON_FOR_EACH (file,
+                       json_get_array((undone->changed ? undone : node)->json, "EditedFiles")) {
+            if (json_get_bool(file, "Replaced")) {
+                strv_add(&siblings, json_get_string(file, "Sibling", ""));
+            }
+        }
+        if (siblings.count > 0) {
+            CAU_OWNED char *list = cau_join_names(&siblings, EDITS_LISTED);
+            CAU_ADD(from->items, CAU_ITEM_EDIT_REPLACED, .node = node->name, .detail = list);
+        }
+    }
+}
+
 void items_add_end_state(const struct item_sources *from)
 {
     add_health(from->items, from->last);
@@ -249,6 +270,7 @@ void items_add_end_state(const struct item_sources *from)
     for (uint32_t i = 0; i < warnings.count; i++) {
         CAU_ADD(from->items, CAU_ITEM_WARNING, .detail = warnings.list[i]);
     }
+    add_replaced_edits(from);
     add_omissions(from->items, from->report);
     items_add_simulated(from, CAU_ITEM_LATER, "Later", 1);
 }

@@ -13,6 +13,8 @@ static const struct plugin_argument arguments[] = {
     {"Conffiles", "keep", APT_CONFFILES, false},
     {"LockWait", PKG_LOCK_WAIT, APT_LOCK_WAIT, false},
     {"AllowRemove", "false", "true: updates may remove packages", false},
+    {"RemoveOldKernels", "true", "true: remove unneeded kernels before installing a new one",
+     false},
     {"NeedRestart", "true", "true: restart the node if services still run replaced files", false},
     {PLUGIN_UNDO, "", UNDO_HELP, false},
     {"UndoAnyway", "", UNDO_ANYWAY_HELP, false},
@@ -51,7 +53,9 @@ void apt_answer(const struct plugin_request *request, const struct apt_release *
 {
     struct apt_options options = {.release = release};
     bool good = pkg_options_read(&options.common, request) &&
-                pkg_one_of(request, "Conffiles", "keep", "new", "keep", &options.conffiles_new);
+                pkg_one_of(request, "Conffiles", "keep", "new", "keep", &options.conffiles_new) &&
+                pkg_one_of(request, "RemoveOldKernels", "false", "true",
+                           release == NULL ? "true" : "false", &options.remove_old_kernels);
     if (good && pkg_is_restart_request(request)) {
         apt_answer_restart(request, &options);
     } else if (good && request->verb == PLUGIN_PROBE) {

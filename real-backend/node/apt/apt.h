@@ -123,7 +123,7 @@ struct apt_options {
     struct pkg_options common;
     struct strv frozen; /* what simulations must not change: NAME=VERSION, or NAME- if absent */
     struct strv preferences; /* records that simulations put before the node's; see policy.h */
-    bool conffiles_new;
+    bool conffiles_new, remove_old_kernels;
 };
 
 /* argv of apt-get with what every call has. */
@@ -166,9 +166,10 @@ char *apt_sentence(const char *what, const struct node_tool *run);
 /* ---- the check of space (room.c) ---- */
 
 /* Do the changes fit where they are written, and what has to be finished (`repairs`: names)? NULL,
- * or a sentence with each file system that is too full. For `scan`, see struct room. */
+ * or a sentence with each file system that is too full. `freed` bytes are first deleted in /boot.
+ * For `scan`, see struct room. */
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct strv *repairs, const struct plugin_request *scan);
+                     const struct strv *repairs, uint64_t freed, const struct plugin_request *scan);
 
 /* ---- restarts (restart.c) ---- */
 

@@ -8,6 +8,8 @@
 
 #include "core/util/file.h"
 #include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/apt/inventory.h"
+#include "real-backend/node/apt/old_kernels.h"
 #include "real-backend/node/base/job.h"
 
 #include <errno.h>
@@ -148,13 +150,15 @@ static void install_all(struct apt_work *work)
     bool again;
     pkg_be_patient();
     apt_tell_lock();
+    edits_begin(work->request->run, apt_list_conffiles);
     if (apt_interrupted(&work->state)) {
         repair(work);
         read_state_again(work);
     }
     apt_work_todo(&ids, work, &again);
     if (work->why == NULL && ids.count > 0 && !pkg_asked_to_end() &&
-        apt_work_is_exact(work, &ids) && is_staged(work, &ids, &how) && commit(work)) {
+        apt_work_is_exact(work, &ids) && is_staged(work, &ids, &how) && commit(work) &&
+        old_kernels_remove(work, &ids)) {
         apt_failures_done(&work->failures); /* apt-get tries those again */
         apt_failures_done(&work->spoken);
         run_install(work, &ids, how, again);
@@ -243,6 +247,8 @@ void apt_install(const struct plugin_request *request, const struct apt_options 
         install_all(&work);
         apt_undo_forget_unchanged(&work);
         apt_undo_report_removals(request, options);
+        old_kernels_report(request, &work.state);
+        edits_report(request->run, apt_list_conffiles);
         work.ended = pkg_asked_to_end();
         report_installed(&work, &before);
     } else {

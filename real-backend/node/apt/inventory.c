@@ -52,6 +52,19 @@ static bool list_conffiles(const struct apt_package *package, struct strv *prese
     return output != NULL;
 }
 
+void apt_list_conffiles(struct strv *ret)
+{
+    CAU_OWNED char *status = node_read("/var/lib/dpkg/status");
+    bool in_field = false, current;
+    for (char *rest = status, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (*line != ' ') {
+            in_field = streq(line, "Conffiles:");
+        } else if (in_field && apt_split_conffile(line + 1, &current) != NULL) {
+            strv_add(ret, line + 1);
+        }
+    }
+}
+
 bool apt_list_files(const struct apt_package *package, struct strv *ret)
 {
     CAU_OWNED char *path = xasprintf("/var/lib/dpkg/info/%s.list", package->full);

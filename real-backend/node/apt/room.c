@@ -93,11 +93,13 @@ static void unpack_all(struct room *room, const struct apt_state *state,
     CAU_OWNED uint64_t *before = xcalloc(changes->count, sizeof *before);
     STRV argv = {0};
     uint32_t count = 0;
+    bool keeps_old = room_has_snapshots("/usr");
     strv_split(&argv, "dpkg-query -L", " ");
     for (uint32_t i = 0; i < changes->count; i++) {
         const struct apt_change *change = &changes->list[i];
         const struct apt_package *package = apt_state_find(state, change->name);
-        uint64_t old = package == NULL || *change->old == '\0' ? 0 : package->installed;
+        uint64_t old =
+            package == NULL || *change->old == '\0' || keeps_old ? 0 : package->installed;
         if (package == NULL || *change->old == '\0' || apt_is_kernel(change->name)) {
             unpack_to_usr(room, change, old);
         } else {
@@ -129,7 +131,7 @@ static bool renews_initrd(const struct apt_state *state, const char *name)
 }
 
 static void boot_all(struct room *room, const struct apt_state *state,
-                     const struct apt_changes *changes, const struct strv *repairs)
+                     const struct apt_changes *changes, const struct strv *repairs, uint64_t freed)
 {
     uint64_t kernels = 0, initrds = 0;
     bool renews = false;
@@ -142,13 +144,13 @@ static void boot_all(struct room *room, const struct apt_state *state,
         renews = renews || renews_initrd(state, repairs->list[i]);
     }
     initrds += kernels + (renews ? 1 : 0);
-    room_need_boot(room, kernels, initrds);
+    room_need_boot(room, kernels, initrds, freed);
 }
 
 /* ---- all together ---- */
 
 char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *changes,
-                     const struct strv *repairs, const struct plugin_request *scan)
+                     const struct strv *repairs, uint64_t freed, const struct plugin_request *scan)
 {
     struct room room = {.scan = scan};
     uint64_t download = 0;
@@ -160,6 +162,6 @@ char *apt_room_lacks(const struct apt_state *state, const struct apt_changes *ch
     room_need(&room, "/usr", 0, changes->count > 0 ? ROOM_SPARE : 0);
     room_need(&room, "/var/lib/dpkg", 0, changes->count > 0 ? ROOM_SPARE : 0);
     unpack_all(&room, state, changes);
-    boot_all(&room, state, changes, repairs);
+    boot_all(&room, state, changes, repairs, freed);
     return room_end(&room);
 }

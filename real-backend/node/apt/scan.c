@@ -10,6 +10,8 @@
 #include "real-backend/node/apt/apt.h"
 
 #include "real-backend/node/apt/dpkg_state.h"
+#include "real-backend/node/apt/inventory.h"
+#include "real-backend/node/apt/old_kernels.h"
 #include "real-backend/node/apt/policy.h"
 #include "real-backend/node/apt/undo.h"
 #include "real-backend/node/base/job.h"
@@ -604,10 +606,15 @@ void apt_scan(const struct plugin_request *request, const struct apt_options *op
 {
     struct scan scan = {.request = request, .options = *options};
     apt_undo_report_removals(request, options);
+    edits_report(request->run, apt_list_conffiles);
     proxy_report_unused_scripts();
     CAU_OWNED char *why = look(&scan), *unfit = NULL;
-    if (why == NULL && !request->skip_checks) {
-        unfit = apt_room_lacks(&scan.state, &scan.changes, &scan.repairs, request);
+    if (why == NULL) {
+        old_kernels_report(request, &scan.state);
+        uint64_t freed = old_kernels_choose(request, options, &scan.state, &scan.changes);
+        if (!request->skip_checks) {
+            unfit = apt_room_lacks(&scan.state, &scan.changes, &scan.repairs, freed, request);
+        }
     }
     if (why != NULL) {
         plugin_say_failed(100, "%s", why);

@@ -300,7 +300,7 @@ static char *simulate(void *context, const struct undo_plan *plan, struct strv *
                   package != NULL ? package->version : "");
     }
     bool checks = work->request->verb == PLUGIN_SCAN && !work->request->skip_checks;
-    return checks ? apt_room_lacks(&work->state, &changes, &(struct strv){0}, NULL) : NULL;
+    return checks ? apt_room_lacks(&work->state, &changes, &(struct strv){0}, 0, NULL) : NULL;
 }
 
 /* Is it in its old version after the rollback? work->state is that before the transaction. */
@@ -425,6 +425,7 @@ static struct undo undo_of(struct apt_work *work)
         .apply = apply,
         .wants_restart = wants_restart,
         .kernel_files = list_kernel_files,
+        .configuration_files = apt_list_conffiles,
     };
     return (struct undo){"apt", work->request, &manager, work};
 }

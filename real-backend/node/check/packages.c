@@ -3,6 +3,7 @@
 #include "real-backend/node/apt/dpkg_state.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/base/environment.h"
+#include "real-backend/node/base/kernel.h"
 #include "real-backend/node/check/probe.h"
 #include "real-backend/node/packages/proxy.h"
 #include "real-backend/node/packages/room.h"
@@ -18,23 +19,40 @@
 static const struct manager {
     const char *name, *repair, *clean;
     const char *repositories, *proxy_file; /* NULL: apt, which is asked instead */
+    const char *release_locks[4];          /* files that can set $releasever; the first counts */
 } managers[] = {
-    {"apt", "dpkg --configure -a && apt-get --fix-broken install",
-     "apt-get clean && apt-get autoremove", NULL, NULL},
-    {"dnf", "dnf check", "dnf clean packages && dnf remove --oldinstallonly",
-     "/etc/yum.repos.d/*.repo", "/etc/dnf/dnf.conf"},
-    {"zypper", "zypper verify", "zypper clean && zypper purge-kernels", "/etc/zypp/repos.d/*.repo",
-     "/etc/sysconfig/proxy"},
+    {"apt",
+     "dpkg --configure -a && apt-get --fix-broken install",
+     "apt-get clean && apt-get autoremove",
+     NULL,
+     NULL,
+     {NULL}},
+    {"dnf",
+     "dnf check",
+     "dnf clean packages && dnf remove --oldinstallonly",
+     "/etc/yum.repos.d/*.repo",
+     "/etc/dnf/dnf.conf",
+     {"/etc/dnf/dnf.conf", "/etc/dnf/vars/releasever", "/etc/yum/vars/releasever"}},
+    {"zypper",
+     "zypper verify",
+     "zypper clean && zypper purge-kernels",
+     "/etc/zypp/repos.d/*.repo",
+     "/etc/sysconfig/proxy",
+     {"/etc/zypp/vars.d/releasever"}},
 };
 
-static const struct manager *manager(void)
+static const struct manager *find_manager(const char *name)
 {
-    const char *name = node_package_manager();
     size_t i = ARRAY_SIZE(managers) - 1;
     while (i > 0 && strcmp(managers[i].name, name) != 0) {
         i--;
     }
     return &managers[i];
+}
+
+static const struct manager *manager(void)
+{
+    return find_manager(node_package_manager());
 }
 
 /* ---- settings ---- */
@@ -171,19 +189,41 @@ static void apt_sources(const struct probe *probe)
     }
 }
 
-static void say_repository(const struct probe *probe, const char *section, const char *remedy)
+/* Returns whether the repository is enabled, and its address depends on the release. */
+static bool say_repository(const struct probe *probe, const char *section, const char *remedy)
 {
     CAU_OWNED char *metalink = setting(section, "metalink", "");
     CAU_OWNED char *mirrors = setting(section, "mirrorlist", metalink);
     CAU_OWNED char *url = setting(section, "baseurl", mirrors);
-    if (*url != '\0' && is_on(section, "enabled", "1")) {
-        probe_say(probe, remedy, "%.*s] %s", (int)strcspn(section, "]\n"), section, bare(url));
+    if (*url == '\0' || !is_on(section, "enabled", "1")) {
+        return false;
+    }
+    bool uses_release = strstr(url, "$releasever") != NULL || strstr(url, "${releasever") != NULL;
+    probe_say(probe, remedy, "%.*s] %s", (int)strcspn(section, "]\n"), section, bare(url));
+    return uses_release;
+}
+
+/* Reports the value of $releasever if it is fixed. Other variables are not compared: they may hold
+ * a node's region, or a secret. */
+static void report_release_lock(const struct probe *probe, const struct manager *used)
+{
+    for (const char *const *path = used->release_locks; *path != NULL; path++) {
+        CAU_OWNED char *text = node_read("%s", *path);
+        CAU_OWNED char *release = ends_with(*path, ".conf")
+                                      ? setting(text, "releasever", "")
+                                      : xstrndup(wire_text(text), strcspn(wire_text(text), "\n"));
+        if (*release != '\0') {
+            CAU_OWNED char *remedy = xasprintf("${EDITOR:-vi} %s", *path);
+            probe_say(probe, remedy, "a lock on the release %.40s", release);
+            return;
+        }
     }
 }
 
 void probe_sources(const struct probe *probe)
 {
-    const char *where = manager()->repositories;
+    const struct manager *used = *probe->operand != '\0' ? find_manager(probe->operand) : manager();
+    const char *where = used->repositories;
     if (where == NULL) {
         apt_sources(probe);
         return;
@@ -192,6 +232,7 @@ void probe_sources(const struct probe *probe)
                    *remedy = xasprintf("${EDITOR:-vi} %s", where);
     CAU_AT_END(globfree) glob_t files = {0};
     glob(pattern, 0, NULL, &files);
+    bool uses_release = false;
     for (size_t i = 0; i < files.gl_pathc; i++) {
         CAU_OWNED char *text = cau_read_path(files.gl_pathv[i], NODE_OUTPUT_MAX, NULL);
         for (char *section = text, *next; section != NULL; section = next) {
@@ -199,8 +240,11 @@ void probe_sources(const struct probe *probe)
             if (next != NULL) {
                 *next++ = '\0';
             }
-            say_repository(probe, section, remedy);
+            uses_release |= say_repository(probe, section, remedy);
         }
+    }
+    if (uses_release) {
+        report_release_lock(probe, used);
     }
 }
 
@@ -254,6 +298,25 @@ void probe_packages(const struct probe *probe)
     }
 }
 
+/* Returns the bytes that dnf frees in /boot for a new kernel, if it has as many as it may keep. */
+static uint64_t find_freed_by_dnf(void)
+{
+    CAU_OWNED char *text = node_read("/etc/dnf/dnf.conf");
+    CAU_OWNED char *setting_value = setting(text, "installonly_limit", "3");
+    unsigned long limit = strtoul(setting_value, NULL, 10), count = 0;
+    STRV names = {0}, oldest = {0};
+    node_list_dir("/boot", &names);
+    for (uint32_t i = 0; i < names.count; i++) {
+        const char *release = skip_prefix(names.list[i], "vmlinuz-");
+        if (release != NULL && strstr(release, "-rescue-") == NULL &&
+            (count++ == 0 || kernel_compare(release, oldest.list[0]) < 0)) {
+            strv_clear(&oldest);
+            strv_add(&oldest, release);
+        }
+    }
+    return limit > 0 && count >= limit ? room_boot_bytes(&oldest) : 0;
+}
+
 void probe_room(const struct probe *probe)
 {
     struct room room = {0};
@@ -265,7 +328,7 @@ void probe_room(const struct probe *probe)
     room_begin(&room);
     room_need(&room, "/usr", 0, ROOM_USUAL);
     room_need(&room, "/var", 0, ROOM_USUAL);
-    room_need_boot(&room, 1, 1);
+    room_need_boot(&room, 1, 1, streq(manager()->name, "dnf") ? find_freed_by_dnf() : 0);
     CAU_OWNED char *why = room_end(&room);
     if (why != NULL) {
         probe_say(probe, manager()->clean, "lacks the disk space for a new kernel: %s", why);

@@ -4,7 +4,10 @@
 #include "real-backend/node/base/job.h"
 #include "real-backend/node/packages/undo_record.h"
 
+#include <fcntl.h>
 #include <inttypes.h>
+#include <linux/btrfs.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -28,15 +31,50 @@ static char *mounted_on(const char *path, dev_t device)
     return found;
 }
 
-struct place *room_place(struct room *room, const char *path, dev_t device)
+/* Returns a number for the btrfs that has the directory, or 0 for another file system. */
+static uint64_t find_pool(const char *directory)
+{
+    struct btrfs_ioctl_fs_info_args info = {0};
+    NODE_FD fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return fd >= 0 && ioctl(fd, BTRFS_IOC_FS_INFO, &info) == 0
+               ? wire_hash(WIRE_HASH_START, info.fsid, sizeof info.fsid) | 1
+               : 0;
+}
+
+bool room_has_snapshots(const char *path)
+{
+    STRV snapshots = {0};
+    node_list_dir("/.snapshots", &snapshots);
+    /* snapper takes another one just before the installation. */
+    return (snapshots.count > 0 || node_has("/etc/snapper/configs/root")) && find_pool(path) != 0;
+}
+
+/* Each subvolume of a btrfs has a device number of its own. */
+static struct place *find_place(const struct room *room, const char *path, dev_t device)
 {
     for (uint32_t i = 0; i < room->count; i++) {
         if (room->list[i].device == device) {
             return &room->list[i];
         }
     }
+    uint64_t pool = find_pool(path);
+    for (uint32_t i = 0; pool != 0 && i < room->count; i++) {
+        if (room->list[i].pool == pool) {
+            return &room->list[i];
+        }
+    }
+    return NULL;
+}
+
+struct place *room_place(struct room *room, const char *path, dev_t device)
+{
+    struct place *known = find_place(room, path, device);
+    if (known != NULL) {
+        return known;
+    }
     struct place *place = ARRAY_APPEND(room->list, room->count);
-    *place = (struct place){.path = mounted_on(path, device), .device = device};
+    *place =
+        (struct place){.path = mounted_on(path, device), .device = device, .pool = find_pool(path)};
     return place;
 }
 
@@ -81,12 +119,40 @@ static void read_boot(struct boot *ret)
     }
 }
 
-void room_need_boot(struct room *room, uint64_t kernels, uint64_t initrds)
+/* The release is followed by nothing, or by a suffix such as ".img" or "kdump.img". */
+static bool is_file_of(const char *name, const char *release)
+{
+    CAU_OWNED char *part = xasprintf("-%s", release);
+    const char *found = strstr(name, part);
+    return found != NULL && strchr(".k", found[strlen(part)]) != NULL;
+}
+
+uint64_t room_boot_bytes(const struct strv *releases)
+{
+    STRV names = {0};
+    uint64_t bytes = 0;
+    if (releases->count > 0 && !room_has_snapshots("/boot")) {
+        node_list_dir("/boot", &names);
+    }
+    for (uint32_t i = 0; i < names.count; i++) {
+        CAU_OWNED char *path = xasprintf("/boot/%s", names.list[i]);
+        struct stat about;
+        for (uint32_t k = 0; k < releases->count; k++) {
+            if (is_file_of(names.list[i], releases->list[k]) && lstat(path, &about) == 0) {
+                bytes += (uint64_t)about.st_size;
+            }
+        }
+    }
+    return bytes;
+}
+
+void room_need_boot(struct room *room, uint64_t kernels, uint64_t initrds, uint64_t freed)
 {
     struct boot boot;
     read_boot(&boot);
     uint64_t bytes = kernels * (boot.kernel + boot.map + boot.config) + initrds * boot.initrd;
-    room_need(room, "/boot", bytes + bytes / 10, BOOT_SPARE);
+    bytes += bytes / 10;
+    room_need(room, "/boot", bytes > freed ? bytes - freed : 0, BOOT_SPARE);
     room_need(room, "/var/tmp", initrds > 0 ? BUILT * boot.initrd : 0, 0);
 }
 
@@ -102,12 +168,13 @@ void room_begin(struct room *room)
 }
 
 /* Can the kept old packages provide the `lacking` bytes? Only a scan within a run deletes them. */
-static bool reclaim(const struct plugin_request *scan, const struct place *place, uint64_t lacking)
+static bool reclaim(const struct room *room, const struct place *place, uint64_t lacking)
 {
+    const struct plugin_request *scan = room->scan;
     CAU_OWNED char *store = node_path(UNDO_ROOT);
     struct stat about;
     if (scan == NULL || scan->packages.keep_earlier || stat(store, &about) < 0 ||
-        about.st_dev != place->device || undo_store_size() < lacking) {
+        find_place(room, store, about.st_dev) != place || undo_store_size() < lacking) {
         return false;
     }
     if (*scan->run != '\0') {
@@ -128,7 +195,7 @@ char *room_end(struct room *room)
         uint64_t there = statvfs(place->path, &about) == 0
                              ? (uint64_t)about.f_bavail * about.f_frsize
                              : UINT64_MAX;
-        if (needed > 0 && there < needed && !reclaim(room->scan, place, needed - there)) {
+        if (needed > 0 && there < needed && !reclaim(room, place, needed - there)) {
             cau_text_item(&lacking, "; ", "%s has %" PRIu64 " MiB free, the updates need %" PRIu64,
                           place->path, there >> 20, (needed + MIB - 1) / MIB);
         }

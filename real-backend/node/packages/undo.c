@@ -622,6 +622,20 @@ static void offer_plan(const struct rollback *rollback)
     }
 }
 
+static const char *oldest_run(const struct undo_plan *plan)
+{
+    return plan->runs.count > 0 ? plan->runs.list[plan->runs.count - 1] : "";
+}
+
+/* An old package brings back its own configuration, not an edit that the update has replaced. */
+static void report_edits(const struct rollback *rollback)
+{
+    CAU_OWNED char *phase = own_phase(rollback);
+    if (rollback->plan.runs.count > 0 && undo_phase_began(rollback->plan.run, phase) != 0) {
+        edits_report(oldest_run(&rollback->plan), rollback->undo->manager->configuration_files);
+    }
+}
+
 static char *apply_plan(struct rollback *rollback, bool *ret_restart)
 {
     const struct undo *undo = rollback->undo;
@@ -642,6 +656,7 @@ static char *apply_plan(struct rollback *rollback, bool *ret_restart)
     if (rc < 0 && rollback->options->query.count > 0) { /* a repetition could miss a package */
         return xasprintf("the selection cannot be saved in " UNDO_ROOT ": %s", strerror(-rc));
     }
+    edits_begin(oldest_run(&rollback->plan), undo->manager->configuration_files);
     why = undo->manager->apply(undo->context, &rollback->plan, ret_restart);
     pkg_keep_first(&why, find_difference(rollback));
     pkg_keep_first(&why,
@@ -688,6 +703,7 @@ void undo_answer(const struct undo *undo, const struct pkg_options *options)
     } else if (why == NULL && request->verb == PLUGIN_SCAN) {
         offer_plan(&rollback);
     }
+    report_edits(&rollback);
     for (uint32_t i = 0; i < request->update_count; i++) {
         const char *id = request->updates[i].id;
         bool done = why == NULL ||

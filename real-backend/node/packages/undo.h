@@ -9,6 +9,7 @@
 #ifndef NODE_UNDO_H
 #define NODE_UNDO_H
 
+#include "real-backend/node/packages/edits.h"
 #include "real-backend/node/packages/undo_record.h"
 
 #define UNDO_HELP "the id of a run: restore the packages that it changed"
@@ -49,6 +50,7 @@ struct undo_manager {
     bool (*wants_restart)(void *context, const char *name);
     /* Adds the files of an installed package. It may skip a package that is not a kernel. */
     char *(*kernel_files)(void *context, const struct undo_package *package, struct strv *ret);
+    edits_list_fn *configuration_files;
 };
 
 struct undo {

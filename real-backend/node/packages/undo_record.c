@@ -249,7 +249,7 @@ void undo_delete_files(const char *run)
     visit_files(directory, true);
 }
 
-void undo_store_prune(const char *run)
+void undo_store_list_kept(const char *run, bool keeps_all, struct strv *ret)
 {
     CAU_OWNED char *root = node_path(UNDO_ROOT);
     STRV runs = {0};
@@ -264,8 +264,21 @@ void undo_store_prune(const char *run)
         }
     }
     for (uint32_t i = 0; i < runs.count; i++) {
+        if (keeps_all || streq(runs.list[i], run) || streq(runs.list[i], last)) {
+            strv_add(ret, runs.list[i]);
+        }
+    }
+}
+
+void undo_store_prune(const char *run)
+{
+    CAU_OWNED char *root = node_path(UNDO_ROOT);
+    STRV runs = {0}, kept = {0};
+    node_list_dir(root, &runs);
+    undo_store_list_kept(run, false, &kept);
+    for (uint32_t i = 0; i < runs.count; i++) {
         CAU_OWNED char *path = xasprintf("%s/%s", root, runs.list[i]);
-        if (!streq(runs.list[i], run) && !streq(runs.list[i], last)) {
+        if (!strv_contains(&kept, runs.list[i])) {
             cau_remove_tree(path, false);
         }
     }

@@ -79,6 +79,9 @@ uint64_t undo_store_size(void);
 /* Deletes the package files of a run, or with "" those of all runs. The records stay. */
 void undo_delete_files(const char *run);
 
+/* Lists the runs whose records stay when `run` is staged. With `keeps_all`, these are all. */
+void undo_store_list_kept(const char *run, bool keeps_all, struct strv *ret);
+
 /* Deletes what other runs have kept, except for the last one that installed something. */
 void undo_store_prune(const char *run);
 

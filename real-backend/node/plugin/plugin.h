@@ -30,6 +30,13 @@
 #define PLUGIN_UNDO      "Undo"            /* the argument that names a run to roll back */
 #define PLUGIN_NO_RECORD "no-record" /* a note: the node knows of no installation in that run */
 
+/* Notes whose text is "MESSAGE: PATH", with the sibling of a configuration file. */
+#define PLUGIN_EDIT_REPLACED "edit-replaced"
+#define PLUGIN_EDIT_KEPT     "edit-kept"
+/* Notes of a scan, for plans: "MESSAGE: NAME=VERSION, ...", and a message about a new release. */
+#define PLUGIN_OLD_KERNELS   "old-kernels"
+#define PLUGIN_NEW_RELEASE   "new-release"
+
 enum plugin_verb {
     PLUGIN_SCAN,
     PLUGIN_STAGE,

@@ -332,6 +332,7 @@ static void install_batch(struct work *work, const struct rpm_batch *batch)
     CAU_OWNED char *unsatisfied = rpm_dependencies();
     size_t told = strlen(wire_text(work->said));
     undo_begin_phase(task->request->run, UNDO_INSTALLING);
+    edits_begin(task->request->run, rpm_list_configuration);
     bool good = task->manager->install(task, batch);
     rpm_note_broken(unsatisfied);
     cau_replace(&work->said,
@@ -369,6 +370,7 @@ void rpm_install(struct rpm_task *task)
     }
     struct undo undo = rpm_undo(task);
     undo_report_removals(&undo);
+    edits_report(task->request->run, rpm_list_configuration);
     bool ask = work.said != NULL && task->options.need_restart;
     CAU_OWNED char *reason = ask ? task->manager->restart(task) : NULL;
     if (reason != NULL) {

@@ -68,6 +68,9 @@ struct rpm_state {
 /* Adds the packages that `rpm -q` finds. `more` may be NULL. Returns NULL or a message. */
 char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *more);
 
+/* Adds the configuration files of all installed packages. */
+void rpm_list_configuration(struct strv *ret);
+
 /* Replaces `state`, which is all zero at first. NULL, or a sentence. */
 char *rpm_state_read(struct rpm_state *state);
 /* Adds the packages that the manager installs side by side to a state that has been read. */
@@ -164,6 +167,7 @@ struct rpm_plan {
     struct rpm_list skipped; /* for their dependencies, where the tool says so */
     uint64_t download;       /* bytes */
     uint64_t growth;         /* bytes; 0 where the tool does not say */
+    uint64_t shrinkage;      /* likewise, if the packages get smaller */
     bool would_download;     /* an installation would fetch what is not staged */
     bool rejected;           /* of `restore`: the solver found a conflict */
 };
@@ -236,12 +240,22 @@ bool rpm_undo_find_versions(struct rpm_task *task, const struct rpm_plan *plan);
 char *rpm_undo_predict(const struct rpm_task *task, const struct rpm_plan *plan,
                        const struct rpm_package *change);
 
-/* What a rollback shares with scan.c and install.c, which describe them. */
-char *rpm_room_lacks(const struct rpm_state *state, const struct rpm_plan *plan,
-                     const struct plugin_request *scan);
+/* What a rollback shares with install.c, which describes them. */
 bool rpm_note_begun(struct rpm_task *task, const struct rpm_list *batch,
                     const struct rpm_list *open);
 const char *rpm_script_failure(const char *said, const struct rpm_package *package);
+
+/* ---- the check of space (room.c) ---- */
+
+/* Returns a malloc'd message that names each file system that is too full for the plan, or NULL.
+ * For `scan`, see struct room. */
+char *rpm_room_lacks(const struct rpm_state *state, const struct rpm_plan *plan,
+                     const struct plugin_request *scan);
+
+/* ---- the distribution's release (release.c) ---- */
+
+/* Sends the note PLUGIN_NEW_RELEASE if the plan brings another minor release or service pack. */
+void rpm_report_release(const struct rpm_state *state, const struct rpm_plan *plan);
 
 /* ---- the plug-in ---- */
 

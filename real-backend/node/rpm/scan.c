@@ -9,7 +9,6 @@
 #include "real-backend/node/packages/missing.h"
 #include "real-backend/node/packages/proxy.h"
 #include "real-backend/node/packages/restart.h"
-#include "real-backend/node/packages/room.h"
 
 /* ---- notes ---- */
 
@@ -463,23 +462,6 @@ static bool narrow(struct rpm_task *task, struct rpm_plan *plan, struct pkg_drif
 
 /* ---- the offer ---- */
 
-/* A first estimate: rpm counts exactly when the packages are staged, but for the initrd. */
-char *rpm_room_lacks(const struct rpm_state *state, const struct rpm_plan *plan,
-                     const struct plugin_request *scan)
-{
-    struct room room = {.scan = scan};
-    bool kernel = false;
-    for (uint32_t i = 0; i < plan->changes.count; i++) {
-        kernel = kernel || rpm_is_kernel(state, plan->changes.list[i].name);
-    }
-    room_begin(&room);
-    room_need(&room, "/var/cache", plan->download, ROOM_SPARE);
-    room_need(&room, "/usr", plan->growth, ROOM_SPARE);
-    room_need(&room, "/var/lib/rpm", 0, ROOM_SPARE);
-    room_need_boot(&room, kernel, kernel);
-    return room_end(&room);
-}
-
 static void offer_change(const struct rpm_task *task, const struct rpm_plan *plan,
                          const struct rpm_package *change, const struct rpm_list *restart_fixes)
 {
@@ -599,6 +581,7 @@ void rpm_scan(struct rpm_task *task)
     RPM_LIST restart_fixes = {0};
     struct undo undo = rpm_undo(task);
     undo_report_removals(&undo);
+    edits_report(task->request->run, rpm_list_configuration);
     proxy_report_unused_scripts();
     if (!look(task, &plan) || !rpm_undo_find_versions(task, &plan) ||
         (plan.changes.count > 0 &&
@@ -613,6 +596,7 @@ void rpm_scan(struct rpm_task *task)
         plugin_say_unfit(unfit);
         return;
     }
+    rpm_report_release(&task->state, &plan);
     for (uint32_t i = 0; i < plan.changes.count; i++) {
         offer_change(task, &plan, &plan.changes.list[i], &restart_fixes);
     }

@@ -43,6 +43,18 @@ char *rpm_query(struct rpm_list *ret, const char *arguments, const struct strv *
     return NULL;
 }
 
+void rpm_list_configuration(struct strv *ret)
+{
+    static const char *const argv[] = {"rpm", "-qa", "--configfiles", NULL};
+    CAU_OWNED char *output =
+        node_tool_output((struct node_tool){.argv = argv, .limit_ms = QUERY_MS, .steady = true});
+    for (char *rest = output, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        if (*line == '/') {
+            strv_add(ret, line);
+        }
+    }
+}
+
 void rpm_read_setting(struct strv *ret, const char *path, const char *key)
 {
     static const char prefix[] = "provides:", separators[] = " \t,=";

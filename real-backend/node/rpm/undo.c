@@ -364,6 +364,7 @@ struct undo rpm_undo(struct rpm_task *task)
         .extension = "rpm",
         .provides = {"rpm", "-qp", "--provides"},
         .kernel_paths = {"/lib/modules/", "/usr/lib/modules/", "/boot/vmlinuz-"},
+        .configuration_files = rpm_list_configuration,
         .list = list_installed,
         .automatic = list_automatic,
         .fetch = fetch,

@@ -168,6 +168,8 @@ static void read_summary(struct rpm_plan *ret, const char *at)
     }
     ret->download = read_bytes(at, "download-size");
     ret->growth = read_bytes(at, "space-usage-diff");
+    CAU_OWNED char *difference = node_xml_attribute(at, "space-usage-diff");
+    ret->shrinkage = *difference == '-' ? strtoull(difference + 1, NULL, 10) : 0;
     ret->would_download = ret->download > 0;
     while (node_xml_next(&at, "<to-")) {
         const char *begin = at;

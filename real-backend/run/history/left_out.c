@@ -78,7 +78,8 @@ static void update_members(struct run *run, uint32_t index)
 {
     static const char *const names[] = {"LeftOut",         "TrialBoot",       "TrialBootDetail",
                                         "RemovedPackages", "PlannedRemovals", "UndoObstacle",
-                                        "ApprovedDigest",  PATCHED_PARTIAL};
+                                        "ApprovedDigest",  PATCHED_PARTIAL,   "EditedFiles",
+                                        "OldKernels",      "ReleaseChange"};
     const cJSON *node = find_node(run->left_out.nodes, run->names.nodes[index]);
     CAU_TEXT(text);
     for (size_t i = 0; get(node, LATE) == NULL && i < ARRAY_SIZE(names); i++) {
@@ -332,6 +333,26 @@ static void add_message(cJSON *node, const char *member, const char *text)
     }
 }
 
+/* `text` is "MESSAGE: SIBLING", where the sibling is the file's path with a suffix. */
+static void add_edited_file(cJSON *list, const char *text, bool replaced)
+{
+    const char *sibling = strchr(text, '/'), *suffix = strrchr(text, '.');
+    if (sibling == NULL || suffix == NULL || suffix < sibling ||
+        json_count(list) >= PLUGIN_UPDATES_MAX) {
+        return;
+    }
+    JSON_FOR_EACH (known, list) {
+        if (streq(get_string(known, "Sibling"), sibling)) {
+            return;
+        }
+    }
+    CAU_OWNED char *path = xstrndup(sibling, (size_t)(suffix - sibling));
+    cJSON *file = json_append(list, cJSON_CreateObject());
+    json_set_string(file, "Path", path);
+    json_set_string(file, "Sibling", sibling);
+    json_set(file, "Replaced", cJSON_CreateBool(replaced));
+}
+
 static void record_package_note(struct run *run, uint32_t index, const char *note, const char *text)
 {
     if (streq(note, "uninstalled")) {
@@ -340,6 +361,13 @@ static void record_package_note(struct run *run, uint32_t index, const char *not
         add_message(begin_change(run, index), "UndoObstacle", text);
     } else if (streq(note, "removed") && run->plan.mode == CAU_MODE_WHAT_IF) {
         add_message(begin_change(run, index), "PlannedRemovals", text);
+    } else if (streq(note, PLUGIN_OLD_KERNELS) && run->plan.mode == CAU_MODE_WHAT_IF) {
+        add_removed(get_list(begin_change(run, index), "OldKernels"), text);
+    } else if (streq(note, PLUGIN_NEW_RELEASE) && run->plan.mode == CAU_MODE_WHAT_IF) {
+        add_message(begin_change(run, index), "ReleaseChange", text);
+    } else if (streq(note, PLUGIN_EDIT_REPLACED) || streq(note, PLUGIN_EDIT_KEPT)) {
+        add_edited_file(get_list(begin_change(run, index), "EditedFiles"), text,
+                        streq(note, PLUGIN_EDIT_REPLACED));
     } else {
         return;
     }

@@ -364,9 +364,9 @@ static bool would_narrow(const char *name, const char *value)
 
 static bool is_unused(const char *name)
 {
-    static const char *const names[] = {"Select",       "Advisory",       "Severity",
-                                        "Repositories", "AllowRemove",    "Conffiles",
-                                        "DeadSource",   "AgreeToLicenses"};
+    static const char *const names[] = {"Select",       "Advisory",        "Severity",
+                                        "Repositories", "AllowRemove",     "Conffiles",
+                                        "DeadSource",   "AgreeToLicenses", "RemoveOldKernels"};
     for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
         if (strcasecmp(name, names[i]) == 0) {
             return true;

@@ -4,6 +4,7 @@
 #include "core/driver/plan_file.h"
 #include "core/util/plain.h"
 #include "real-backend/coordinator/download.h"
+#include "real-backend/protocol/approval.h"
 #include "real-backend/run/holder.h"
 #include "real-backend/run/saved_plan/saved_plan.h"
 #include "real-backend/run/trusted.h"
@@ -197,8 +198,26 @@ bool saved_plan_leaves_out_missing(const struct run *run)
     return json_get_bool(run->request->plan.json, "LeaveOutMissing");
 }
 
+/* Lets apt remove only those old kernels that the plan names for each node. */
+static void approve_removals(struct run *run, uint8_t plugin)
+{
+    real_texts_approve(run->texts, plugin, APPROVAL_ONLY_PLANNED);
+    JSON_FOR_EACH (node, json_get_object(run->request->plan.json, "OldKernels")) {
+        JSON_FOR_EACH (id, node) {
+            CAU_OWNED char *entry =
+                xasprintf(APPROVAL_REMOVAL, node->string, wire_text(cJSON_GetStringValue(id)));
+            real_texts_approve(run->texts, plugin, entry);
+        }
+    }
+}
+
 void saved_plan_approve(struct run *run)
 {
+    for (uint32_t i = 0; i < run->plan.plugin_count; i++) {
+        if (streq(cau_name_plugin(&run->names, (uint8_t)i), "apt")) {
+            approve_removals(run, (uint8_t)i);
+        }
+    }
     if (saved_plan_leaves_out_missing(run)) {
         real_texts_allow_missing(run->texts);
     }

@@ -239,6 +239,9 @@ static void make_json(struct plan *plan)
     json_set(json, "IgnoredFaults", cJSON_CreateNumber(plan->hidden_faults));
     put_decision(plan);
     json_set(json, "Updates", cJSON_Duplicate(plan->updates, true));
+    if (json_count(plan->old_kernels) > 0) {
+        json_set(json, "OldKernels", cJSON_Duplicate(plan->old_kernels, true));
+    }
     put_forecast(plan);
     put_worst_cases(plan);
     json_set(json, "BrokenService", plan_reach_to_json(plan));
@@ -465,6 +468,8 @@ int sim_cmd_plan(char **argv)
     cJSON_Delete(plan.check);
     cJSON_Delete(plan.findings);
     cJSON_Delete(plan.updates);
+    cJSON_Delete(plan.old_kernels);
+    cJSON_Delete(plan.releases);
     cJSON_Delete(plan.json);
     free(plan.update_records);
     free(plan.worst_down);

@@ -56,6 +56,8 @@ struct plan {
     uint64_t faults_tried, fault_count;
     uint32_t hidden_faults;   /* of the scenario */
     bool removes, leaves_out; /* packages, according to the dry run */
+    cJSON *old_kernels;       /* the packages that each node removes: {NODE: [NAME=VERSION]} */
+    cJSON *releases;          /* the nodes whose release changes: {MESSAGE: [NODE]} */
     cJSON *json;              /* PLAN_FILE */
 };
 

@@ -38,16 +38,40 @@ static void add_row(struct strv *rows, const cJSON *record)
     strv_addf(rows, "%s\n%s", text, json_get_string(record, "NodeName", ""));
 }
 
+static void append_to_member(cJSON *object, const char *key, const char *value)
+{
+    cJSON *list = cJSON_GetObjectItemCaseSensitive(object, key);
+    json_append(list != NULL ? list : json_set(object, key, cJSON_CreateArray()),
+                cJSON_CreateString(value));
+}
+
+/* Collects what a node's result says about changes that are not updates themselves. */
+static void add_side_effects(struct plan *plan, const cJSON *result)
+{
+    const char *node = json_get_string(result, "Node", "");
+    JSON_FOR_EACH (package, json_get_array(result, "OldKernels")) {
+        CAU_OWNED char *id = xasprintf("%s=%s", json_get_string(package, "PackageName", ""),
+                                       json_get_string(package, "PreviousVersion", ""));
+        append_to_member(plan->old_kernels, node, id);
+    }
+    if (json_get(result, "ReleaseChange") != NULL) {
+        append_to_member(plan->releases, json_get_string(result, "ReleaseChange", ""), node);
+    }
+}
+
 void plan_collect_updates(struct plan *plan, const char *records)
 {
     STRV rows = {0};
     CAU_TEXT(kept);
     const char *line;
+    plan->old_kernels = xcheck(cJSON_CreateObject());
+    plan->releases = xcheck(cJSON_CreateObject());
     for (size_t size; next_line(&records, &line, &size);) {
         JSON_OWNED *record = cJSON_ParseWithLength(line, size);
         plan->leaves_out |= json_count(json_get(record, "LeftOut")) > 0 ||
                             streq(json_get_string(record, "Type", ""), "UpdateWithheld");
         plan->removes |= json_get(record, "PlannedRemovals") != NULL;
+        add_side_effects(plan, record);
         if (streq(json_get_string(record, "Type", ""), "UpdateInfo")) {
             if (json_get(record, "RebootExpected") == NULL) {
                 add_from_scenario(record, plan->question.scenario);
@@ -118,6 +142,33 @@ static uint32_t count_nodes(const struct plan *plan)
     return nodes.count;
 }
 
+/* Adds the strings of a JSON list, each once. */
+static void add_strings(struct strv *ret, const cJSON *list)
+{
+    JSON_FOR_EACH (item, list) {
+        strv_add_once(ret, item->valuestring);
+    }
+}
+
+static void output_side_effects(struct output *out, const struct plan *plan)
+{
+    JSON_FOR_EACH (change, plan->releases) {
+        STRV nodes = {0};
+        add_strings(&nodes, change);
+        strv_sort(&nodes);
+        CAU_OWNED char *list = strv_join(&nodes, ", ");
+        output_field(out, "Release", "%s on %s", change->string, list);
+    }
+    STRV packages = {0};
+    JSON_FOR_EACH (node, plan->old_kernels) {
+        add_strings(&packages, node);
+    }
+    if (packages.count > 0) {
+        CAU_OWNED char *list = strv_join(&packages, ", ");
+        output_field(out, "Removes", "the old kernel packages %s", list);
+    }
+}
+
 void plan_output_changes(struct output *out, const struct plan *plan)
 {
     STRV all = list_names(plan, NULL), security = list_names(plan, "Security");
@@ -139,6 +190,7 @@ void plan_output_changes(struct output *out, const struct plan *plan)
     output_field(out, "Changes", "%s; %u restart%s%s%s", text.data, restarts, plan_plural(restarts),
                  plan->removes ? "; packages are also removed (see the notes)" : "",
                  plan->leaves_out ? "; some updates are left out (see the notes)" : "");
+    output_side_effects(out, plan);
 }
 
 void plan_output_undo(struct output *out, const struct plan *plan)

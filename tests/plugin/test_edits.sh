@@ -1,0 +1,55 @@
+#!/bin/sh
+# test_edits.sh - apt, dnf and zypper name the edited configuration files that an update replaces or keeps.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+if [ -z "${EDITS_MANAGER-}" ]; then
+    for name in apt dnf zypper; do EDITS_MANAGER=$name "$0"; done
+    exit
+fi
+. "$here/apt_box.sh"
+. "$here/cases.sh"
+. "$here/undo_cases.sh"
+if [ "$EDITS_MANAGER" = apt ]; then
+    . "$here/deb_box.sh"
+    make_deb_root "$here/test_edits.sh"
+    saved=dpkg-old new=dpkg-dist replace='"Conffiles":"new"'
+else
+    . "$here/rpm_box.sh"
+    manager=$EDITS_MANAGER
+    make_rpm_root "$here/test_edits.sh" "$([ "$manager" = dnf ] && echo rhel || echo suse)"
+    saved=rpmsave new=rpmnew replace='"Select":"all"'
+fi
+
+names() { # WHAT NOTE:SIBLING...
+    what=$1
+    shift
+    check "$manager: $what" "[.[] | select(.note // \"\" | startswith(\"edit-\")) | .note + \":\" + (.text | sub(\".*: \"; \"\"))] |
+        join(\" \") == \"$*\""
+}
+
+conffile=one given kept plain
+config_flags='' conffile=one build lost 1
+by_hand lost 1
+echo mine | tee "$root/etc/kept.conf" "$root/etc/lost.conf" >"$root/etc/ancient.conf.$saved"
+for name in kept plain; do conffile=two build $name 2; done
+publish
+upgrade 1
+names "a new sibling is named, but no old one, and no file that was not edited" "edit-kept:/etc/kept.conf.$new"
+
+config_flags='' conffile=two build lost 2
+publish
+for verb in Scan Stage Install; do send $verb 2 "$replace"; done
+names "a replaced edit is named" "edit-replaced:/etc/lost.conf.$saved"
+forward Scan 2
+names "a later scan of the run repeats that" "edit-replaced:/etc/lost.conf.$saved"
+rollback 2
+succeeds "$manager: the rollback works"
+if grep -q mine "$root/etc/lost.conf"; then
+    names "an edit that is in effect again is not named"
+else
+    names "the rollback names the edit that it has not restored" "edit-replaced:/etc/lost.conf.$saved"
+fi
+cp "$root/etc/lost.conf.$saved" "$root/etc/lost.conf"
+backward Scan 2
+names "but not once it has been copied back"
+[ "$failed" = 0 ]
