@@ -223,7 +223,9 @@ static void record_marks(struct sim_history *history, const struct sim_world *wo
                 sim_world_is_likely_culprit(world, u) == (i < scenario->update_count)) {
                 json_append(suspects, cJSON_CreateString(scenario->updates[u].id));
                 /* A good update that the rollback had to keep is released by the next run. */
-                installed |= sim_world_update_harms(world, n, u) &&
+                bool is_spared = sim_world_update_installed(world, n, u) &&
+                                 scenario_update_spares(&scenario->updates[u], n);
+                installed |= (is_spared || sim_world_update_harms(world, n, u)) &&
                              (!rolled_back || scenario_update_is_bad(&scenario->updates[u]));
                 installed |= sim_world_update_unfinished(world, n, u);
             }
