@@ -60,18 +60,15 @@ static int add_kinds(void *into, const struct cau_flag *flag, const char *text)
     struct request *request = into;
     do {
         size_t size = strcspn(text, ", ");
-        uint32_t kind = 0;
-        while (kind < VERIFY_KINDS && (strlen(verify_kinds[kind].word) != size ||
-                                       strncmp(verify_kinds[kind].word, text, size) != 0)) {
-            kind++;
-        }
-        if (kind == VERIFY_KINDS) {
+        uint32_t kinds = verify_parse_kinds(text, size);
+        if (kinds == 0) {
             CAU_TEXT(words);
+            cau_text_say(&words, VERIFY_UPDATE_KINDS_WORD);
             append_kind_words(&words, VERIFY_ALL_KINDS);
             return cau_usage_error(COMMAND, "%s: \"%.*s\" must be one of %s", flag->name, (int)size,
                                    text, words.data);
         }
-        request->kinds |= 1u << kind | VERIFY_KINDS_NAMED;
+        request->kinds |= kinds | VERIFY_KINDS_NAMED;
         text += size + strspn(text + size, ", ");
     } while (*text != '\0');
     return 0;
@@ -117,9 +114,13 @@ static const struct cau_flag flag_list[] = {
 void verify_print_kinds(void)
 {
     CAU_TEXT(kinds);
+    CAU_TEXT(of_update);
     append_kind_words(&kinds, VERIFY_ALL_KINDS);
-    CAU_OWNED char *text = xasprintf(
-        "`caucus verify` tries these kinds, and --fault-kinds selects among them: %s.", kinds.data);
+    append_kind_words(&of_update, VERIFY_UPDATE_KINDS);
+    CAU_OWNED char *text =
+        xasprintf("`caucus verify` tries these kinds, and --fault-kinds selects among them: %s. "
+                  "The name %s stands for those that an update causes: %s.",
+                  kinds.data, VERIFY_UPDATE_KINDS_WORD, of_update.data);
     putchar('\n');
     cau_wrap(stdout, text, 0, 0);
 }
