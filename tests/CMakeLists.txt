@@ -214,6 +214,8 @@ foreach(entry IN ITEMS
         cli.stop_waiting=10 cli.sudo=40 cli.tables=30 cli.verdicts=20 cli.watch=30 cli.wrong_inputs=10
         golden.engines=20 golden.seeds=20 manual.real_output=20 plugin.apt=60 plugin.cases_apt=10
         plugin.cases_dnf=80 plugin.cases_zypper=110 plugin.effect_apt=20
+        cli.boot_files=40 cli.not_rejoined=70 cli.side_effects=30 plugin.default_layouts=20 plugin.edits=50
+        plugin.old_kernels=30
         plugin.undo_apt=40 plugin.withholding_apt=10 real.cluster=350
         real.ordinary=100 real.verdicts=10 released.interrupted_run=30 released.resting_role=60
         released.waiting_run=10 schema.schema=90 swarm.mutants=70 verify.policies=50)

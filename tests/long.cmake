@@ -252,6 +252,8 @@ caucus_test_long(real.races 350 GATE RUN real/races.sh COVERS ${lock} tests/real
 caucus_test_long(real.receivers 60 RUN real/receivers.sh
     COVERS ${run}/notice/ ${coordinator}/gate ${coordinator}/alert_query real-backend/dist/alerts.yml)
 caucus_test_long(real.rings 400 ALONE RUN real/rings.sh COVERS real-backend/dist/ansible/ ${run}/history/approved)
+caucus_test_long(real.boot_files 300 RUN real/boot_files.sh COVERS ${node}/base/corosync_conf core/node/down)
+caucus_test_long(real.remote 150 RUN real/remote.sh COVERS real-backend/manual/DISTRIBUTIONS.md ${node}/look)
 caucus_test_long(real.role 700 RUN real/role.sh COVERS ${run}/role/ ${node}/cluster/role)
 caucus_test_long(real.services 200 RUN real/services.sh
     COVERS core/services/hosts core/services/hold ${coordinator}/services/guard tests/real/services/)
