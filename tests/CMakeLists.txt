@@ -205,6 +205,7 @@ foreach(entry IN ITEMS
         cli.check_drains=10 cli.check_preflight=10 cli.downtime_real=20 cli.equivalent_cibs=30 cli.fix_trial=30
         cli.decisions=40 cli.unfinished=40
         cli.down_unfenced_blocked=100 cli.late_failure=30 cli.ansible=60 cli.rings=80 cli.rings_random=100
+        cli.dependencies_short=10 cli.dependent_services=20
         cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_probes=60 cli.guard_refusals=20
         cli.guard_rest=10 cli.guard_role=50 cli.guard_stops=30 cli.guard_waits=20 cli.large_cib=10 cli.large_run=70
         cli.left_out=20 cli.marks=50 cli.members=50 cli.new_kernel=10 cli.outdated_mirror=30 cli.rollback_lost_record=10

@@ -108,6 +108,9 @@ caucus_test_long(cli.crash_placement 600 RUN cli/crash_placement.py 2001..2200
     COVERS ${capture} sim/world/placement sim/world/wish sim/world/roles)
 caucus_test_long(cli.crash_placement_fresh 150 GATE FRESH 50 RUN cli/crash_placement.py %FIRST..%LAST
     COVERS ${capture} sim/world/)
+caucus_test_long(cli.crash_placement_chains 600 RUN cli/crash_placement.py --chains 1001..1200
+    COVERS ${capture} sim/world/)
+caucus_test_long(cli.dependencies 500 RUN cli/dependencies.py 1001..1200 COVERS ${capture} sim/world/)
 caucus_test_long(cli.equivalent_cibs_all 400 RUN cli/equivalent_cibs.sh
     COVERS ${capture} ${coordinator}/services/services_cib ${coordinator}/services/hosting tests/cli/archetypes/
            tests/cli/rewrite_cib.py)
