@@ -208,7 +208,7 @@ foreach(entry IN ITEMS
         cli.dependencies_short=10 cli.dependent_services=20
         cli.from_windows=20 cli.guard_faults=20 cli.guard_pair=10 cli.guard_probes=60 cli.guard_refusals=20
         cli.guard_rest=10 cli.guard_role=50 cli.guard_stops=30 cli.guard_waits=20 cli.large_cib=10 cli.large_run=70
-        cli.left_out=20 cli.marks=50 cli.members=50 cli.new_kernel=10 cli.outdated_mirror=30 cli.rollback_lost_record=10
+        cli.left_out=20 cli.one_answer=30 cli.marks=50 cli.members=50 cli.new_kernel=10 cli.outdated_mirror=30 cli.rollback_lost_record=10
         cli.outdated_copy=200 cli.patched=20 cli.pins=150 cli.plan_run=100 cli.preferences=20
         cli.rare=60 cli.replication=20 cli.replication_local=10 cli.resume_startup=20 cli.role_ends=70
         cli.role_schedule=30 cli.rollback_partial=20 cli.shared_cib=20 cli.slurm=30

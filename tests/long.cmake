@@ -171,7 +171,9 @@ caucus_test_long(verify.advice_fresh 340 GATE ADVISORY FRESH 4 RUN verify/advice
 caucus_test_long(verify.audit 200 GATE FRESH 40 RUN audit %FIRST 40 500
     COVERS sim/study/verify/ sim/study/meter/ tests/verify/audit.c)
 caucus_test_long(verify.policy_check 300 RUN verify/advice/policy_check.py
-    COVERS sim/cmd/policy/ sim/study/assess/ tests/verify/advice/)
+    COVERS sim/cmd/policy/ sim/study/assess/ sim/study/tune/change tests/verify/advice/)
+caucus_test_long(verify.policy_properties 300 RUN verify/advice/policy_properties.py
+    COVERS sim/cmd/policy/ sim/cmd/vary/ sim/study/tune/change sim/study/stats/choice tests/verify/advice/)
 caucus_test_long(verify.scenarios 1500 RUN verify/scenarios.sh COVERS sim/study/verify/ sim/checker/rules.def)
 caucus_test_long(verify.shortcuts 200 RUN swarm.shortcuts 201 200 800
     COVERS sim/study/verify/ sim/checker/digest sim/run/digest sim/world/digest core/state.h tests/swarm/test_shortcuts.c)
