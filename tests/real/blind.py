@@ -43,7 +43,6 @@ OPERATIONS = {"failed_stop": "stop", "failed_start": "start", "failed_promotion"
 def draw_cluster(rng, layout):
     count = {"three": 3, "sites": 4}.get(layout, 2)
     nodes = [{"name": f"node{i + 1}"} for i in range(count)]
-    names = [node["name"] for node in nodes]
     scenario = {
         "caucus": 1, "name": "blind",
         "cluster": {"name": "real", "detection": "6600ms", "lock_settle": "8s", "fencing": {"delay": "2s"}},
