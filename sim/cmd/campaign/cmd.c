@@ -396,6 +396,7 @@ static int run(const struct request *request)
 static void find_notes(struct strv *notes, const struct design *design)
 {
     CAU_OWNED bool *noted = xcalloc(design->campaign->policy_count, sizeof *noted);
+    uint32_t least = UINT32_MAX, most = 0; /* max_lost_nodes, where it is not given */
     note_impossible(notes, design);
     for (uint32_t cell = 0; cell < design->cells; cell++) {
         CAU_OWNED char *why = NULL;
@@ -410,9 +411,20 @@ static void find_notes(struct strv *notes, const struct design *design)
             strv_addf(notes, "%s: %s", name, note);
             noted[design_policy(design, cell)] = true;
         }
+        if (!scenario->options.max_lost_nodes_given) {
+            least = MIN(least, scenario->options.policy.max_lost_nodes);
+            most = MAX(most, scenario->options.policy.max_lost_nodes);
+        }
         scenario_free(scenario);
     }
     note_platform(notes, design->campaign);
+    if (least < most && design->campaign->policy_count > 1) {
+        strv_addf(notes,
+                  "max_failed_nodes also sets max_lost_nodes, the number of nodes that may "
+                  "stay out of service, which therefore varies from %" PRIu32 " to %" PRIu32
+                  ". To vary only max_failed_nodes, set max_lost_nodes in the policy",
+                  least, most);
+    }
 }
 
 static bool has_same_options(const struct scenario *a, const struct scenario *b)
