@@ -700,10 +700,8 @@ static const struct cau_command command = {
     CAU_FLAGS(flag_list),
     .common = "--out",
     .notes =
-        "check\tValidates the plan, counts its cells, and points out impossible cells, which are "
-        "left out, and options that have less or more effect than you may expect. With CELL, it "
-        "also prints whether `caucus policy check` rejects the change from the current policy to "
-        "that of the cell.\n"
+        "check\tValidates the plan, counts its cells, and notes impossible cells and surprising "
+        "options. With CELL, it also runs `caucus policy check` on that cell's policy.\n"
         "schema\tPrints the JSON Schema of plans.\n"
         "merge\tCombines the directories written with --shard into DIR, and writes results.csv if "
         "no run is missing.\n"
