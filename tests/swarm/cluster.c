@@ -588,6 +588,9 @@ __attribute__((noinline)) static char *draft(struct draft *d, uint64_t number)
     put_scripts(d);
     put_policy(d);
     put_coordinators(d);
+    if (d->services && chance(&d->dice, 5)) {
+        put(d, ",'fail_counts':[{'services':['r1'],'nodes':['@'],'count':<1-4>,'age':'<1-14>h'}]");
+    }
     put(d, "}");
     fclose(d->file);
     return text;

@@ -2,7 +2,7 @@
 # A person's rollback stands, and a scan that does not offer a suspect proves nothing [SPEC 10.4, 10.5]. Uses real apt.
 . tests/cli/paper_apt.sh
 . tests/cli/advice.sh
-caucus() { "$CAUCUS" "$@" --force --no-forecast; }
+caucus() { converge && "$CAUCUS" "$@" --force --no-forecast; }
 
 suspects_are() { # JSON: the suspect versions of app
     ends 0 status root@n1 --format json
