@@ -307,12 +307,13 @@ void check_trial_move(struct sim_checker *c, const struct sim_world *world,
     }
 }
 
-/* May a mark have ended after the node's last scan, with no chance to repeat it? [SPEC 10.2] */
+/* May the update have been released after the node's last scan, with no chance to repeat that?
+ * [SPEC 10.2] */
 static bool may_be_released_late(const struct sim_checker *c, const struct sim_world *world,
-                                 uint32_t node)
+                                 uint32_t node, uint32_t update)
 {
     const struct cau_options *options = run_options(c);
-    bool ended = false;
+    bool ended = c->harms[update].was_suspect;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
         ended |= c->nodes[n].was_marked && actual_node(world, n).mark == CAU_WHY_NONE;
     }
@@ -341,7 +342,7 @@ bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32
     if (!marked || policy_of(c, claim->coordinator)->retry_suspects) {
         return false;
     }
-    if (violates(c, RULE_S75, !suspect && !may_be_released_late(c, world, node))) {
+    if (violates(c, RULE_S75, !suspect && !may_be_released_late(c, world, node, update))) {
         checker_violation(c, claim->at, "S75: %s has succeeded but lacks %s, which is no suspect",
                           node_name(c, node), c->scenario->updates[update].id);
     }
