@@ -34,6 +34,9 @@ Scan)
         .arguments as $given | $want[0] | to_entries[]
         | select(.value != $have[0][.key] and .key != $given.Exclude and .key == ($given.Query // .key))
         | {update: {id: "\(.key)=\(.value)", name: .key, version: .value, previous: $have[0][.key]}}'
+    ask --slurpfile offers "$paper/offers" 'select(.arguments.Undo | not)
+        | [$offers[0] | to_entries[] | . as $offer | range(1; 10) | tostring | select(. != $offer.value) | "\($offer.key)=\(.)"]
+        | {note: "withdrawn", text: "withdrawn: \(join(", "))"}'
     ;;
 Install)
     [ ! -e "$here/full" ] || { ask '(.updates[] | {update: {id, outcome: "Failed"}}), {result: "ok"}' && exit; }

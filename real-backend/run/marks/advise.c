@@ -33,14 +33,28 @@ static bool has_several_packages(const struct marks *marks, const struct mark *m
 }
 
 /* Lists the suspects that the next run would try on the node, if it has auto_rollback. */
-static void list_next_try(const struct marks *marks, const struct mark *mark, struct strv *ret)
+static void list_next_try(const struct marks *marks, const struct cau_incidents *store,
+                          const struct mark *mark, struct strv *ret)
 {
-    const struct cau_retry retry = cau_incidents_choose_retry(marks->store);
+    const struct cau_retry retry = cau_incidents_choose_retry(store);
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (cau_suspect_is_tried_next(marks->store, retry, mark->index, i)) {
+        if (cau_suspect_is_tried_next(store, retry, mark->index, i)) {
             strv_add(ret, marks->updates[i].id);
         }
     }
+}
+
+/* The same for a person, who may also release what a person has rolled back [SPEC 10.5]. */
+static void list_worth_trying(const struct marks *marks, const struct mark *mark, struct strv *ret)
+{
+    struct cau_incidents store = *marks->store;
+    CAU_OWNED struct cau_suspect *suspects = xcalloc(store.update_count + 1, sizeof *suspects);
+    for (uint32_t i = 0; i < store.update_count; i++) {
+        suspects[i] = store.suspects[i];
+        suspects[i].rejected = false;
+    }
+    store.suspects = suspects;
+    list_next_try(marks, &store, mark, ret);
 }
 
 /* ---- the rollback ---- */
@@ -150,7 +164,7 @@ static enum cau_item_id choose_update(const struct adviser *adviser, const struc
         break;
     }
     STRV tried = {0};
-    list_next_try(adviser->marks, mark, &tried);
+    list_worth_trying(adviser->marks, mark, &tried);
     return tried.count == 0 && has_several_packages(adviser->marks, mark, WIRE_SUSPECT_UNDONE)
                ? CAU_ADVICE_AFTER_ROLLBACK_OF_SEVERAL
                : CAU_ADVICE_AFTER_ROLLBACK;
@@ -167,7 +181,7 @@ static void advise_update(const struct adviser *adviser, const struct mark *mark
         extra = strv_join(&mark->moves, "; crm_resource --clear ");
     } else if (step == CAU_ADVICE_TRY_AGAIN) {
         STRV tried = {0};
-        list_next_try(adviser->marks, mark, &tried);
+        list_next_try(adviser->marks, adviser->marks->store, mark, &tried);
         detail = marks_join_ids(&tried);
     } else if (has_failed_since) {
         detail = xstrdup("; a service has failed since the rollback");
@@ -188,7 +202,7 @@ static void advise_decision(const struct adviser *adviser, const struct mark *ma
     const struct marks *marks = adviser->marks;
     STRV tried = {0}, released = {0}, kept = {0};
     bool tries_used_up = false;
-    list_next_try(marks, mark, &tried);
+    list_worth_trying(marks, mark, &tried);
     for (uint32_t i = 0; i < marks->update_count; i++) {
         if (mark_state(mark, i) != WIRE_SUSPECT_UNDONE) {
             continue;

@@ -18,7 +18,7 @@ echo "a rollback gets the gate, but not the selection; the run after it gets bot
 offer 3 2
 breaks 3 n1
 night 1 --profile "$tmp/profile.json" --cau-plugin-arguments 'LockWait=5;Exclude=tls'
-printed '^Next  *.caucus rollback root@n1 --profile [^ ]* .* LockWait=5. '
+printed '^Next  *.caucus rollback root@n1 --partial --profile [^ ]* .* LockWait=5. '
 printed '^Next  *[a-z].*`caucus run .*Exclude=tls'
 expect_wording "$tmp/out" -o '^Next  *[a-z][^`]*`caucus run'
 followed ROLL_BACK "$tmp/out" 0
@@ -67,7 +67,7 @@ role_kill
 expect_log_wording '^Next .*`caucus role run-now local`'
 ends 0 status root@n1
 expect_wording "$tmp/out" '^Next .*`caucus role run-now root@n1`'
-printed '^Next  *.caucus rollback root@n1 --max-failed-nodes 0 .*--node-order n1 --node-order n2 --gate "'
+printed '^Next  *.caucus rollback root@n1 --partial --max-failed-nodes 0 .*--node-order n1 --node-order n2 --gate "'
 CAUCUS_SECRET1="command=$tmp/gate"
 followed ROLL_BACK "$tmp/out" 0
 versions_are app '1 1'

@@ -75,6 +75,8 @@ printed "^Now  *web .* n1 .*$(printf %.8s "$first")"
 printed '^Next .*--allow-failing-services'
 printed "^Next .*caucus rollback root@n1 $(printf %.8s "$first") --partial"
 versions_are tls '1 1'
+cp "$tmp/out" "$tmp/refused"
+want "the advice must work" follow REPAIR_FAILING "$tmp/refused" 0
 status_has '["FailingSinceUpdate","RollBackLate"]'
 
 echo "a later update may be the fix; if it is not, the first one is still named"
