@@ -266,11 +266,19 @@ static bool refuse_rollback(struct real_backend *backend, struct op *op)
     /* A partial rollback returns to the state before the run, whatever that was [SPEC 10.6]. */
     bool is_partial = options->plan->policy.auto_rollback ||
                       (options->escapes != NULL && options->escapes->partial);
-    for (uint32_t i = 0; !is_partial && why == NULL && i < op->update_count; i++) {
-        if (op->updates[i].outcome == CAU_UPDATE_OFFERED) {
-            why = marks_check_restore(real_view_marks(backend->view),
-                                      real_texts_get(options->texts, op->updates[i].id),
-                                      options->arguments[plugin], options->argument_counts[plugin]);
+    for (uint32_t i = 0; why == NULL && i < op->update_count; i++) {
+        if (op->updates[i].outcome != CAU_UPDATE_OFFERED) {
+            continue;
+        }
+        const struct wire_update *update = real_texts_get(options->texts, op->updates[i].id);
+        CAU_OWNED char *former =
+            marks_check_restore(real_view_marks(backend->view), update, options->arguments[plugin],
+                                options->argument_counts[plugin]);
+        if (former != NULL && is_partial) {
+            backend_warn(backend, op->action.node, former);
+        } else if (former != NULL) {
+            why = xasprintf("%s (the plug-in argument UndoAnyway=%s overrides this)", former,
+                            wire_text(update->name));
         }
     }
     if (why == NULL) {

@@ -32,8 +32,6 @@ char *marks_check_restore(const struct marks *marks, const struct wire_update *u
         is_allowed(name, arguments, argument_count)) {
         return NULL;
     }
-    return xasprintf(
-        "the rollback would restore %s, which was a suspect until it was replaced (the "
-        "plug-in argument UndoAnyway=%s overrides this)",
-        id, name);
+    return xasprintf("the rollback would restore %s, which was a suspect until it was replaced",
+                     id);
 }

@@ -29,6 +29,8 @@ is .Marks '[]'
 echo "a rollback of the fix does not restore the bad version"
 ends 1 rollback root@n1 --force --nodes n1 --format json
 is 'select(.Type == "NodeResult" and .Node == "n1").ErrorRecordData.FullyQualifiedErrorId' '"RollbackRefused"'
+ends 0 rollback root@n1 --force --nodes n1 --partial --what-if
+want "a partial rollback must warn: $(cat "$tmp/out" "$tmp/err")" grep -q 'would restore app=2' "$tmp/out" "$tmp/err"
 versions_are app '3 3 3'
 ends 0 rollback root@n1 --force --nodes n1 --cau-plugin-arguments 'UndoAnyway=app;NeedRestart=false'
 versions_are app '2 3 3'
