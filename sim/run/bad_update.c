@@ -82,7 +82,7 @@ static uint32_t draw_nodes(const struct sim_chance *chance, uint32_t node_count,
 const struct scenario *sim_draw_bad_update(struct sim_drawn *drawn, const struct scenario *scenario,
                                            uint64_t seed, uint64_t run)
 {
-    static const uint8_t fates[BAD_KINDS] = {[BAD_FAILS] = FATE_FAILS,
+    static const uint8_t fates[BAD_KINDS] = {[BAD_FAILS] = FATE_ABORTS,
                                              [BAD_BREAKS] = FATE_SUCCEEDS,
                                              [BAD_KILLS] = FATE_KILLS,
                                              [BAD_CRASHES] = FATE_CRASHES};
