@@ -204,7 +204,7 @@ static bool add_stored_steps(struct cau_items *items, const struct cau_report *r
     JSON_FOR_EACH (step, report->mark_steps) {
         enum cau_item_id id = CAU_ADVICE_CLEAR_MARKS;
         for (enum cau_item_id row = CAU_ITEM_FAILING_SINCE_UPDATE; row < CAU_ITEM_IDS; row++) {
-            id = streq(cau_item_rows[row].identifier, json_get_string(step, "Id", NULL)) ? row : id;
+            id = streq(cau_item_rows[row].identifier, json_get_string(step, "Id", "")) ? row : id;
         }
         STRV nodes = cau_context_lines(step, "Nodes");
         if (id != CAU_ADVICE_SET_SECRETS) { /* that follows from the others */
