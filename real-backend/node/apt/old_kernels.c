@@ -150,7 +150,7 @@ static bool add_needed_for_rollback(struct strv *needed, const char *run)
 
 /* ---- choosing ---- */
 
-/* Adds the packages of one kernel to the result, unless something speaks against any of them. */
+/* Adds the packages of one kernel to the result, unless any of them must stay. */
 static void add_if_unneeded(struct choice *choice, const char *release)
 {
     STRV names = {0}, ids = {0};
