@@ -36,6 +36,18 @@ bool cau_mark_needs_rollback(const struct cau_incidents *store, uint32_t node,
             !cau_mark_is_only_unchecked(store, node, situation->others_failed));
 }
 
+bool cau_suspect_was_passed_over(const struct cau_incidents *store, uint32_t node, uint32_t update)
+{
+    /* A later run may have marked the node again, which resets undo_begun. */
+    for (uint32_t other = 0; other < store->update_count; other++) {
+        if (cau_suspect_state(store, node, other) == CAU_SUSPECT_UNDONE &&
+            cau_incident_of(store, other) == cau_incident_of(store, update)) {
+            return true;
+        }
+    }
+    return store->marks[node].undo_begun && cau_mark_summarize(store, node) == CAU_SUSPECTS_MIXED;
+}
+
 bool cau_suspect_is_tried_next(const struct cau_incidents *store, struct cau_retry retry,
                                uint32_t node, uint32_t update)
 {

@@ -37,6 +37,9 @@ bool cau_mark_needs_rollback(const struct cau_incidents *store, uint32_t node,
 enum cau_next_run cau_mark_next_run(const struct cau_incidents *store, uint32_t node,
                                     const struct cau_mark_situation *situation);
 
+/* Has a rollback on the node undone other suspects, and passed over this one? */
+bool cau_suspect_was_passed_over(const struct cau_incidents *store, uint32_t node, uint32_t update);
+
 /* Would the next run try this suspect on the node, if it had auto_rollback? */
 bool cau_suspect_is_tried_next(const struct cau_incidents *store, struct cau_retry retry,
                                uint32_t node, uint32_t update);

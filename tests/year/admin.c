@@ -94,9 +94,8 @@ static struct cau_mark_situation describe(const struct admin *admin, const struc
     }
     for (uint32_t u = 0; u < w->scenario->update_count; u++) {
         enum cau_suspect_state state = cau_suspect_state(&store, node, u);
-        bool is_kept = marks(w)[node].undo_begun &&
-                       cau_mark_summarize(&store, node) == CAU_SUSPECTS_MIXED &&
-                       w->scenario->updates[u].restart;
+        bool is_kept =
+            w->scenario->updates[u].restart && cau_suspect_was_passed_over(&store, node, u);
         situation.can_undo |= state != CAU_SUSPECT_NONE && state < CAU_SUSPECT_UNDONE && !is_kept;
     }
     return situation;

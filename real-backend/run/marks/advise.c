@@ -72,8 +72,8 @@ static const char *find_plugin(const struct marks *marks, const struct mark *mar
 {
     for (uint32_t i = 0; !mark->has_left && i < marks->update_count; i++) {
         enum cau_suspect_state state = cau_suspect_state(marks->store, mark->index, i);
-        bool is_kept = mark_row(mark)->undo_begun && mark_summarize(mark) == CAU_SUSPECTS_MIXED &&
-                       suspect_is_kernel(&marks->updates[i]);
+        bool is_kept = suspect_is_kernel(&marks->updates[i]) &&
+                       cau_suspect_was_passed_over(marks->store, mark->index, i);
         if (state != CAU_SUSPECT_NONE && state < CAU_SUSPECT_UNDONE && !is_kept &&
             plugin_can_undo(marks->updates[i].plugin)) {
             return marks->updates[i].plugin;
