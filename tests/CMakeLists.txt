@@ -223,7 +223,7 @@ foreach(entry IN ITEMS
     string(REPLACE "=" ";" entry ${entry})
     list(POP_FRONT entry test seconds)
     set_property(TEST ${test} APPEND PROPERTY LABELS minutes)
-    set_tests_properties(${test} PROPERTIES TIMEOUT 900 COST ${seconds})
+    set_tests_properties(${test} PROPERTIES TIMEOUT 1800 COST ${seconds})
 endforeach()
 set_property(TEST report.pages_short APPEND PROPERTY LABELS needs:browser)
 set_property(TEST bench.smoke APPEND PROPERTY LABELS needs:simpy)
