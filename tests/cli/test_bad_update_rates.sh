@@ -18,7 +18,7 @@ near() { # FILTER EXPECTED TOLERANCE
 trace() { "$CAUCUS" simulate "$@" --engine heap --progress 2>&1 | grep '^[0-9]' || :; }
 
 echo "an update that always fails"
-scenario fails '.updates[0].fate = "fails"'
+scenario fails '.updates[0].fate = "aborts"'
 compare fails --runs 20 --vary max_failed_nodes=0..3
 is '[.Rows[].NodesHarmedPerBadUpdate]' '[1,2,3,4]'
 

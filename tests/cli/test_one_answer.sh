@@ -29,7 +29,7 @@ campaign() {
 }
 
 echo "an update that is bad on some nodes"
-for fate in fails kills; do
+for fate in aborts kills; do
     jq --arg fate $fate '.updates[0] += {fate: $fate, bad_on: ["node4", "node7"]} | .policy.max_failed_nodes = 3' \
         nine.json >some.json
     "$CAUCUS" simulate some.json --engine heap --no-charts --out $fate >out 2>&1 || :

@@ -81,7 +81,7 @@ keep_old_packages                        rollback-removes-the-failed-kernel     
 rollback                                 real-09-two-plugins                      true
 auto_rollback                            rollback-in-service                      true
 allow_failing_services                   failing-service-refuses-the-run          true
-partial                                  rollback-of-a-running-kernel             true
+partial                                  rollback-of-a-fix-is-refused             true
 END
 "$CAUCUS" policy explain | grep -o '^[a-z_]*' | sort >"$tmp/options"
 want "the table must have every option" [ "$(cut -d ' ' -f 1 "$tmp/table" | sort)" = "$(cat "$tmp/options")" ]

@@ -166,7 +166,7 @@ room 0 1 "[{\"name\": \"a\", $left, {\"name\": \"b\", $left]"
 
 # ---- which run is shown
 
-call 1 validate --on "$scenarios/a-bad-night.json" --runs 400 --require 'P(canceled)<0.5' --require 'P(quorum_lost)<1e-4'
+call 1 validate --on "$scenarios/a-bad-night.json" --runs 1200 --require 'P(canceled)<0.5' --require 'P(quorum_lost)<1e-4'
 first=$(awk '$1 == "quorum_lost" { print $3 }' out)
 want "the first that made the requirement false, $first" grep -q "^Example .* --run $first\$" out
 want "by its command" grep -q " --engine heap --seed 1 --run $first\$" out

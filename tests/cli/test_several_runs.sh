@@ -56,7 +56,7 @@ cat >"$tmp/doubt.json" <<'END'
  "updates": [{"id": "app", "destabilizes": ["files"], "failure_interval": "133s"}, {"id": "old"},
              {"id": "tls", "appears": "29d"}, {"id": "library", "appears": "29d"},
              {"id": "fix", "appears": "59d", "replaces": ["app"]}],
- "policy": {"auto_rollback": true},
+ "policy": {"auto_rollback": true, "allow_failing_services": true},
  "coordinators": [{"name": "a"}, {"name": "b", "start": "30d"}, {"name": "c", "start": "60d"}, {"name": "d", "start": "90d"}]}
 END
 ends 1 simulate "$tmp/doubt.json" --engine heap --no-charts --out "$tmp/doubt"

@@ -314,7 +314,7 @@ static void run_failing(struct trial *t, uint32_t limit, uint32_t fail)
         "{\"caucus\":1,\"cluster\":{\"name\":\"c\"},\"nodes\":6,"
         "\"updates\":[{\"id\":\"good\",\"nodes\":[\"node4\",\"node5\",\"node6\"]}%s%s%s],"
         "\"policy\":{\"max_retries_per_node\":0,\"max_failed_nodes\":%u}}",
-        fail > 0 ? ",{\"id\":\"bad\",\"fate\":\"fails\",\"nodes\":[" : "", failing[fail],
+        fail > 0 ? ",{\"id\":\"bad\",\"fate\":\"aborts\",\"nodes\":[" : "", failing[fail],
         fail > 0 ? "]}" : "", limit);
 
     run(t, s);

@@ -1,3 +1,3 @@
 #!/bin/sh
 # A sample of bad_updates.sh.
-exec tests/tune/bad_updates.sh 3 3
+exec tests/tune/bad_updates.sh 5 5

@@ -29,6 +29,8 @@ static void set(uint32_t node, const char *updates, enum cau_suspect_state state
     }
 }
 
+static bool is_automatic = true; /* who rolls back: auto_rollback, or a person */
+
 /* Each change is applied twice, as by two lock writes. */
 static void apply(uint32_t node, enum cau_mark_op op, const char *updates, bool doubtful)
 {
@@ -37,7 +39,8 @@ static void apply(uint32_t node, enum cau_mark_op op, const char *updates, bool 
                                            .why = op == CAU_MARK_BLAME ? CAU_WHY_SERVICE_FAILED
                                                                        : CAU_WHY_UNCHECKED,
                                            .service = op == CAU_MARK_BLAME ? WEB : 0,
-                                           .doubtful = doubtful};
+                                           .doubtful = doubtful,
+                                           .automatic = is_automatic};
     for (int write = 0; write < 2; write++) {
         struct cau_incident *incident =
             cau_incidents_apply(&store, node, &change, (struct cau_cause){0}, 1000);
@@ -204,11 +207,24 @@ static void test_try_ends_the_rollback(void)
     CU_ASSERT_EQUAL(cau_suspect_state(&store, 0, 1), CAU_SUSPECT_INSTALLED);
 }
 
+/* [SPEC 10.5] */
+static void test_manual_rollback_stands(void)
+{
+    is_automatic = false;
+    begin("a", true);
+    is_automatic = true;
+    RETRIED("");
+    set(0, "abcd", CAU_SUSPECT_WITHDRAWN);
+    apply(0, CAU_MARK_CLEAR, "", false);
+    WITHHELD("abcd");
+}
+
 static const struct unit_test tests[] = {
     {"the suspects that the service does not use are tried first", test_others_go_first},
     {"likely culprits are tried once half of them are gone", test_half_must_be_gone},
     {"a doubtful incident has one try at once", test_doubt_has_one_try},
     {"after two failed tries nothing is tried", test_two_failed_tries},
+    {"what a person has undone is not tried, and stays withheld", test_manual_rollback_stands},
     {"only the failed service acquits for all nodes", test_acquittal_is_shared},
     {"likely culprits stay withheld after their incident", test_culprits_are_remembered},
     {"a fix that was not checked is still a fix", test_unchecked_fix},

@@ -137,7 +137,7 @@ static void test_unstable_update(void)
     begin(CLONE ",'updates':[{'id':'app','nodes':['node1'],'destabilizes':['web'],"
                 "'failure_interval':'55s'},{'id':'fix','replaces':['app'],'appears':'1d'}],"
                 "'coordinators':[{'name':'a'},"
-                "{'name':'b','start':'2d','policy':{'retry_suspects':true}}]");
+                "{'name':'b','start':'2d','policy':{'allow_failing_services':true}}]");
     service_at(3600);
     uint32_t before = fail_count(0);
     service_at(7200);
