@@ -24,7 +24,8 @@ for file in replica-probes/db storage-probe; do
     rm -f "$paper/once"
     start
     await test -e "$paper/block"
-    await logged 'probe has not answered yet'
+    # Notes are rate-limited, so the first of these may never be printed.
+    await logged 'probe has not answered yet\|did not end within'
     echo 1 >"$paper/code"
     rm "$paper/block"
     await logged 'position 7 of 9'
