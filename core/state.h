@@ -116,7 +116,7 @@ enum cau_row_kind {
     CAU_ROW_ON_TRIAL = 1 << 2,    /* installed on another marked node, */
     CAU_ROW_RETRY = 1 << 3,       /* due for a try, */
     CAU_ROW_AFTER_RETRY = 1 << 4, /* or kept apart from that try */
-    CAU_ROW_UNFINISHED = 1 << 5,  /* by the latest scan or installation */
+    CAU_ROW_UNFINISHED = 1 << 5,  /* the latest scan or installation found it half installed */
 };
 
 /* Does the node get the suspects that are due for a try? [SPEC 10.9] */

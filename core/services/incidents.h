@@ -54,7 +54,7 @@ enum cau_suspect_state {
     CAU_SUSPECT_NONE,
     CAU_SUSPECT_UNCONFIRMED, /* its installation may have begun */
     CAU_SUSPECT_INSTALLED,
-    CAU_SUSPECT_UNFINISHED, /* its installation is, so nothing acquits it */
+    CAU_SUSPECT_UNFINISHED, /* it is half installed, so nothing acquits it */
     CAU_SUSPECT_UNDOING,    /* its downgrade is unfinished */
     CAU_SUSPECT_UNDONE,
     CAU_SUSPECT_REPLACED,  /* by a later version */
@@ -134,6 +134,9 @@ enum cau_suspects cau_mark_summarize(const struct cau_incidents *store, uint32_t
 /* Has a rollback undone the node's suspects, or those that it could with no failure since? */
 bool cau_mark_is_rolled_back(const struct cau_incidents *store, uint32_t node);
 bool cau_mark_is_doubtful(const struct cau_incidents *store, uint32_t node);
+
+/* Returns the checks (enum cau_check_kind) that the marked node has to pass. */
+uint8_t cau_mark_get_checks(const struct cau_incidents *store, uint32_t node);
 
 /* Sets the facts that come from a marked node's mark. */
 void cau_mark_fill_facts(const struct cau_incidents *store, uint32_t node,

@@ -73,24 +73,30 @@ bool cau_mark_is_doubtful(const struct cau_incidents *store, uint32_t node)
     return newest != NULL && is_doubtful(newest);
 }
 
+uint8_t cau_mark_get_checks(const struct cau_incidents *store, uint32_t node)
+{
+    const struct cau_mark *mark = &store->marks[node];
+    /* If every try has failed beside a suspect that the rollbacks kept, that may be the culprit. */
+    for (uint32_t update = 0; mark->has_fix && update < store->update_count; update++) {
+        if (cau_suspect_state(store, node, update) == CAU_SUSPECT_INSTALLED &&
+            cau_incident_of(store, update)->failures >= CAU_FAILURES_MAX) {
+            return mark->cause.checks | CAU_CHECK_AFTER_UNDO;
+        }
+    }
+    return mark->cause.checks;
+}
+
 void cau_mark_fill_facts(const struct cau_incidents *store, uint32_t node,
                          struct cau_node_facts *facts)
 {
     const struct cau_mark *mark = &store->marks[node];
     facts->mark = mark->cause.why;
     facts->mark_service = mark->cause.service;
-    facts->mark_checks = mark->cause.checks;
+    facts->mark_checks = cau_mark_get_checks(store, node);
     facts->mark_by_monitor = mark->cause.by_monitor;
     facts->mark_doubtful = cau_mark_is_doubtful(store, node);
     facts->suspects = (uint8_t)cau_mark_summarize(store, node);
     facts->fix_installed = mark->has_fix && facts->suspects != CAU_SUSPECTS_UNDOING;
-    /* If every try has failed beside a suspect that the rollbacks kept, that may be the culprit. */
-    for (uint32_t update = 0; mark->has_fix && update < store->update_count; update++) {
-        if (cau_suspect_state(store, node, update) == CAU_SUSPECT_INSTALLED &&
-            cau_incident_of(store, update)->failures >= CAU_FAILURES_MAX) {
-            facts->mark_checks |= CAU_CHECK_AFTER_UNDO;
-        }
-    }
 }
 
 /* Has some node a later version of the suspect, or is it no longer offered there? */

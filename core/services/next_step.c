@@ -8,7 +8,7 @@ static bool is_undone(const struct cau_incidents *store, uint32_t node)
 
 static bool has_failed_since_rollback(const struct cau_incidents *store, uint32_t node)
 {
-    return (store->marks[node].cause.checks & CAU_CHECK_AFTER_UNDO) != 0;
+    return (cau_mark_get_checks(store, node) & CAU_CHECK_AFTER_UNDO) != 0;
 }
 
 /* Returns whether the node has a fix that has not failed, which the next run judges. */

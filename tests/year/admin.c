@@ -73,8 +73,7 @@ static bool can_move(const struct sim_world *w, uint32_t service, uint32_t node)
     const struct scenario_role *role = &w->scenario->roles[given->roles[0]];
     return sim_is_marked(w, node) && sim_service_exists(w, service) &&
            sim_mark_has_service(w, node, service) && !role->clone && !role->promotable &&
-           !role->with_promoted && roles(w)[given->roles[0]].node != node &&
-           sim_fail_count(w, service, node) == 0;
+           roles(w)[given->roles[0]].node != node && sim_fail_count(w, service, node) == 0;
 }
 
 static struct cau_mark_situation describe(const struct admin *admin, const struct sim_world *w,
@@ -129,7 +128,8 @@ static bool needs_repair(const struct sim_world *w, uint32_t node)
 /* The step that moves a service begins with "if the node is repaired". */
 static bool may_be_repaired(const struct sim_world *w, uint32_t node)
 {
-    return marks(w)[node].has_fix && !(marks(w)[node].cause.checks & CAU_CHECK_AFTER_UNDO);
+    const struct cau_incidents store = sim_incidents(w);
+    return marks(w)[node].has_fix && !(cau_mark_get_checks(&store, node) & CAU_CHECK_AFTER_UNDO);
 }
 
 /* A rollback is the alternative to a repair, but a run is not. */

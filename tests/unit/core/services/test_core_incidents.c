@@ -1,5 +1,6 @@
 /* The store of incidents: which suspects are withheld, acquitted and tried again [SPEC 10]. */
 #include "core/services/incidents.h"
+#include "core/services/next_step.h"
 #include "tests/lib/unit.h"
 
 #include <string.h>
@@ -181,6 +182,10 @@ static void test_kept_suspect(void)
         set(0, undone, CAU_SUSPECT_UNDONE);
         cau_mark_fill_facts(&store, 0, &facts);
         CU_ASSERT_EQUAL((facts.mark_checks & CAU_CHECK_AFTER_UNDO) != 0, *undone == 'd');
+        /* The run would end with RepairUnproven, so it is not advised without a repair. */
+        CU_ASSERT_EQUAL(cau_mark_next_run(&store, 0, &(struct cau_mark_situation){0}) ==
+                            CAU_NEXT_RUN_AFTER_REPAIR,
+                        *undone == 'd');
     }
 }
 
