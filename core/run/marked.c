@@ -6,6 +6,7 @@
 enum rank {
     RANK_STARTED,
     RANK_NO_UPDATES,
+    RANK_IN_STANDBY,
     RANK_FAILING,
     RANK_SUSPECTS,
     RANK_MARKED,
@@ -23,7 +24,10 @@ static enum rank turn_rank(const struct cau_core *core, const struct cau_node *n
     if (cau_work_none(core, node) && !cau_has_row(core, node, CAU_ROW_ON_TRIAL)) {
         return RANK_NO_UPDATES;
     }
-    /* The others may be unable to leave until this one can run the service again. */
+    /* The others may be unable to leave until this one can run services again. */
+    if (node->facts.standby == CAU_STANDBY_OURS) {
+        return RANK_IN_STANDBY;
+    }
     if (cau_trial_failing_service(core, node) != 0) {
         return RANK_FAILING;
     }
@@ -305,18 +309,16 @@ static bool has_open_incident(const struct cau_core *core, uint32_t service)
 void cau_marks_check_failing(struct cau_core *core)
 {
     const struct cau_policy *policy = &core->plan.policy;
-    if (core->plan.mode != CAU_MODE_RUN || policy->rollback || policy->allow_failing_services ||
-        policy->recover_limit_ms == 0) {
+    if (policy->rollback || policy->allow_failing_services || policy->recover_limit_ms == 0) {
         return;
     }
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         const struct cau_node *node = cau_node_at(core, i);
         const struct cau_node_facts *facts = &node->facts;
-        if (facts->monitor_repeated &&
-            core->now - facts->monitor_failed_at < CAU_EARLIER_NIGHT_MS &&
+        if (facts->failing_service != 0 && core->now - facts->failing_at < CAU_EARLIER_NIGHT_MS &&
             cau_mark_of(node).why == CAU_WHY_NONE && !cau_plan_node_at(core, i)->excluded &&
-            !has_open_incident(core, facts->monitor_failed)) {
-            cau_service_stop_run(core, CAU_WHY_SERVICE_KEEPS_FAILING, facts->monitor_failed);
+            !has_open_incident(core, facts->failing_service)) {
+            cau_service_stop_run(core, CAU_WHY_SERVICE_KEEPS_FAILING, facts->failing_service);
         }
     }
 }

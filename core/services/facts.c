@@ -79,10 +79,14 @@ void cau_facts_add_unnoted_failure(struct cau_node_facts *facts, const struct ca
         !cau_service_is_guarded(service)) {
         return;
     }
+    bool is_repeated = !at_start && failures.count > 1 && failures.count < CAU_SCORE_INFINITY;
+    if (is_repeated && failures.last > facts->failing_at) {
+        facts->failing_service = service->id;
+        facts->failing_at = failures.last;
+    }
     add_failed_monitor(facts, service, &(struct cau_service_history){.failures = failures});
     if (facts->monitor_failed == service->id) {
-        facts->monitor_repeated =
-            !at_start && failures.count > 1 && failures.count < CAU_SCORE_INFINITY;
+        facts->monitor_repeated = is_repeated;
         facts->failed_at_start = at_start;
     }
 }

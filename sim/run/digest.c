@@ -32,7 +32,7 @@ static void rewrite_node(struct cau_node *node, const struct cau_core *core, cau
         &node->step.inactive_since,   &node->step.unmanaged_since, &node->step.obstacle_since,
         &node->attempt.refused_since, &node->epoch.not_now_since,  &node->epoch.deferred_until,
         &node->epoch.doubt_since,     &node->epoch.score_due_at,   &node->facts.monitor_failed_at,
-        &node->events.failed_at};
+        &node->facts.failing_at,      &node->events.failed_at};
     struct sim_times fencing;
     cau_msec start = core->start, *past[PAST_TIMES];
     for (size_t i = 0; i < ARRAY_SIZE(running); i++) {

@@ -311,6 +311,8 @@ static void rewrite_fact_times(const struct reader *reader, uint32_t node)
     }
     sim_time_shift(&flying(copy)[row].monitor_failed_at, sim_core_time(reader->world));
     sim_time_shift(&known(copy)[row].monitor_failed_at, sim_core_time(reader->world));
+    sim_time_shift(&flying(copy)[row].failing_at, sim_core_time(reader->world));
+    sim_time_shift(&known(copy)[row].failing_at, sim_core_time(reader->world));
 }
 
 /* How many baselines were written before that place in the world's sequence. */

@@ -21,20 +21,17 @@ static bool is_left_unfinished(const struct sim_checker *c, uint32_t node)
            checker_has_unfinished_update(c, c->judge.world, node);
 }
 
-/* The facts of a node name only the service that has failed last, so this looks at that one. */
 static bool keeps_failing_on(const struct sim_checker *c, uint32_t node)
 {
-    cau_msec latest = CAU_NEVER;
-    uint32_t count = 0;
     for (uint32_t i = 0; i < c->scenario->service_count; i++) {
-        uint32_t failures = sim_world_fail_count(c->judge.world, i, node);
-        if (failures > 0 && sim_world_failure_age(c->judge.world, i, node) < latest) {
-            latest = sim_world_failure_age(c->judge.world, i, node);
-            count = c->scenario->services[i].guarded ? failures : 0;
+        /* The coordinator may have missed the latest failure, and its clock may differ. */
+        uint32_t count = sim_world_fail_count(c->judge.world, i, node);
+        if (c->scenario->services[i].guarded && count > 2 && count < SCENARIO_INFINITY &&
+            sim_world_failure_age(c->judge.world, i, node) < RECENT_MS / 2) {
+            return true;
         }
     }
-    /* The coordinator may have missed the latest failure, and its clock may differ. */
-    return count > 2 && count < SCENARIO_INFINITY && latest < RECENT_MS / 2;
+    return false;
 }
 
 static bool must_refuse(const struct sim_checker *c)
