@@ -184,6 +184,30 @@ static inline uint32_t sim_role_rank(const struct sim_world *w, uint32_t role)
 {
     return w->scenario->roles_by_name != NULL ? w->scenario->roles[role].name_rank : role;
 }
+/* Returns the next service of the set by those ranks, or NONE. `cursor` begins as 0. A node's facts
+ * name only one of several services. The run writes its progress when that one changes, and each
+ * write aborts a transition, so the choice must not depend on the order of the resources. */
+static inline uint32_t sim_next_service(const struct sim_world *w, const uint64_t *set,
+                                        uint32_t *cursor)
+{
+    const struct scenario *s = w->scenario;
+
+    if (s->roles_by_name == NULL) {
+        *cursor = sim_set_next(set, s->service_count, *cursor);
+        return *cursor < s->service_count ? (*cursor)++ : NONE;
+    }
+    if (sim_set_next(set, s->service_count, 0) >= s->service_count) {
+        return NONE;
+    }
+    while (*cursor < s->role_count) {
+        uint32_t role = s->roles_by_name[(*cursor)++], service = s->roles[role].service;
+
+        if (sim_set_has(set, service) && s->services[service].roles[0] == role) {
+            return service;
+        }
+    }
+    return NONE;
+}
 bool sim_role_stuck(struct sim_world *w, uint32_t node); /* some role there cannot leave */
 
 /* order.c */

@@ -601,7 +601,6 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
 {
     const struct node *n = &nodes(w)[ret->node];
     const uint64_t *set = services_of(w, ret->node);
-    uint32_t all = w->scenario->service_count;
 
     if (sim_has_fixed_roles(w)) {
         ret->role_fixed = id_of(w, sim_fixed_service(w, ret->node));
@@ -634,7 +633,7 @@ void sim_baseline_facts(struct sim_world *w, uint32_t coordinator, struct cau_no
     if (n->impaired != 0 && n->standby != CAU_STANDBY_OURS) {
         sim_capability_facts(w, ret);
     }
-    for (uint32_t i = 0; (i = sim_set_next(compared(w), all, i)) < all; i++) {
+    for (uint32_t cursor = 0, i; (i = sim_next_service(w, compared(w), &cursor)) != NONE;) {
         if (sim_set_has(set, i)) {
             struct cau_service row;
             struct cau_recovery recovery;

@@ -330,12 +330,10 @@ static void add_if_waiting(struct sim_world *w, uint32_t coordinator, uint32_t s
 
 void sim_what_if_in(struct sim_world *w, uint32_t coordinator, struct cau_node_facts *facts)
 {
-    uint32_t all = w->scenario->service_count;
-
     if (!sim_quorate(w, facts->node) || sim_part(w, facts->node) == NONE) {
         return;
     }
-    for (uint32_t i = 0; (i = sim_set_next(stranded(w), all, i)) < all; i++) {
+    for (uint32_t cursor = 0, i; (i = sim_next_service(w, stranded(w), &cursor)) != NONE;) {
         add_if_waiting(w, coordinator, i, facts);
     }
 }
