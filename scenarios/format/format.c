@@ -89,6 +89,7 @@ static const struct scn_table quorum = {ROWS("quorum rules", quorum_rows, scenar
 
 static const struct scn_row fencing_rows[] = {
     KEY_OF(scenario, fencing, enabled, BOOL, "true"),
+    SPAN(scenario, decide_after, SECONDS(0)),
     KEY_OF(scenario, fencing_delay, delay, SPAN, "\"5s\"", .max = NS_MAX),
     KEY_OF(scenario, fencing_unknown, unknown, SPAN, OR_NONE(0), .min = 1, .max = NS_MAX),
     SPAN(scenario, priority_delay, SECONDS(0)),

@@ -96,6 +96,7 @@ struct scenario {
     char *tie_breaker_node;  /* auto_tie_breaker_node as it was written; "": the lowest, */
     enum cau_quorum_tie tie; /* and what it means, with the nodes' tie_place */
     bool fencing;
+    sim_nsec decide_after;    /* from the need for fencing to the decision */
     sim_nsec fencing_delay;   /* from the decision to power off */
     sim_nsec fencing_unknown; /* if that is a guess, its timeout; else 0 */
     sim_nsec priority_delay;  /* added to it in a partition without a majority of the nodes */

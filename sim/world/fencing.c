@@ -266,7 +266,9 @@ void sim_fencing_begin(struct sim_world *w)
     for (uint32_t i = 0; i < w->scenario->node_count; i++) {
         if (nodes(w)[i].fence_state == FENCE_WAITING &&
             !(w->scenario->serial_fencing && w->fencing[FENCE_RUNNING] > 0)) {
-            set_state(w, i, FENCE_RUNNING, sim_later(fallback_time(w, i), fencing_time(w, i)));
+            sim_nsec wait = sim_later(w->scenario->decide_after, fallback_time(w, i));
+
+            set_state(w, i, FENCE_RUNNING, sim_later(wait, fencing_time(w, i)));
         }
     }
 }

@@ -25,7 +25,7 @@ expect_json c.json '.cluster.fencing.unknown == "86400000ms"'
 
 cluster 5 "$(machines 1)" "" have-watchdog=true stonith-watchdog-timeout=2min
 capture
-expect_json c.json '.cluster.fencing == {enabled: true, delay: "120000ms", watchdog: "60000ms", serial: true}'
+expect_json c.json '.cluster.fencing == {enabled: true, decide_after: "3000ms", delay: "120000ms", watchdog: "60000ms", serial: true}'
 ends 1 verify ./c.json --nodes n1 --faults 1 --jobs 1 --fault-kinds crash --require 'down<=2m'
 want "the watchdog timeout is downtime" grep -q FAIL out
 
@@ -35,8 +35,8 @@ cluster 4 "$(device a fence_ipmilan 'pcmk_host_list=n1 n2' 'pcmk_delay_base=n1:7
 capture
 expect_json c.json '[.nodes[].fencing_delay] == ["8000ms", "1000ms", "30000ms", null]'
 expect_json c.json '.nodes[3].fence_needs == "repair"'
-expect_json c.json '.cluster.fencing == {enabled: true, delay: "5000ms", unknown: "90000ms", priority_delay: "15000ms", serial: true,
-    action: "off"}'
+expect_json c.json '.cluster.fencing == {enabled: true, decide_after: "3000ms", delay: "5000ms", unknown: "90000ms",
+    priority_delay: "15000ms", serial: true, action: "off"}'
 expect_json c.json '.cluster.no_quorum_policy == "fence"'
 levels="<fencing-level id='l1' target='n1' index='1' devices='a'/><fencing-level id='l2' target='n1' index='2' devices='b'/>"
 sed -i "s|</configuration>|<fencing-topology>$levels</fencing-topology>&|" cib.xml
@@ -49,7 +49,7 @@ ends 64 capture --cib cib.xml --fencing-time soon
 cluster 2 "$(device sbd fence_sbd)" "" have-watchdog=true stonith-timeout=144 \
     transition-delay=20s shutdown-lock=on start-failure-is-fatal=yes cluster-recheck-interval=900 enable-acl=false
 capture
-expect_json c.json '.cluster.fencing == {enabled: true, delay: "144000ms", serial: true}'
+expect_json c.json '.cluster.fencing == {enabled: true, decide_after: "3000ms", delay: "144000ms", serial: true}'
 expect_json c.json '.cluster.ignored_options == ["shutdown-lock=on", "transition-delay=20s"]'
 expect_wording err 'shutdown-lock=on, transition-delay=20s'
 

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Orders, colocations and configured waits of a captured cluster hold after a fault. Every operation takes 2 s, except
-# the start of the slow service, which takes 300 s. A loss is noticed after 10.89 s, and fencing takes 5 s.
+# the start of the slow service, which takes 300 s. A loss is noticed after 10.89 s, Pacemaker pauses for 3 s,
+# and fencing takes 5 s.
 . tests/lib/checks.sh
 . tests/cli/capture/cib.sh
 cd "$tmp"
@@ -53,7 +54,7 @@ for resources in "$db$(service address)" "$(service address)$db"; do
     cluster 5 "$strip$resources" "$(prefers db n1 && with address db && after address db)"
     capture db
     simulate "$crash"
-    expect_down address 318
+    expect_down address 321
 done
 
 # A failed monitor restarts it too, after the monitor's interval and timeout.
@@ -72,7 +73,7 @@ is '.Requirements[0].NotCovered | any(. == "slow_monitor")' true
 cluster 5 "$strip$db$(service app)" "$(prefers db n1 && prefers app n2 && after app db)"
 capture db
 simulate "$crash"
-expect_down app 307
+expect_down app 310
 
 # If the end of a chain does not start in a failback, the whole chain moves a third time.
 cluster 5 "$strip$db$(service app "$(op start 0 20m)")" "$(prefers db n1 && with app db && after app db)"
@@ -121,13 +122,13 @@ levels="$levels<fencing-level id='l2' target-pattern='.*' index='2' devices='str
 sed -i "s|</configuration>|<fencing-topology>$levels</fencing-topology>&|" cib.xml
 capture
 simulate "$crash"
-expect_down web 198
+expect_down web 201
 simulate '{kind: "hang", nodes: ["n1"], at: "1m", repair: "never"}'
-expect_down web 18
+expect_down web 21
 sed -i "s/index='1'/index='3'/" cib.xml
 capture
 simulate "$crash"
-expect_down web 18
+expect_down web 21
 
 # A FAIL by an accident points to the faults of the update itself.
 verdict 1 'down:web<=10s' --nodes n1 --fault-kinds crash

@@ -15,6 +15,11 @@
 #define UNBOUNDED_MS    86400000 /* stands for a time that nothing in the CIB limits */
 #define SBD_WATCHDOG_MS INT64_C(5000) /* the default of SBD_WATCHDOG_TIMEOUT */
 
+/* Before it calls the scheduler, the controller pauses for a second while changes of the CIB are
+ * pending (do_pe_invoke_callback). Around the fencing of a lost node, that happens up to three
+ * times. */
+#define CONTROLLER_PAUSES_MS 3000
+
 static bool equals(const char *value, const char *word)
 {
     return value != NULL && strcasecmp(value, word) == 0;
@@ -518,6 +523,7 @@ void capture_fencing_put_cluster(struct json_writer *json, const struct capture_
     }
     json_begin_object(json, "fencing");
     json_put_bool(json, "enabled", fencing->enabled);
+    put_unless_zero(json, "decide_after", fencing->enabled ? CONTROLLER_PAUSES_MS : 0);
     put_unless_zero(json, "delay", fencing->delay);
     put_unless_zero(json, "unknown", fencing->unknown > fencing->delay ? fencing->unknown : 0);
     put_unless_zero(json, "priority_delay",

@@ -80,6 +80,9 @@ static void test_delays(void)
     prepare(3, FAULT_CRASH, host, 1);
     rig.scenario.fencing = false;
     CU_ASSERT(is_down_for(3.2));
+    prepare(3, FAULT_CRASH, host, 1);
+    rig.scenario.decide_after = SEC(3);
+    CU_ASSERT(is_down_for(2.2 + 3 + 5 + 1));
     prepare(3, FAULT_ISOLATE, host, 1)->lasts.a = SEC(3); /* it returns, and is lost again */
     CU_ASSERT(is_down_for(2.2 + 5 + 2.2 + 1));
     for (uint32_t nodes = 2; nodes <= 3; nodes++) {
