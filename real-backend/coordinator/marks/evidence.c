@@ -80,6 +80,20 @@ static char *find_move(const struct mark *mark, const struct snapshot *snapshot,
     return cau_text_take(&arguments);
 }
 
+/* Returns whether the service depends on a primary that has a replica on the node. Pacemaker may
+ * then promote that replica in order to move the service, however far it is behind. */
+static bool follows_primary(const struct services *services, const char *name, const char *node)
+{
+    CAU_OWNED uint8_t *followers = xcalloc(services->count, sizeof *followers);
+    for (uint32_t i = 0; i < services->count; i++) {
+        const struct service_instance *own = service_instance_on(&services->list[i], node);
+        if (services->list[i].promotable && own != NULL && own->role == SERVICE_UNPROMOTED) {
+            guard_mark_with_dependents(services, i, followers, GUARD_FOLLOWER);
+        }
+    }
+    return followers[services_find(services, name) - services->list] != 0;
+}
+
 void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
 {
     STRV names = {0};
@@ -94,7 +108,7 @@ void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
         CAU_OWNED char *move = find_move(mark, snapshot, names.list[i]);
         if (move != NULL) {
             strv_add_once(&mark->moves, move);
-            mark->moves_primary |= needs_promotion(mark, names.list[i]);
+            mark->moves_primary |= follows_primary(&snapshot->services, names.list[i], mark->node);
         }
     }
 }

@@ -142,7 +142,20 @@ has_logged StillBroken
 expect_match "$tmp/log" '^Marked .*; left out: app=4'
 echo app=4 >"$paper/n2/installed"
 repair '--resource web --node n2; .* --resource worker --node n2'
-want "the advice must work" follow PROVE_REPAIR "$tmp/out" 0 0 0
+cp "$tmp/out" "$tmp/advice"
+
+echo "moving a service that follows a primary promotes the replica, so that has to be in sync"
+cibadmin --create --scope resources --xml-text "$(clone db Stateful promotable=true)"
+score db n1 1000
+score db n2 10
+cibadmin --create --scope constraints --xml-text \
+    '<rsc_colocation id="with-db" rsc="worker" with-rsc="db-clone" with-rsc-role="Master" score="INFINITY"/>'
+ends 0 status root@n2
+expect_match "$tmp/out" "^Next .*$(advice_pattern PROVE_PROMOTION)"
+cibadmin --delete --xml-text '<rsc_colocation id="with-db"/>'
+ends 0 status root@n2
+expect_match "$tmp/out" "^Next .*$(advice_pattern PROVE_REPAIR)"
+want "the advice must work" follow PROVE_REPAIR "$tmp/advice" 0 0 0
 is_proven
 
 echo "after a failed promotion, a running replica is no evidence"
