@@ -125,11 +125,13 @@ static bool needs_repair(const struct sim_world *w, uint32_t node)
     return nodes(w)[node].fell_back;
 }
 
-/* The step that moves a service begins with "if the node is repaired". */
-static bool may_be_repaired(const struct sim_world *w, uint32_t node)
+/* The step that moves a service begins with "if the node is repaired". It is not, if the last run
+ * has just found it broken. */
+static bool may_be_repaired(const struct admin *admin, const struct sim_world *w, uint32_t node)
 {
     const struct cau_incidents store = sim_incidents(w);
-    return marks(w)[node].has_fix && !(cau_mark_get_checks(&store, node) & CAU_CHECK_AFTER_UNDO);
+    return marks(w)[node].has_fix && admin->reason != CAU_WHY_STILL_BROKEN &&
+           !(cau_mark_get_checks(&store, node) & CAU_CHECK_AFTER_UNDO);
 }
 
 /* A rollback is the alternative to a repair, but a run is not. */
@@ -147,8 +149,8 @@ static struct advice find_first_step(const struct admin *admin, const struct sim
             to_undo |= (uint32_t)cau_mark_needs_rollback(&store, n, &situation) << n;
             without_service |= (uint32_t)(run == CAU_NEXT_RUN_WITH_SERVICE) << n;
             first = run < first ? run : first;
-            waits |=
-                needs_repair(w, n) || (run == CAU_NEXT_RUN_WITH_SERVICE && !may_be_repaired(w, n));
+            waits |= needs_repair(w, n) ||
+                     (run == CAU_NEXT_RUN_WITH_SERVICE && !may_be_repaired(admin, w, n));
         }
     }
     if (to_undo != 0) {
