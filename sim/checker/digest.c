@@ -156,8 +156,21 @@ static void add_node(const struct reader *reader, uint32_t node)
         !turn->finished && c->run.doubt_at >= turn->since,
         !turn->finished && c->nodes[node].lost_at > turn->suspending_at - checker_slack(c),
         !turn->finished && c->last_loss >= turn->scanned_at - SETTLED,
-        c->has_clones && checker_returned_undisturbed(c, node)};
+        !turn->finished && c->has_clones && checker_returned_undisturbed(c, node)};
     sim_digest_add(reader->digest, comparisons, sizeof comparisons);
+}
+
+/* Once a node's place in the order has been judged, only the rules about canaries ask whether it
+ * was held up, and they only ask whether any node was. */
+static void rewrite_held_up(const struct reader *reader)
+{
+    bool any = false;
+    for (uint32_t n = 0; n < reader->copy->scenario->node_count; n++) {
+        struct turn_state *turn = &reader->copy->turns[n];
+        any |= turn->held_up;
+        turn->held_up &= turn->rank != 0 || !turn->finished;
+    }
+    sim_digest_add_number(reader->digest, any && run_options(reader->checker)->policy.canary != 0);
 }
 
 static void rewrite_run(const struct reader *reader)
@@ -213,6 +226,7 @@ void sim_checker_digest(const struct sim_checker *c, const struct sim_world *wor
     for (uint32_t n = 0; n < count; n++) {
         add_node(&reader, n);
     }
+    rewrite_held_up(&reader);
     rewrite_run(&reader);
     service_checker_digest(c->services, now, reader.cutoff, digest);
     memset(copy->claims, 0, count * sizeof *copy->claims);

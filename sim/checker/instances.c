@@ -18,6 +18,7 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
     const struct cau_policy *policy = &run_options(c)->policy;
     uint32_t lagging = CAU_NO_NODE;
     bool outranked = false; /* a hold prevents no other cause */
+    bool reads_old_turn = false;
     if (policy->recover_limit_ms == 0 || policy->pause == CAU_PAUSE_NO_DRAIN) {
         return;
     }
@@ -32,11 +33,12 @@ static void check_demotion(struct sim_checker *c, const struct sim_world *world,
             actual_node(world, role.node).roles_away > 0) {
             return; /* the failback to a replica that has caught up */
         }
-        if (!role.in_sync && c->scenario->roles[service->roles[i]].probed &&
-            checker_returned_undisturbed(c, role.node)) {
-            lagging = role.node;
+        if (!role.in_sync && c->scenario->roles[service->roles[i]].probed) {
+            lagging = checker_returned_undisturbed(c, role.node) ? role.node : lagging;
+            reads_old_turn |= c->turns[role.node].finished;
         }
     }
+    c->look_backs += outranked && reads_old_turn;
     if (outranked && violates(c, RULE_S57, lagging != CAU_NO_NODE)) {
         checker_violation(c, event->at, "S57: %s is demoted before the replica on %s has caught up",
                           service->name, node_name(c, lagging));

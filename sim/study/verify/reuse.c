@@ -12,7 +12,9 @@
 #define STOPS_BYTES (64u << 20)
 
 /* A trial that has met so many unknown states is on a path of its own. */
-#define MISSES_MAX 2u
+#define MISSES_MAX           2u
+/* On its way to the end it records more of them, since the next fault may strike turns later. */
+#define REMAINDERS_PER_TRIAL 12u
 
 /* Far below the time after which a run counts as endless. */
 #define LATEST (VERIFY_SECOND * 86400 * 10)
@@ -311,7 +313,7 @@ static struct verify_remainder *next_state(struct verify_trial *trial)
 bool verify_reuse_finish(struct verify_reuse *reuse, struct verify_trial *trial, bool extends,
                          struct verify_measures *ret)
 {
-    struct verify_remainder *unknown[MISSES_MAX], *state = NULL;
+    struct verify_remainder *unknown[REMAINDERS_PER_TRIAL], *state = NULL;
     uint32_t misses = 0;
     if (extends) {
         state = reuse->last_stop;
@@ -320,7 +322,7 @@ bool verify_reuse_finish(struct verify_reuse *reuse, struct verify_trial *trial,
     state = state != NULL ? state : next_state(trial);
     while (state != NULL && !finish_early(reuse, state, trial, ret)) {
         unknown[misses++] = state;
-        state = misses < MISSES_MAX ? next_state(trial) : NULL;
+        state = misses < REMAINDERS_PER_TRIAL ? next_state(trial) : NULL;
     }
     if (state == NULL) {
         verify_trial_finish(trial, ret);
