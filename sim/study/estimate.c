@@ -3,7 +3,6 @@
 
 #include "core/cli/run_count.h"
 #include "core/util/owned.h"
-#include "sim/run/turns.h"
 #include "sim/study/timing.h"
 
 #include <gsl/gsl_cdf.h>
@@ -23,27 +22,23 @@ struct work {
     uint32_t handed_out;
 };
 
-/* ---- in a worker ---- */
-
 static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
 {
     const struct sim_estimate_options *options = ((struct work *)ctx)->options;
     (void)cell;
     (void)reterr_why;
-    ret->scenario = (struct scenario *)options->scenario; /* the worker's copy; the only cell */
+    ret->scenario = (struct scenario *)options->scenario;
+    ret->lent = true;
     ret->decider = options->decider;
     ret->first = options->first_run;
     ret->strata = &((struct work *)ctx)->estimate->strata;
     return true;
 }
 
-/* ---- in the parent ---- */
-
 static bool next(void *ctx, struct sim_task *ret)
 {
     struct work *work = ctx;
-    uint32_t runs = work->estimate->strata.total, size = runs / 20 + 1;
-    return sim_task_cut(ret, size < TASK_MAX ? size : TASK_MAX, &work->handed_out, runs);
+    return sim_task_cut(ret, TASK_MAX, &work->handed_out, work->estimate->strata.total);
 }
 
 /* Whole runs of a real cluster are slower or faster than others, as its earlier ones show. Those
@@ -258,6 +253,7 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                       .stop = options->stop,
                                       .next = next,
                                       .open = open_cell,
+                                      .shared_cells = 1,
                                       .courses = options->courses,
                                       .service_down = options->service_down,
                                       .detailed = options->detailed,
@@ -266,7 +262,6 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                  .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
     sim_strata_init(&ret->strata, options->scenario, options->seed, options->first_run,
                     options->runs);
-    sim_turns_cache(options->scenario, options->seed, options->engine); /* once for all workers */
     visit_counts(ret, options->requirement_count, reset_count);
     int rc = sim_sample_run(&sample, reterr_why);
     sim_sort_times(ret->lengths, ret->runs);

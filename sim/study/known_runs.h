@@ -10,8 +10,8 @@
 #include "sim/study/meter/measure.h"
 #include "sim/world/chance.h"
 
-/* The runs of one scenario and seed. Processes that are forked later share them, and must use them
- * one at a time. Each run has a row of `row_size` bytes. */
+/* The runs of one scenario and seed. Processes that are forked later share them, and may use them
+ * at the same time. Each run has a row of `row_size` bytes. */
 struct sim_known_runs *sim_known_runs_new(const struct scenario *scenario, uint64_t seed,
                                           size_t row_size);
 void sim_known_runs_free(struct sim_known_runs *known);
@@ -22,8 +22,9 @@ const void *sim_known_runs_find(const struct sim_known_runs *known, uint64_t num
 /* Returns an empty log, for the options of the next run. */
 struct sim_draw_log *sim_known_runs_log(struct sim_known_runs *known);
 
-/* Adds the finished run that had that log. Returns the space for its row, or NULL if no other run
- * can be the same or there is no space. */
-void *sim_known_runs_add(struct sim_known_runs *known, const struct sim_measurement *run);
+/* Adds the finished run that had that log, unless no other run can be the same or there is no
+ * space. */
+void sim_known_runs_add(struct sim_known_runs *known, const struct sim_measurement *run,
+                        const void *row);
 
 #endif

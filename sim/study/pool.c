@@ -14,11 +14,16 @@
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #define STOP_MS 500 /* a signal that came just before waiting is seen at the latest then */
+
+/* Tasks shrink towards the end, so that the workers finish together. */
+#define TAIL_TASKS 8u
+#define TASK_MIN   4u
 
 #define BATCH_MAX 8192 /* bytes of results that a worker sends together */
 
@@ -45,7 +50,8 @@ static size_t size_of(const struct sim_pool *pool)
 bool sim_task_cut(struct sim_task *ret, uint32_t most, uint32_t *handed_out, uint32_t count)
 {
     uint32_t left = count - *handed_out;
-    *ret = (struct sim_task){.first = *handed_out, .count = left < most ? left : most};
+    uint32_t size = MIN(MAX(left / TAIL_TASKS, TASK_MIN), most);
+    *ret = (struct sim_task){.first = *handed_out, .count = MIN(size, left)};
     *handed_out += ret->count;
     return ret->count > 0;
 }

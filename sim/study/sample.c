@@ -10,14 +10,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct state {
-    const struct sim_sample *sample;
-    /* in a worker */
+struct open_cell {
     struct sim_cell cell;
-    uint32_t of;                  /* which one it is */
+    uint32_t number;
     char *why;                    /* it cannot be opened */
     struct sim_engine *prepared;  /* for it, or NULL */
     struct sim_known_runs *known; /* of it. A row is followed by the downtime of each service. */
+};
+
+struct state {
+    const struct sim_sample *sample;
+    struct open_cell *shared;
+    /* in a worker */
+    struct open_cell own, *current;
 };
 
 static size_t row_size(const struct sim_sample *sample)
@@ -25,9 +30,9 @@ static size_t row_size(const struct sim_sample *sample)
     return sample->courses ? sizeof(struct sim_run_figures) : sizeof(struct result);
 }
 
-static size_t downtimes_size(const struct state *state)
+static size_t downtimes_size(const struct sim_sample *sample, const struct sim_cell *cell)
 {
-    return state->sample->detailed > 0 ? state->cell.scenario->service_count * sizeof(int64_t) : 0;
+    return sample->detailed > 0 ? cell->scenario->service_count * sizeof(int64_t) : 0;
 }
 
 /* Writes in place of the row why a run cannot be made. Returns false. */
@@ -43,33 +48,49 @@ static bool next(void *ctx, struct sim_task *ret)
     return sample->next(sample->ctx, ret);
 }
 
+static void open_cell(const struct sim_sample *sample, uint32_t number, struct open_cell *ret)
+{
+    const struct sim_cell *cell = &ret->cell;
+    *ret = (struct open_cell){.number = number};
+    if (sample->open(sample->ctx, number, &ret->cell, &ret->why)) {
+        sim_turns_cache(cell->scenario, sample->seed, sample->engine);
+        ret->known = sim_known_runs_new(cell->scenario, sample->seed,
+                                        row_size(sample) + downtimes_size(sample, cell));
+    }
+}
+
+static void close_cell(struct open_cell *open)
+{
+    sim_known_runs_free(open->known);
+    scenario_free(open->cell.lent ? NULL : open->cell.scenario);
+    free(open->why);
+}
+
 static void enter(void *ctx, uint32_t cell)
 {
     struct state *state = ctx;
-    const struct sim_sample *sample = state->sample;
-    if (state->known != NULL && state->of == cell) {
+    if (cell < state->sample->shared_cells) {
+        state->current = &state->shared[cell];
         return;
     }
-    sim_known_runs_free(state->known);
-    scenario_free(state->cell.lent ? NULL : state->cell.scenario);
-    *state = (struct state){.sample = sample, .of = cell};
-    if (sample->open(sample->ctx, cell, &state->cell, &state->why)) {
-        sim_turns_cache(state->cell.scenario, sample->seed, sample->engine);
-        state->known = sim_known_runs_new(state->cell.scenario, sample->seed,
-                                          row_size(sample) + downtimes_size(state));
+    if (state->own.known == NULL || state->own.number != cell) {
+        close_cell(&state->own);
+        open_cell(state->sample, cell, &state->own);
     }
+    state->current = &state->own;
 }
 
 static bool prepare(void *ctx, uint32_t cell, void *row)
 {
-    struct state *state = ctx;
+    const struct state *state = ctx;
+    struct open_cell *open = state->current;
     CAU_OWNED char *why = NULL;
     (void)cell;
-    if (state->known == NULL) {
-        return refuse(row, state->why);
+    if (open->known == NULL) {
+        return refuse(row, open->why);
     }
-    state->prepared = sim_stage_prepare(state->cell.scenario, state->sample->engine, &why);
-    return state->prepared != NULL || refuse(row, why);
+    open->prepared = sim_stage_prepare(open->cell.scenario, state->sample->engine, &why);
+    return open->prepared != NULL || refuse(row, why);
 }
 
 struct course {
@@ -105,21 +126,23 @@ static uint32_t find_long_outages(const struct sim_sample *sample, const struct 
     return found;
 }
 
-/* Fills the row, which is all zero, and `downtimes` as far as they are wanted. */
-static bool simulate(const struct state *state, uint64_t number, void *row, int64_t *downtimes)
+/* Fills the row, which is all zero, and the downtimes behind it. Returns false as `make` does. */
+static bool simulate(const struct state *state, uint64_t number, void *row)
 {
     const struct sim_sample *sample = state->sample;
-    struct course course = {state->cell.scenario->start_ms, row};
+    const struct open_cell *open = state->current;
+    struct course course = {open->cell.scenario->start_ms, row};
     const struct sim_watch watch = {.ctx = &course, .record = add_to_course};
-    const struct sim_run_options options = {.scenario = state->cell.scenario,
+    const struct sim_run_options options = {.scenario = open->cell.scenario,
                                             .seed = sample->seed,
                                             .run = number,
                                             .engine = sample->engine,
-                                            .prepared = state->prepared,
-                                            .decider = state->cell.decider,
+                                            .prepared = open->prepared,
+                                            .decider = open->cell.decider,
                                             .watch = sample->courses ? &watch : NULL,
-                                            .draws = sim_known_runs_log(state->known),
+                                            .draws = sim_known_runs_log(open->known),
                                             .quiet = true};
+    int64_t *downtimes = (int64_t *)row + row_size(sample) / sizeof *downtimes;
     CAU_OWNED char *why = NULL;
     SIM_MEASUREMENT run;
     if (!sim_measure_run(&run, options, &why)) {
@@ -127,14 +150,10 @@ static bool simulate(const struct state *state, uint64_t number, void *row, int6
     }
     run.result.down_too_long = find_long_outages(sample, &run.meter);
     memcpy(row, &run.result, sizeof run.result);
-    for (size_t i = 0; i < downtimes_size(state) / sizeof *downtimes; i++) {
+    for (size_t i = 0; i < downtimes_size(sample, &open->cell) / sizeof *downtimes; i++) {
         downtimes[i] = run.meter.services[i].total / 1000000;
     }
-    char *kept = sim_known_runs_add(state->known, &run);
-    if (kept != NULL) {
-        memcpy(kept, row, row_size(sample));
-        memcpy(kept + row_size(sample), downtimes, downtimes_size(state));
-    }
+    sim_known_runs_add(open->known, &run, row);
     return true;
 }
 
@@ -142,26 +161,25 @@ static bool make(void *ctx, uint32_t cell, uint64_t run, void *row)
 {
     const struct state *state = ctx;
     const struct sim_sample *sample = state->sample;
+    const struct open_cell *open = state->current;
     (void)cell;
-    if (state->known == NULL) {
-        return refuse(row, state->why);
+    if (open->known == NULL) {
+        return refuse(row, open->why);
     }
-    const struct sim_strata *strata = state->cell.strata;
+    const struct sim_strata *strata = open->cell.strata;
     uint64_t number =
-        state->cell.first + (strata != NULL ? sim_strata_run(strata, (uint32_t)run) : run);
-    size_t size = downtimes_size(state);
-    CAU_OWNED int64_t *downtimes = xmalloc(size + 1);
-    const char *known = sim_known_runs_find(state->known, number);
-    if (known != NULL) {
-        memcpy(row, known, row_size(sample));
-        memcpy(downtimes, known + row_size(sample), size);
-    } else if (!simulate(state, number, row, downtimes)) {
-        return false;
+        open->cell.first + (strata != NULL ? sim_strata_run(strata, (uint32_t)run) : run);
+    size_t size = downtimes_size(sample, &open->cell);
+    const char *known = sim_known_runs_find(open->known, number);
+    CAU_OWNED char *simulated = known == NULL ? xcalloc(1, row_size(sample) + size) : NULL;
+    bool made = known != NULL || simulate(state, number, simulated);
+    const char *figures = known != NULL ? known : simulated;
+    memcpy(row, figures, row_size(sample));
+    if (made && run < sample->detailed) {
+        memcpy(sample->service_down + run * open->cell.scenario->service_count,
+               figures + row_size(sample), size);
     }
-    if (run < sample->detailed) {
-        memcpy(sample->service_down + run * state->cell.scenario->service_count, downtimes, size);
-    }
-    return true;
+    return made;
 }
 
 static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char **reterr_why)
@@ -172,7 +190,8 @@ static bool took(void *ctx, uint32_t cell, uint64_t run, const void *row, char *
 
 int sim_sample_run(const struct sim_sample *sample, char **reterr_why)
 {
-    struct state state = {.sample = sample};
+    CAU_OWNED struct open_cell *shared = xcalloc(sample->shared_cells + 1, sizeof *shared);
+    struct state state = {.sample = sample, .shared = shared};
     const struct sim_pool pool = {.ctx = &state,
                                   .jobs = sample->jobs,
                                   .row_size = row_size(sample),
@@ -186,5 +205,12 @@ int sim_sample_run(const struct sim_sample *sample, char **reterr_why)
     if (pool.apart) {
         sim_simgrid_preload();
     }
-    return sim_pool_run(&pool, reterr_why);
+    for (uint32_t i = 0; i < sample->shared_cells; i++) {
+        open_cell(sample, i, &shared[i]);
+    }
+    int rc = sim_pool_run(&pool, reterr_why);
+    for (uint32_t i = 0; i < sample->shared_cells; i++) {
+        close_cell(&shared[i]);
+    }
+    return rc;
 }

@@ -38,6 +38,9 @@ struct sim_sample {
     bool (*next)(void *ctx, struct sim_task *ret);
     /* In a worker: fills `ret`, which is all zero. Or false, with a sentence (malloc'd). */
     bool (*open)(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why);
+    /* The first so many cells are opened before the workers start, and stay open. No worker then
+     * simulates a run that another one knows. */
+    uint32_t shared_cells;
     bool courses; /* each result is the start of a struct sim_run_figures */
     /* Memory shared with the workers, for the downtime of each service (ms) in each of the first
      * `detailed` runs. */

@@ -122,6 +122,7 @@ static int simulate(struct pair *pair, char **reterr_why)
                                       .stop = options.stop,
                                       .next = next_task,
                                       .open = open_cell,
+                                      .shared_cells = SIDES,
                                       .took = store_row};
     for (struct side *side = pair->sides; side < pair->sides + SIDES; side++) {
         side->sample =

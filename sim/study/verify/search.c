@@ -8,14 +8,16 @@
 #include "sim/study/verify/migrating.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
-#define TASK ((uint64_t)16 * VERIFY_DRAW) /* numbers that a worker gets at once */
+#define BLOCK       ((uint64_t)16 * VERIFY_DRAW) /* consecutive numbers of one shard */
+#define SINGLES_MAX 4096u                        /* in one task */
 
 struct level {
     const struct verify_search *search;
     struct verify_findings *findings;
     uint32_t faults;
-    uint64_t count, next_task;
+    uint64_t count, next_number;
     uint64_t done, total; /* of all levels */
 };
 
@@ -24,20 +26,48 @@ static uint32_t shards_of(const struct verify_search *search)
     return search->shards > 0 ? search->shards : 1;
 }
 
+/* A worker reuses only what it has simulated itself, so a task of single faults ends with a target
+ * if one ends soon enough. */
+static uint64_t align_to_target(const struct verify_space *space, uint64_t first, uint64_t size)
+{
+    uint64_t timeless = space->catalog.timeless, moments = space->plain.moments.count;
+    uint64_t end = first + size;
+    if (first < timeless) {
+        return MIN(MIN(end, first + VERIFY_DRAW), timeless); /* each is a whole run */
+    }
+    if (end >= space->plain.size) {
+        return end;
+    }
+    uint32_t fault = (uint32_t)(timeless + (end - 1 - timeless) / moments);
+    uint64_t aligned = timeless + (verify_space_target_end(space, fault) - timeless) * moments;
+    return aligned - end <= size ? aligned : end;
+}
+
+/* Tasks shrink towards the end, so that the workers finish together. They keep draws whole. */
+static uint64_t task_end(const struct level *level)
+{
+    const struct verify_search *search = level->search;
+    uint64_t first = level->next_number;
+    if (search->shards > 1) {
+        return first + BLOCK;
+    }
+    uint64_t share = (level->count - first) / 4 / search->jobs;
+    uint64_t size = MAX(share / VERIFY_DRAW, 1) * VERIFY_DRAW;
+    return level->faults == 1 ? align_to_target(search->space, first, MIN(size, SINGLES_MAX))
+                              : first + MIN(size, BLOCK);
+}
+
 static bool next(void *ctx, struct sim_task *ret)
 {
     struct level *level = ctx;
-    /* A worker reuses only what it has simulated itself. */
-    uint64_t size = level->faults == 1 && level->search->shards <= 1 ? 4 * TASK : TASK;
-    uint64_t first = level->next_task * size;
+    uint64_t first = level->next_number;
     if (first >= level->count) {
         return false;
     }
-    level->next_task += shards_of(level->search);
-    *ret = (struct sim_task){
-        .first = first,
-        .cell = level->faults,
-        .count = (uint32_t)(level->count - first < size ? level->count - first : size)};
+    uint64_t end = MIN(task_end(level), level->count);
+    level->next_number = end + (shards_of(level->search) - 1) * BLOCK;
+    *ret =
+        (struct sim_task){.first = first, .cell = level->faults, .count = (uint32_t)(end - first)};
     return true;
 }
 
@@ -156,7 +186,7 @@ int verify_search_run(const struct verify_search *search, struct verify_findings
     for (; rc == 0 && level.faults <= search->faults; level.faults++) {
         uint64_t later = search->budget * (search->faults - (level.faults > 0 ? level.faults : 1));
         level.count = count_of(&level);
-        level.next_task = search->shard;
+        level.next_number = search->shard * BLOCK;
         level.total = level.done + (level.count + later) / shards_of(search);
         rc = sim_pool_run(&pool, reterr_why);
     }

@@ -249,6 +249,16 @@ static bool has_same_target(const struct verify_fault *a, const struct verify_fa
     return verify_kinds[a->kind].cause == verify_kinds[b->kind].cause && a->target == b->target;
 }
 
+uint32_t verify_space_target_end(const struct verify_space *space, uint32_t fault)
+{
+    const struct verify_fault *faults = space->catalog.faults;
+    uint32_t end = fault + 1;
+    while (end < space->catalog.count && has_same_target(&faults[end], &faults[fault])) {
+        end++;
+    }
+    return end;
+}
+
 uint64_t verify_space_order(const struct verify_space *space, uint64_t place)
 {
     const struct verify_fault *faults = &space->catalog.faults[space->catalog.timeless];
@@ -257,12 +267,11 @@ uint64_t verify_space_order(const struct verify_space *space, uint64_t place)
         return place;
     }
     place -= space->catalog.timeless;
-    uint64_t first = place / moments, end = first + 1;
+    uint32_t timeless = space->catalog.timeless;
+    uint64_t first = place / moments;
+    uint64_t end = verify_space_target_end(space, timeless + (uint32_t)first) - timeless;
     while (first > 0 && has_same_target(&faults[first - 1], &faults[first])) {
         first--;
-    }
-    while (end < timed_count(space) && has_same_target(&faults[end], &faults[first])) {
-        end++;
     }
     place -= first * moments;
     return space->catalog.timeless + place / (end - first) * timed_count(space) + first +

@@ -87,6 +87,10 @@ uint64_t verify_space_idle_size(const struct verify_space *space);
  * runs with the same target meet the same states. */
 uint64_t verify_space_order(const struct verify_space *space, uint64_t place);
 
+/* Returns the end of the consecutive faults of the catalog that have the same target as this one,
+ * which must not be timeless. */
+uint32_t verify_space_target_end(const struct verify_space *space, uint32_t fault);
+
 /* Of a single fault: its place in the catalog, and its moment, or UINT32_MAX if it is timeless. */
 void verify_space_split(const struct verify_space *space, uint64_t number, uint32_t *ret_fault,
                         uint32_t *ret_moment);

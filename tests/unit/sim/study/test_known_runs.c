@@ -46,9 +46,8 @@ static uint32_t count_recognized(const char *text)
         char *why = NULL;
         SIM_MEASUREMENT run;
         CU_ASSERT_TRUE_FATAL(sim_measure_run(&run, options, &why));
-        void *space = row == NULL ? sim_known_runs_add(known, &run) : NULL;
-        if (space != NULL) {
-            memcpy(space, &run.result, sizeof run.result);
+        if (row == NULL) {
+            sim_known_runs_add(known, &run, &run.result);
         }
         CU_ASSERT_TRUE(row == NULL || memcmp(row, run.result.of, sizeof run.result.of) == 0);
         recognized += row != NULL;
