@@ -212,6 +212,7 @@ static void run_batch(struct batch *batch)
                                       .stop = batch->options->stop,
                                       .next = next_task,
                                       .open = open_cell,
+                                      .shared_cells = batch->count,
                                       .took = collect};
     CAU_OWNED char *why = NULL;
     sim_sample_run(&sample, &why);
@@ -238,36 +239,59 @@ void sim_harm_measure_kind(struct sim_harm *ret, const struct sim_estimate_optio
     run_batch(&batch);
 }
 
-struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
+static void set_overall(struct sim_harm *harm, const struct scenario *scenario)
 {
-    const struct scenario *scenario = options->scenario;
-    struct sim_harm ret = {0};
-    struct batch batch = {.options = options};
-    for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
-        ret.mean[kind] = NAN;
-        if (!scenario_has_bad_kind(scenario, kind)) {
-            continue;
-        }
-        add_cell(&batch, &ret, kind,
-                 kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS);
-        if (sim_harm_tries_past_canaries(kind) && scenario->options.policy.canary != 0) {
-            add_cell(&batch, &ret, kind, SIM_HARM_KIND_RUNS)->spares_canaries = true;
-        }
-    }
-    run_batch(&batch);
-
     double sum = 0, variance = 0, weights = 0;
     for (enum scenario_bad_kind kind = 0; kind < BAD_KINDS; kind++) {
-        if (scenario_has_bad_kind(scenario, kind)) {
+        if (!isnan(harm->mean[kind])) {
             double weight = scenario_bad_rate(scenario) > 0 ? scenario->bad_updates.rates[kind] : 1;
-            sum += weight * ret.mean[kind];
-            variance += pow(weight * ret.error[kind], 2);
+            sum += weight * harm->mean[kind];
+            variance += pow(weight * harm->error[kind], 2);
             weights += weight;
         }
     }
-    ret.overall = weights > 0 ? sum / weights : NAN;
-    ret.overall_error = weights > 0 ? sqrt(variance) / weights : 0;
+    harm->overall = weights > 0 ? sum / weights : NAN;
+    harm->overall_error = weights > 0 ? sqrt(variance) / weights : 0;
+}
+
+/* Measures the kinds from `first` up to, but not including, `end`. */
+static void measure_kinds(struct sim_harm *harm, const struct sim_estimate_options *options,
+                          enum scenario_bad_kind first, enum scenario_bad_kind end)
+{
+    const struct scenario *scenario = options->scenario;
+    struct batch batch = {.options = options};
+    for (enum scenario_bad_kind kind = first; kind < end; kind++) {
+        harm->mean[kind] = NAN;
+        if (!scenario_has_bad_kind(scenario, kind)) {
+            continue;
+        }
+        add_cell(&batch, harm, kind,
+                 kind == BAD_CRASHES ? SIM_HARM_DELAYED_RUNS : SIM_HARM_KIND_RUNS);
+        if (sim_harm_tries_past_canaries(kind) && scenario->options.policy.canary != 0) {
+            add_cell(&batch, harm, kind, SIM_HARM_KIND_RUNS)->spares_canaries = true;
+        }
+    }
+    run_batch(&batch);
+    set_overall(harm, scenario);
+}
+
+struct sim_harm sim_harm_measure(const struct sim_estimate_options *options)
+{
+    struct sim_harm ret = {0};
+    measure_kinds(&ret, options, 0, BAD_KINDS);
     return ret;
+}
+
+struct sim_harm sim_harm_measure_prompt(const struct sim_estimate_options *options)
+{
+    struct sim_harm ret = {.mean[BAD_CRASHES] = NAN};
+    measure_kinds(&ret, options, 0, BAD_CRASHES);
+    return ret;
+}
+
+void sim_harm_add_delayed(struct sim_harm *harm, const struct sim_estimate_options *options)
+{
+    measure_kinds(harm, options, BAD_CRASHES, BAD_KINDS);
 }
 
 /* `more` has the paired differences, and `than` is the mean that they add to. */

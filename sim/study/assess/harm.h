@@ -37,6 +37,11 @@ static inline bool sim_harm_tries_past_canaries(enum scenario_bad_kind kind)
  * harming every node. */
 struct sim_harm sim_harm_measure(const struct sim_estimate_options *options);
 
+/* The same in two steps, since most runs are those of BAD_CRASHES. After the first, that kind is as
+ * if the scenario could not have it. */
+struct sim_harm sim_harm_measure_prompt(const struct sim_estimate_options *options);
+void sim_harm_add_delayed(struct sim_harm *harm, const struct sim_estimate_options *options);
+
 /* The same for one kind that the scenario can have, with at most so many runs. */
 void sim_harm_measure_kind(struct sim_harm *ret, const struct sim_estimate_options *options,
                            enum scenario_bad_kind kind, uint32_t runs);

@@ -3,22 +3,21 @@
 #include "sim/study/tune/faults.h"
 
 #include "core/util/owned.h"
-#include "sim/study/pool.h"
+#include "core/util/pages.h"
+#include "sim/study/tune/placements.h"
 #include "sim/study/verify/describe.h"
 
-#include <stdio.h>
+#include <stdatomic.h>
 
 /* Downtime beyond a failover that is no loss. For the present policy it is that of `verify`. A
  * candidate gets more, since in another order of nodes a role may well move once or twice more. */
 #define PRESENT_SLACK   (30 * VERIFY_SECOND)
 #define CANDIDATE_SLACK (120 * VERIFY_SECOND)
 
-/* Budgets, in placements times nodes, since the cost of a run grows with its nodes. Faults of
- * nodes, sites, the witness and the coordinator each get a share. */
+/* Budgets, in placements times nodes, since the cost of a run grows with its nodes. */
 #define BRIEF    30000u
 #define QUICK    60000u
 #define THOROUGH 400000u
-#define SHARES   4u
 
 #define QUICK_KINDS                                                                                \
     (1u << VERIFY_CRASH | 1u << VERIFY_SITE_POWER | 1u << VERIFY_SITE_LINK |                       \
@@ -27,14 +26,25 @@
 
 #define QUICK_FRACTION 20u /* those kinds, if permanent, are about one in so many placements */
 
+#define DEFECT_MESSAGE "`caucus verify` finds a bug in Caucus"
+
 static const struct verify_search singles = {.faults = 1};
 
-enum loss { NO_LOSS, FOR_A_WHILE, FOR_GOOD };
+/* A worse loss has all bits of a lesser one, so that processes can add theirs to the same list. */
+enum loss { NO_LOSS = 0, FOR_A_WHILE = 1, FOR_GOOD = 3 };
+
+_Static_assert(TUNE_RISKS <= TUNE_FINDINGS, "a sweep finds each risk");
 
 /* A list of losses has one for each service, and then one for each enum tune_risk. */
 static uint32_t loss_count(const struct scenario *scenario)
 {
     return scenario->service_count + TUNE_RISKS;
+}
+
+static size_t shared_size(const struct tune_faults *faults)
+{
+    size_t entry = sizeof *faults->next + loss_count(faults->present.scenario);
+    return (size_t)faults->index.count * faults->present.count * entry + 1;
 }
 
 static bool init(struct tune_faults *ret, const struct scenario *present,
@@ -45,9 +55,8 @@ static bool init(struct tune_faults *ret, const struct scenario *present,
         return false;
     }
     verify_costs_init(&ret->index, &ret->present.search.space->catalog);
-    size_t count = (size_t)ret->index.count * ret->present.count;
-    ret->next = xcalloc(count, sizeof *ret->next);
-    ret->losses = xcalloc(count, loss_count(present));
+    ret->next = cau_pages_new_shared(shared_size(ret));
+    ret->losses = (_Atomic uint8_t *)(ret->next + (size_t)ret->index.count * ret->present.count);
     return true;
 }
 
@@ -68,13 +77,15 @@ bool tune_faults_init_quick(struct tune_faults *ret, const struct scenario *pres
 
 void tune_faults_done(struct tune_faults *faults)
 {
+    if (faults->next != NULL) {
+        cau_pages_free_shared((void *)faults->next, shared_size(faults));
+    }
     verify_timings_done(&faults->present);
     free(faults->index.list);
-    free(faults->next);
-    free(faults->losses);
 }
 
-/* Raises `losses` to what the placement costs. Returns false if it breaks an invariant. */
+/* Sets `losses`, which is all zero, to what the placement costs. Returns false if it breaks an
+ * invariant. */
 static bool run(struct verify_space *space, const struct verify_placement *placement,
                 sim_nsec slack, uint8_t *losses)
 {
@@ -88,34 +99,13 @@ static bool run(struct verify_space *space, const struct verify_placement *place
         sim_nsec down = i < services ? measures.down[i] : measures.no_quorum;
         bool is_outage =
             i < services ? down - judge->planned.down[i] > judge->failover[i] + slack : down > 0;
-        uint8_t loss = down == SIM_NEVER ? FOR_GOOD : is_outage ? FOR_A_WHILE : NO_LOSS;
-        losses[i] = loss > losses[i] ? loss : losses[i];
+        losses[i] = down == SIM_NEVER ? FOR_GOOD : is_outage ? FOR_A_WHILE : NO_LOSS;
     }
     if (measures.stale && sim_timing_is_realistic(space->base.timing)) {
         losses[services + TUNE_WRITES] = FOR_GOOD;
     }
     free(measures.down);
     return measures.violation[0] == '\0';
-}
-
-/* Finds the placement with that number, unless `stride` skips it. Each fault skips other moments,
- * so that together they cover the run. */
-static bool find(struct verify_space *space, uint64_t number, uint64_t stride,
-                 struct verify_placement *ret)
-{
-    uint32_t fault, moment;
-    verify_space_split(space, number, &fault, &moment);
-    return (moment == UINT32_MAX || (moment + fault) % stride == 0) &&
-           verify_space_find(space, (struct verify_id){number, 1}, ret);
-}
-
-/* The stride at which so many faults fit into their share of the budget. */
-static uint64_t stride_for(const struct verify_space *space, uint64_t faults, uint64_t budget)
-{
-    uint64_t nodes = space->base.scenario.node_count;
-    return space->plain.size * nodes <= budget
-               ? 1
-               : 1 + faults * space->plain.moments.count * nodes / (budget / SHARES);
 }
 
 static const struct verify_fault *fault_of(const struct verify_space *space, uint64_t number)
@@ -125,7 +115,19 @@ static const struct verify_fault *fault_of(const struct verify_space *space, uin
     return &space->catalog.faults[fault];
 }
 
-/* Does this fault cause that loss with the present policy too, at some moment? */
+static void add_losses(struct verify_space *space, const struct verify_placement *placement,
+                       _Atomic uint8_t *known)
+{
+    uint32_t count = loss_count(&space->base.scenario);
+    CAU_OWNED uint8_t *losses = xcalloc(count, 1);
+    run(space, placement, PRESENT_SLACK, losses);
+    for (uint32_t i = 0; i < count; i++) {
+        atomic_fetch_or(&known[i], losses[i]);
+    }
+}
+
+/* Does this fault cause that loss with the present policy too, at some moment? Workers may search
+ * the same fault at once. That only repeats runs, since each adds its losses before it advances. */
 static bool is_known_in(struct tune_faults *faults, uint32_t pass, const struct verify_fault *fault,
                         uint32_t what, uint8_t loss)
 {
@@ -135,15 +137,17 @@ static bool is_known_in(struct tune_faults *faults, uint32_t pass, const struct 
         return false;
     }
     size_t index = (size_t)pass * faults->index.count + (size_t)(entry - faults->index.list);
-    uint8_t *known = &faults->losses[index * loss_count(&space->base.scenario)];
-    uint64_t stride = stride_for(space, space->catalog.duration_count, THOROUGH);
-    while (known[what] < loss && faults->next[index] < space->plain.size) {
-        uint64_t number = faults->next[index]++;
-        const struct verify_fault *other = fault_of(space, number);
+    _Atomic uint8_t *known = &faults->losses[index * loss_count(&space->base.scenario)];
+    uint64_t stride = tune_stride_for(space, space->catalog.duration_count, THOROUGH);
+    for (uint64_t number = faults->next[index]; known[what] < loss && number < space->plain.size;) {
         struct verify_placement placement;
-        if (verify_is_same_fault(other, fault) && find(space, number, stride, &placement)) {
-            run(space, &placement, PRESENT_SLACK, known);
+        if (verify_is_same_fault(fault_of(space, number), fault) &&
+            tune_find_placement(space, number, stride, &placement)) {
+            add_losses(space, &placement, known);
         }
+        uint64_t reached = faults->next[index];
+        number = reached > number ? reached : number + 1;
+        faults->next[index] = number;
     }
     return known[what] >= loss;
 }
@@ -218,7 +222,7 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     CAU_TEXT(text);
     if (!run(space, placement, CANDIDATE_SLACK, losses)) {
         faults->defect = true;
-        cau_text_say(&text, "`caucus verify` finds a bug in Caucus");
+        cau_text_say(&text, DEFECT_MESSAGE);
     }
     bool loses_writes = text.size == 0 && losses[scenario->service_count + TUNE_WRITES] > NO_LOSS &&
                         !has_risk(faults, placement->faults, TUNE_WRITES);
@@ -247,53 +251,20 @@ static char *check_placement(struct tune_faults *faults, struct verify_space *sp
     return cau_text_take(&text);
 }
 
-/* Calls `visit` for the placements that fit into the budget, until it returns false. Returns their
- * number. It visits only one of so many `parts`, which are consecutive. */
-static uint64_t visit_placements(struct verify_space *space, uint64_t budget, uint32_t part,
-                                 uint32_t parts,
-                                 bool (*visit)(void *ctx, struct verify_space *space,
-                                               const struct verify_placement *placement),
-                                 void *ctx)
+static unsigned judge_loss(void *ctx, struct verify_space *space,
+                           const struct verify_placement *placement, unsigned wanted)
 {
-    uint64_t by_cause[VERIFY_CAUSES] = {0}, tried = 0;
-    bool more = true;
-    for (uint32_t i = space->catalog.timeless; i < space->catalog.count; i++) {
-        by_cause[verify_kinds[space->catalog.faults[i].kind].cause]++;
-    }
-    uint64_t end = space->plain.size * (part + 1) / parts;
-    for (uint64_t number = space->plain.size * part / parts; more && number < end; number++) {
-        uint64_t alike = by_cause[verify_kinds[fault_of(space, number)->kind].cause];
-        struct verify_placement placement;
-        if (find(space, number, stride_for(space, alike, budget), &placement)) {
-            more = visit(ctx, space, &placement);
-            tried++;
-        }
-    }
-    return tried;
+    CAU_OWNED char *why = check_placement(ctx, space, placement);
+    (void)wanted;
+    return why != NULL;
 }
 
-struct first_loss {
-    struct tune_faults *faults;
-    char *why;
-};
-
-static bool seek_first_loss(void *ctx, struct verify_space *space,
-                            const struct verify_placement *placement)
+static void report_runs(void *ctx, uint64_t runs)
 {
-    struct first_loss *first = ctx;
-    first->why = check_placement(first->faults, space, placement);
-    if (first->faults->on_run != NULL) {
-        first->faults->on_run(first->faults->ctx);
+    const struct tune_faults *faults = ctx;
+    if (faults->on_runs != NULL) {
+        faults->on_runs(faults->ctx, runs);
     }
-    return first->why == NULL;
-}
-
-static char *check_timing(struct tune_faults *faults, struct verify_space *space, uint64_t budget)
-{
-    struct first_loss first = {.faults = faults};
-    faults->tried = visit_placements(space, budget, 0, 1, seek_first_loss, &first);
-    faults->total = space->plain.size;
-    return first.why;
 }
 
 uint64_t tune_faults_estimate(const struct tune_faults *faults, enum tune_check check)
@@ -305,123 +276,82 @@ uint64_t tune_faults_estimate(const struct tune_faults *faults, enum tune_check 
            (check == TUNE_RETIMED ? faults->present.count - 1 : 1);
 }
 
-char *tune_faults_check(struct tune_faults *faults, const struct scenario *candidate,
-                        enum tune_check check)
+int tune_faults_check(struct tune_faults *faults, const struct sim_estimate_options *options,
+                      enum tune_check check, char **ret_loss, char **reterr_why)
 {
-    bool thorough = check == TUNE_THOROUGH;
-    struct verify_space_options options = {.seed = faults->present.search.space->judge.seed,
-                                           .kinds = thorough ? VERIFY_ALL_KINDS : QUICK_KINDS,
-                                           .permanent = !thorough};
-    struct verify_timings timings;
-    char *why = NULL;
-    if (!verify_timings_init(&timings, candidate, &options, &singles, &why)) {
-        return why;
+    bool thorough = check == TUNE_THOROUGH, retimed = check == TUNE_RETIMED;
+    const struct verify_space_options space = {.seed = faults->present.search.space->judge.seed,
+                                               .kinds = thorough ? VERIFY_ALL_KINDS : QUICK_KINDS,
+                                               .permanent = !thorough};
+    CAU_AT_END(verify_timings_done) struct verify_timings timings;
+    struct tune_swept swept;
+    *ret_loss = NULL;
+    if (!verify_timings_init(&timings, options->scenario, &space, &singles, ret_loss)) {
+        return 0;
     }
-    if (check != TUNE_RETIMED) {
-        why = check_timing(faults, timings.search.space, thorough ? THOROUGH : QUICK);
+    const struct tune_sweep sweep = {.passes = timings.passes + retimed,
+                                     .pass_count = retimed ? timings.count - 1 : 1,
+                                     .budget = check == TUNE_QUICK ? QUICK : THOROUGH,
+                                     .ends_early = true,
+                                     .jobs = options->jobs,
+                                     .stop = options->stop,
+                                     .ctx = faults,
+                                     .judge = judge_loss,
+                                     .report = report_runs};
+    int rc = tune_sweep_run(&sweep, &swept, reterr_why);
+    faults->tried = swept.tried;
+    faults->total = timings.search.space->plain.size;
+    if (rc == 0 && swept.defect) {
+        faults->defect = true;
+        faults->about_quorum = false;
+        *ret_loss = xstrdup(DEFECT_MESSAGE);
+    } else if (rc == 0 && swept.first[0].space != NULL) {
+        *ret_loss = check_placement(faults, swept.first[0].space, &swept.first[0].placement);
     }
-    for (uint32_t i = 1; check == TUNE_RETIMED && i < timings.count && why == NULL; i++) {
-        why = check_timing(faults, &timings.passes[i].space, THOROUGH);
-    }
-    verify_timings_done(&timings);
-    return why;
+    return rc;
 }
 
 /* ---- two policies side by side ---- */
 
-#define PARTS           8u /* of each timing; each is a task of the pool */
-#define DESCRIPTION_MAX 512u
-
-/* The result of one part. */
-struct part_risks {
-    uint64_t tried;
-    bool defect;
-    char found[TUNE_RISKS][DESCRIPTION_MAX]; /* "": none */
-};
-
-struct risk_search {
-    struct tune_faults *faults, *other;
-    uint32_t handed_out;
-    struct part_risks *parts;   /* by timing and part */
-    struct part_risks *current; /* in a worker */
-};
-
-static bool seek_new_risks(void *ctx, struct verify_space *space,
-                           const struct verify_placement *placement)
+/* `ctx` is the other policy. */
+static unsigned judge_risks(void *ctx, struct verify_space *space,
+                            const struct verify_placement *placement, unsigned wanted)
 {
-    const struct risk_search *search = ctx;
-    struct part_risks *risks = search->current;
     const struct scenario *scenario = &space->base.scenario;
     CAU_OWNED uint8_t *losses = xcalloc(loss_count(scenario), 1);
-    risks->defect |= !run(space, placement, CANDIDATE_SLACK, losses);
+    unsigned found = run(space, placement, CANDIDATE_SLACK, losses) ? 0 : TUNE_DEFECT;
     for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
-        if (*risks->found[risk] == '\0' && losses[scenario->service_count + risk] > NO_LOSS &&
-            !has_risk(search->other, placement->faults, risk)) {
-            CAU_TEXT(text);
-            verify_describe_faults(
-                &text, scenario,
-                &(struct verify_result){.placement = *placement, .timing = space->base.timing});
-            snprintf(risks->found[risk], DESCRIPTION_MAX, "%s", text.data);
+        if ((wanted >> risk & 1) != 0 && losses[scenario->service_count + risk] > NO_LOSS &&
+            !has_risk(ctx, placement->faults, risk)) {
+            found |= 1u << risk;
         }
     }
-    return !risks->defect;
-}
-
-static bool next_part(void *ctx, struct sim_task *ret)
-{
-    struct risk_search *search = ctx;
-    return sim_task_cut(ret, 1, &search->handed_out, search->faults->present.count * PARTS);
-}
-
-static bool search_part(void *ctx, uint32_t cell, uint64_t part, void *row)
-{
-    struct risk_search *search = ctx;
-    struct part_risks risks = {0};
-    (void)cell;
-    search->current = &risks;
-    risks.tried = visit_placements(&search->faults->present.passes[part / PARTS].space, BRIEF,
-                                   (uint32_t)(part % PARTS), PARTS, seek_new_risks, search);
-    search->current = NULL;
-    memcpy(row, &risks, sizeof risks);
-    return true;
-}
-
-static bool store_part(void *ctx, uint32_t cell, uint64_t part, const void *row, char **reterr_why)
-{
-    struct risk_search *search = ctx;
-    (void)cell;
-    (void)reterr_why;
-    if (row != NULL) {
-        memcpy(&search->parts[part], row, sizeof *search->parts);
-    } else {
-        search->parts[part].defect = true;
-    }
-    return true;
+    return found;
 }
 
 int tune_faults_find_new(struct tune_faults *faults, struct tune_faults *other,
                          const struct sim_estimate_options *options, char *ret[TUNE_RISKS],
                          char **reterr_why)
 {
-    uint32_t count = faults->present.count * PARTS;
-    CAU_OWNED struct part_risks *parts = xcalloc(count, sizeof *parts);
-    struct risk_search search = {.faults = faults, .other = other, .parts = parts};
-    const struct sim_pool pool = {.ctx = &search,
-                                  .jobs = options->jobs,
-                                  .row_size = sizeof *parts,
-                                  .stop = options->stop,
-                                  .next = next_part,
-                                  .make = search_part,
-                                  .took = store_part};
-    int rc = sim_pool_run(&pool, reterr_why);
-    faults->tried = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        faults->tried += parts[i].tried;
-        faults->defect |= parts[i].defect;
-        for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
-            if (ret[risk] == NULL && *parts[i].found[risk] != '\0') {
-                ret[risk] = xstrdup(parts[i].found[risk]);
-            }
+    const struct tune_sweep sweep = {.passes = faults->present.passes,
+                                     .pass_count = faults->present.count,
+                                     .budget = BRIEF,
+                                     .jobs = options->jobs,
+                                     .stop = options->stop,
+                                     .ctx = other,
+                                     .judge = judge_risks};
+    struct tune_swept swept;
+    int rc = tune_sweep_run(&sweep, &swept, reterr_why);
+    faults->tried = swept.tried;
+    faults->defect |= swept.defect;
+    for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
+        const struct verify_space *space = swept.first[risk].space;
+        if (space != NULL) {
+            CAU_TEXT(text);
+            verify_describe_faults(&text, &space->base.scenario,
+                                   &(struct verify_result){.placement = swept.first[risk].placement,
+                                                           .timing = space->base.timing});
+            ret[risk] = cau_text_take(&text);
         }
     }
     return rc;

@@ -13,11 +13,13 @@
 struct tune_faults {
     struct verify_timings present; /* of the present policy, which is searched on demand */
     struct verify_costs index;     /* numbers the faults, whatever their moment and duration */
-    uint64_t *next;  /* by timing and fault: the number at which its search continues */
-    uint8_t *losses; /* by timing and fault: the worst so far for each service, quorum and writes */
-    uint64_t tried, total;     /* placements of the last check */
-    bool about_quorum;         /* the latest finding is a loss of quorum */
-    void (*on_run)(void *ctx); /* is called after each placement; may be NULL */
+    /* By timing and fault, in memory that the workers share: the number at which its search
+     * continues, and the worst loss so far for each service, quorum and writes. */
+    _Atomic uint64_t *next;
+    _Atomic uint8_t *losses;
+    uint64_t tried, total;                     /* placements of the last check */
+    bool about_quorum;                         /* the latest finding is a loss of quorum */
+    void (*on_runs)(void *ctx, uint64_t runs); /* reports progress; may be NULL */
     void *ctx;
     bool defect; /* some placement has broken an invariant */
 };
@@ -40,9 +42,11 @@ enum tune_check {
 /* Estimates how many placements such a check tries if it finds nothing. */
 uint64_t tune_faults_estimate(const struct tune_faults *faults, enum tune_check check);
 
-/* Returns NULL, or the first new loss (malloc'd): "quorum is lost if n1 hangs while n2 restarts" */
-char *tune_faults_check(struct tune_faults *faults, const struct scenario *candidate,
-                        enum tune_check check);
+/* Sets `*ret_loss` to NULL, or to the first new loss under options->scenario (malloc'd): "quorum is
+ * lost if n1 hangs while n2 restarts". Also uses `jobs` and `stop` of the options, and returns as
+ * sim_pool_run does. */
+int tune_faults_check(struct tune_faults *faults, const struct sim_estimate_options *options,
+                      enum tune_check check, char **ret_loss, char **reterr_why);
 
 /* Writes are at risk if a replica is promoted while it is behind. */
 enum tune_risk { TUNE_QUORUM, TUNE_WRITES, TUNE_RISKS };

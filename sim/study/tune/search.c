@@ -18,7 +18,7 @@
 
 #define FIRST_RUNS   64u
 #define CHART_POINTS 12u
-#define TASK_RUNS    16u
+#define TASK_RUNS    64u
 #define TESTS_MAX    8u                  /* with many more, some candidate would pass by luck */
 #define BACK_OFF     0.04                /* of the duration, for each test that has failed */
 #define TEST_FIRST   (UINT64_C(1) << 40) /* the number of the first held-out run */
@@ -42,9 +42,9 @@ static void count_runs(struct tune *tune, uint64_t runs)
     }
 }
 
-static void count_placement(void *ctx)
+static void count_placements(void *ctx, uint64_t runs)
 {
-    count_runs(ctx, 1);
+    count_runs(ctx, runs);
 }
 
 static void begin_stage(struct tune *tune, uint64_t runs, uint64_t later)
@@ -67,9 +67,11 @@ static uint64_t estimate_test(const struct tune *tune)
 
 /* ---- runs ---- */
 
+/* Each cell is a trial. All of them have the same number of runs so far. */
 struct sampler {
     struct tune *tune;
-    struct tune_trial *trial;
+    struct tune_trial *trials;
+    uint32_t count, begun; /* of the trials */
     enum tune_phase phase;
     uint32_t handed_out, runs;
 };
@@ -77,15 +79,21 @@ struct sampler {
 static bool next_task(void *ctx, struct sim_task *ret)
 {
     struct sampler *sampler = ctx;
-    return sim_task_cut(ret, TASK_RUNS, &sampler->handed_out, sampler->runs);
+    if (sampler->count == 1) {
+        return sim_task_cut(ret, TASK_RUNS, &sampler->handed_out, sampler->runs);
+    }
+    *ret = (struct sim_task){.cell = sampler->begun,
+                             .first = sampler->handed_out,
+                             .count = sampler->runs - sampler->handed_out};
+    sampler->begun += sampler->begun < sampler->count;
+    return ret->cell < sampler->count;
 }
 
 static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
 {
     const struct sampler *sampler = ctx;
-    (void)cell;
     ret->scenario =
-        tune_candidate_scenario(sampler->tune->space, &sampler->trial->candidate, reterr_why);
+        tune_candidate_scenario(sampler->tune->space, &sampler->trials[cell].candidate, reterr_why);
     ret->first = sampler->phase != TUNE_SEARCH ? TEST_FIRST : 0;
     if (ret->scenario != NULL && sampler->phase >= TUNE_SCALED) {
         scenario_scale_rates(ret->scenario, sim_rate_scales[sampler->phase - TUNE_SCALED].factor);
@@ -93,12 +101,13 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
     return ret->scenario != NULL;
 }
 
-static char *describe_defect(const struct sampler *sampler, uint64_t run, const char *what)
+static char *describe_defect(const struct sampler *sampler, uint32_t cell, uint64_t run,
+                             const char *what)
 {
     CAU_AT_END(sim_over_done) struct sim_over over = {0};
     CAU_TEXT(command);
     struct sim_again again = sampler->tune->again;
-    tune_candidate_settings(sampler->tune->space, &sampler->trial->candidate, &over);
+    tune_candidate_settings(sampler->tune->space, &sampler->trials[cell].candidate, &over);
     again.scenario = again.scenario != NULL ? again.scenario : "CAPTURED.json";
     again.settings = over.settings;
     again.setting_count = over.count;
@@ -111,14 +120,13 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
                       char **reterr_why)
 {
     const struct sampler *sampler = ctx;
-    (void)cell;
     if (result == NULL || result->of[RESULT_VIOLATIONS] > 0) {
         *reterr_why =
-            describe_defect(sampler, run, result == NULL ? "crashed" : "broke an invariant");
+            describe_defect(sampler, cell, run, result == NULL ? "crashed" : "broke an invariant");
         sampler->tune->rc = SIM_ESTIMATE_DEFECT;
         return false;
     }
-    sampler->trial->samples[sampler->phase].rows[run] = *result;
+    sampler->trials[cell].samples[sampler->phase].rows[run] = *result;
     count_runs(sampler->tune, 1);
     return true;
 }
@@ -129,13 +137,21 @@ bool tune_may_continue(struct tune *tune)
     return tune->rc == 0;
 }
 
-bool tune_simulate(struct tune *tune, uint32_t index, enum tune_phase phase, uint32_t runs)
+/* Makes the missing runs of the trials from `first` up to, but not including, `end`. They must
+ * lack the same runs. */
+static bool simulate_trials(struct tune *tune, uint32_t first, uint32_t end, enum tune_phase phase,
+                            uint32_t runs)
 {
-    struct tune_sample *sample = &tune->trials[index].samples[phase];
-    if (!tune_may_continue(tune) || sample->runs >= runs) {
+    if (!tune_may_continue(tune) || first == end ||
+        tune->trials[first].samples[phase].runs >= runs) {
         return tune->rc == 0;
     }
-    struct sampler sampler = {tune, &tune->trials[index], phase, sample->runs, runs};
+    struct sampler sampler = {.tune = tune,
+                              .trials = &tune->trials[first],
+                              .count = end - first,
+                              .phase = phase,
+                              .handed_out = tune->trials[first].samples[phase].runs,
+                              .runs = runs};
     const struct sim_sample how = {.ctx = &sampler,
                                    .engine = tune->again.engine,
                                    .seed = tune->again.seed,
@@ -145,13 +161,22 @@ bool tune_simulate(struct tune *tune, uint32_t index, enum tune_phase phase, uin
                                    .stop = tune->stop,
                                    .next = next_task,
                                    .open = open_cell,
+                                   .shared_cells = sampler.count == 1,
                                    .took = store_row};
-    sample->rows = xreallocarray(sample->rows, runs, sizeof *sample->rows);
-    memset(sample->rows + sample->runs, 0, (runs - sample->runs) * sizeof *sample->rows);
+    for (uint32_t i = first; i < end; i++) {
+        struct tune_sample *sample = &tune->trials[i].samples[phase];
+        sample->rows = xreallocarray(sample->rows, runs, sizeof *sample->rows);
+        memset(sample->rows + sample->runs, 0, (runs - sample->runs) * sizeof *sample->rows);
+        sample->runs = runs;
+    }
     int rc = sim_sample_run(&how, &tune->why);
     tune->rc = tune->rc != 0 ? tune->rc : rc;
-    sample->runs = runs;
     return tune->rc == 0;
+}
+
+bool tune_simulate(struct tune *tune, uint32_t index, enum tune_phase phase, uint32_t runs)
+{
+    return simulate_trials(tune, index, index + 1, phase, runs);
 }
 
 static struct tune_sample sample_of(const struct tune *tune, uint32_t index)
@@ -159,7 +184,9 @@ static struct tune_sample sample_of(const struct tune *tune, uint32_t index)
     return tune->trials[index].samples[TUNE_SEARCH];
 }
 
-uint32_t tune_add(struct tune *tune, const struct tune_candidate *candidate, uint32_t parent)
+/* As tune_add, but a new trial has no runs yet. */
+static uint32_t add_trial(struct tune *tune, const struct tune_candidate *candidate,
+                          uint32_t parent)
 {
     for (uint32_t i = 0; i < tune->count; i++) {
         bool same = true;
@@ -173,8 +200,14 @@ uint32_t tune_add(struct tune *tune, const struct tune_candidate *candidate, uin
     }
     tune->trials = array_grow(tune->trials, tune->count, sizeof *tune->trials);
     tune->trials[tune->count] = (struct tune_trial){.candidate = *candidate, .parent = parent};
-    tune_simulate(tune, tune->count, TUNE_SEARCH, FIRST_RUNS);
     return tune->count++;
+}
+
+uint32_t tune_add(struct tune *tune, const struct tune_candidate *candidate, uint32_t parent)
+{
+    uint32_t known = tune->count, index = add_trial(tune, candidate, parent);
+    simulate_trials(tune, known, tune->count, TUNE_SEARCH, FIRST_RUNS);
+    return index;
 }
 
 /* ---- judging one candidate ---- */
@@ -213,38 +246,52 @@ bool tune_check_faults(struct tune *tune, uint32_t index, enum tune_check check)
     struct tune_trial *trial = &tune->trials[index];
     struct scenario *scenario =
         tune_candidate_scenario(tune->space, &trial->candidate, &trial->rejected);
-    if (scenario != NULL) {
-        trial->rejected = tune_faults_check(&tune->faults, scenario, check);
+    const struct sim_estimate_options options = {
+        .scenario = scenario, .jobs = tune->jobs, .stop = tune->stop};
+    if (scenario != NULL && tune_may_continue(tune)) {
+        tune->rc = tune_faults_check(&tune->faults, &options, check, &trial->rejected, &tune->why);
     }
     scenario_free(scenario);
     trial->screened = true;
     trial->by_fault = trial->rejected != NULL;
-    return trial->rejected == NULL;
+    return trial->rejected == NULL && tune->rc == 0;
 }
 
-bool tune_measure_harm(struct tune *tune, uint32_t index)
+/* Unless `completely`, it skips the delayed crashes of a candidate that another kind rules out. */
+static bool measure_harm(struct tune *tune, uint32_t index, bool completely)
 {
     struct tune_trial *trial = &tune->trials[index];
     struct scenario *scenario = tune_candidate_scenario(tune->space, &trial->candidate, &tune->why);
+    const struct sim_estimate_options options = {.scenario = scenario,
+                                                 .engine = tune->again.engine,
+                                                 .seed = tune->again.seed,
+                                                 .jobs = tune->jobs,
+                                                 .stop = tune->stop};
     if (scenario == NULL) {
         tune->rc = -EINVAL;
         return false;
     }
-    trial->harm = sim_harm_measure(&(struct sim_estimate_options){.scenario = scenario,
-                                                                  .engine = tune->again.engine,
-                                                                  .seed = tune->again.seed,
-                                                                  .jobs = tune->jobs,
-                                                                  .stop = tune->stop});
+    trial->harm = sim_harm_measure_prompt(&options);
+    if (completely ||
+        sim_harm_find_worse(&trial->harm, &tune->trials[0].harm, tune->max_harmed) == BAD_KINDS) {
+        sim_harm_add_delayed(&trial->harm, &options);
+    }
     scenario_free(scenario);
     count_runs(tune, SIM_HARM_RUNS);
     return true;
+}
+
+bool tune_measure_harm(struct tune *tune, uint32_t index)
+{
+    return measure_harm(tune, index, true);
 }
 
 /* Rejects it if a bad update does more harm than with the present policy. */
 static bool check_harm(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
-    if (!tune_measure_harm(tune, index)) {
+    trial->harm_checked = true;
+    if (!measure_harm(tune, index, false)) {
         return false;
     }
     trial->rejected =
@@ -347,13 +394,12 @@ static bool challenge(struct tune *tune, uint32_t index, uint32_t other, double 
         struct tune_sample sample = sample_of(tune, index);
         if (tune_ratio(sample, sample_of(tune, other), tune->quantile) > ratio ||
             check_limits(tune, index, TUNE_SEARCH, sample) != NULL ||
-            (!tune->trials[index].screened &&
-             !(check_harm(tune, index) && tune_check_faults(tune, index, TUNE_QUICK) &&
-               tune_check_requirements(tune, index, true)))) {
+            (!tune->trials[index].harm_checked && !check_harm(tune, index))) {
             return false;
         }
-        if (sample.runs == tune->runs) {
-            return true;
+        if (sample.runs == tune->runs) { /* single faults take more runs, so they come last */
+            return tune->trials[index].screened || (tune_check_faults(tune, index, TUNE_QUICK) &&
+                                                    tune_check_requirements(tune, index, true));
         }
     }
     return false;
@@ -390,16 +436,14 @@ static void reject_if_similar(struct tune *tune, uint32_t index)
     }
 }
 
-/* The thorough check of single faults, the held-out runs, and `policy check`. If it passes, it is
+/* The held-out runs, the thorough check of single faults, and `policy check`. If it passes, it is
  * recommended. Returns the limit that it failed, if any. */
 static const struct tune_limit *test(struct tune *tune, uint32_t index)
 {
     struct tune_trial *trial = &tune->trials[index];
-    if (!tune_may_continue(tune) || !tune_check_faults(tune, index, TUNE_THOROUGH) ||
-        !tune_simulate(tune, index, TUNE_TEST, tune->test_runs)) {
+    if (!tune_simulate(tune, index, TUNE_TEST, tune->test_runs)) {
         return NULL;
     }
-    uint64_t tried = tune->faults.tried, placements = tune->faults.total;
     struct tune_sample sample = trial->samples[TUNE_TEST],
                        present = tune->trials[0].samples[TUNE_TEST];
     const struct tune_limit *limit = check_limits(tune, index, TUNE_TEST, sample);
@@ -411,6 +455,10 @@ static const struct tune_limit *test(struct tune *tune, uint32_t index)
         trial->rejected = xasprintf("it is not significantly faster in the held-out runs");
         return NULL;
     }
+    if (!tune_check_faults(tune, index, TUNE_THOROUGH)) {
+        return NULL;
+    }
+    uint64_t tried = tune->faults.tried, placements = tune->faults.total;
     if (!tune_check_requirements(tune, index, false)) {
         return NULL;
     }
@@ -442,7 +490,8 @@ static void spread(struct tune *tune)
 {
     const struct tune_space *space = tune->space;
     gsl_qrng *sequence = gsl_qrng_alloc(gsl_qrng_sobol, space->count); /* GSL aborts on failure */
-    for (uint32_t i = 0; i < tune->candidates && tune_may_continue(tune); i++) {
+    uint32_t known = tune->count;
+    for (uint32_t i = 0; i < tune->candidates; i++) {
         struct tune_candidate candidate = tune_candidate_present();
         double places[TUNE_KNOBS_MAX];
         gsl_qrng_get(sequence, places);
@@ -451,22 +500,25 @@ static void spread(struct tune *tune)
                 candidate.values[k] = tune_knob_value(&space->knobs[k], places[k]);
             }
         }
-        tune_add(tune, &candidate, UINT32_MAX);
+        add_trial(tune, &candidate, UINT32_MAX);
     }
     gsl_qrng_free(sequence);
+    simulate_trials(tune, known, tune->count, TUNE_SEARCH, FIRST_RUNS);
 }
 
 /* One step up and one down on each knob; from the middle of its range if it is not set. */
 static void add_neighbours(struct tune *tune, uint32_t index, double share)
 {
+    uint32_t known = tune->count;
     for (uint32_t k = 0; k < tune->space->count; k++) {
         const struct tune_knob *knob = &tune->space->knobs[k];
         for (int side = -1; knob->free && !knob->on_demand && side <= 1; side++) {
             struct tune_candidate next = tune->trials[index].candidate;
             next.values[k] = tune_knob_move(knob, next.values[k], side, share);
-            tune_add(tune, &next, index);
+            add_trial(tune, &next, index);
         }
     }
+    simulate_trials(tune, known, tune->count, TUNE_SEARCH, FIRST_RUNS);
 }
 
 /* All candidates challenge the winner so far, the fastest first. Returns the new one. */
@@ -647,7 +699,7 @@ int tune_run(struct tune *tune)
     if (!tune_faults_init(&tune->faults, tune->space->base, tune->again.seed, &tune->why)) {
         return tune->rc = -EINVAL;
     }
-    tune->faults.on_run = count_placement;
+    tune->faults.on_runs = count_placements;
     tune->faults.ctx = tune;
     uint64_t searching = CONTENDERS * estimate_challenge(tune), testing = estimate_test(tune);
     uint64_t simplifying = SIMPLER * estimate_challenge(tune) + testing;

@@ -28,7 +28,8 @@ struct tune_trial {
     struct tune_sample samples[TUNE_PHASES];
     struct sim_assessment assessment; /* complete for the present and the recommended policy */
     bool screened;                    /* it has had the quick check of single faults */
-    struct sim_harm harm;             /* once it is screened */
+    bool harm_checked;                /* against that of the present policy */
+    struct sim_harm harm;             /* from then on; incomplete if it rules the candidate out */
     bool by_harm;                     /* it is rejected because a bad update harms more nodes */
     bool by_fault;                    /* a single fault is why it is rejected */
     char *rejected;                   /* why; malloc'd. NULL: it is not */

@@ -301,17 +301,37 @@ static void test_aborted_runs_never_finish(void)
 
 /* ---- single faults ---- */
 
-static char *new_loss(const char *text, const char *present, const char *candidate)
+static char *check_quickly(struct tune_faults *faults, const struct scenario *candidate,
+                           uint32_t jobs)
+{
+    const struct sim_estimate_options options = {.scenario = candidate, .jobs = jobs};
+    CAU_OWNED char *why = NULL;
+    char *loss = NULL;
+    CU_ASSERT_EQUAL(tune_faults_check(faults, &options, TUNE_QUICK, &loss, &why), 0);
+    return loss;
+}
+
+static char *new_loss_with_jobs(const char *text, const char *present, const char *candidate,
+                                uint32_t jobs)
 {
     struct scenario *before = scenario_of(text, present), *after = scenario_of(text, candidate);
     struct tune_faults faults;
     char *why = NULL;
     CU_ASSERT_TRUE_FATAL(tune_faults_init(&faults, before, 1, &why));
-    why = tune_faults_check(&faults, after, TUNE_QUICK);
+    why = check_quickly(&faults, after, jobs);
     tune_faults_done(&faults);
     scenario_free(before);
     scenario_free(after);
     return why;
+}
+
+/* The first loss does not depend on the number of processes, or on which of them is faster. */
+static char *new_loss(const char *text, const char *present, const char *candidate)
+{
+    char *alone = new_loss_with_jobs(text, present, candidate, 1);
+    CAU_OWNED char *together = new_loss_with_jobs(text, present, candidate, 5);
+    CU_ASSERT_STRING_EQUAL(alone != NULL ? alone : "", together != NULL ? together : "");
+    return alone;
 }
 
 static void test_a_fault_may_not_cost_writes(void)
@@ -406,7 +426,7 @@ static void test_other_timings(void)
         CAU_AT_END(tune_faults_done) struct tune_faults faults;
         CAU_OWNED char *why = NULL;
         CU_ASSERT_TRUE_FATAL(tune_faults_init(&faults, space->base, ++seed, &why));
-        why = tune_faults_check(&faults, two, TUNE_QUICK);
+        why = check_quickly(&faults, two, 1);
         found = why != NULL;
     }
     scenario_free(two);
