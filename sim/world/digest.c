@@ -202,9 +202,36 @@ static bool needs_majority(const struct cau_quorum_options *quorum)
            !quorum->allow_downscale && !quorum->auto_tie_breaker;
 }
 
+/* Returns whether the node is off, has been missed, and will never be switched on. */
+static bool is_off_for_good(const struct sim_world *w, uint32_t node)
+{
+    const struct node *n = &nodes(w)[node];
+    return n->power == SIM_OFF && n->broken && n->timer_repair == NONE && sim_part(w, node) == NONE;
+}
+
+/* Returns whether the node is alone and without quorum, and neither another node nor the
+ * coordinator will reach it again. */
+static bool is_cut_off_for_good(const struct reader *reader, uint32_t node)
+{
+    const struct sim_world *w = reader->world;
+    uint32_t part = sim_part(w, node);
+    if (nodes(w)[node].isolated == 0 || part == NONE || part == w->strongest ||
+        parts(w)[part].size > 1 || sim_quorate(w, node) ||
+        w->scenario->coordinators[reader->coordinator].node == node) {
+        return false;
+    }
+    for (uint32_t i = 0; i < w->notes_used; i++) {
+        if (notes(w)[i].place != NONE && notes(w)[i].kind == TIMER_HEAL) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* A node's copy of the store. An outdated one that needs a majority is never written again, but
- * replaced, so it does not matter by how much it is outdated. Only a coordinator that takes the
- * lock reads the progress record, and the checker reports that as a look back. */
+ * replaced, so it does not matter by how much it is outdated. Nor does it on a node that never
+ * rejoins. Only a coordinator that takes the lock reads the progress record, and the checker
+ * reports that as a look back. */
 static void add_replica(const struct reader *reader, uint32_t node, bool may_outdate)
 {
     const struct sim_world *w = reader->world;
@@ -212,7 +239,7 @@ static void add_replica(const struct reader *reader, uint32_t node, bool may_out
     const struct replica *newest = &replicas(w)[parts(w)[w->strongest].copy];
     int64_t lag = (int64_t)(newest->version - own->version), stamp = own->lock.stamp;
     sim_time_shift(&stamp, reader->clock);
-    if (may_outdate && lag > 0) {
+    if (lag > 0 && (may_outdate || is_off_for_good(w, node) || is_cut_off_for_good(reader, node))) {
         lag = 1;
         stamp = 0;
     }
@@ -259,6 +286,9 @@ static void add_partition(const struct reader *reader, const struct part *origin
     memcpy(&part, original, sizeof part);
     part.ring = part.was = part.stay = part.speaker = part.copy = part.next = 0;
     part.majority.ring -= ring_base(reader->world);
+    if (is_cut_off_for_good(reader, part.first)) {
+        part.majority.ring = 0;
+    }
     if (!part.unanimous) {
         CLEAR(&part.majority, 1);
     }
@@ -347,6 +377,20 @@ static void rewrite_boots(const struct reader *reader, uint32_t index)
     node->boot_id = draws_crashes ? node->boot_id : 0;
 }
 
+/* What a node remembers of the quorum tells when it left, which matters only if it rejoins. */
+static void rewrite_votes(const struct reader *reader, uint32_t index)
+{
+    const struct sim_world *w = reader->world;
+    struct cau_quorum_node *votes = &quorum(reader->copy)[index];
+    if (is_off_for_good(w, index)) {
+        CLEAR(votes, 1);
+        return;
+    }
+    votes->ring = is_cut_off_for_good(reader, index) ? 0 : votes->ring - ring_base(w);
+    sim_time_shift(&votes->deadline, sim_core_time(w));
+    memset(&votes->group, 0, sizeof *votes - offsetof(struct cau_quorum_node, group));
+}
+
 static void rewrite_node(const struct reader *reader, uint32_t index)
 {
     const struct sim_world *w = reader->world;
@@ -378,10 +422,7 @@ static void rewrite_node(const struct reader *reader, uint32_t index)
     }
     rewrite_fact_times(reader, index);
     rewrite_boots(reader, index);
-    struct cau_quorum_node *votes = &quorum(reader->copy)[index];
-    votes->ring -= ring_base(w);
-    sim_time_shift(&votes->deadline, sim_core_time(w));
-    memset(&votes->group, 0, sizeof *votes - offsetof(struct cau_quorum_node, group));
+    rewrite_votes(reader, index);
 }
 
 static bool rewrite_roles(const struct reader *reader)
@@ -400,7 +441,10 @@ static bool rewrite_roles(const struct reader *reader)
         hide_handle(&role->timer_failure);
     }
     for (uint32_t i = 0; i < copy->scenario->service_count; i++) {
-        services(copy)[i].down_at = baselines_before(reader->world, services(copy)[i].down_at);
+        /* down_at is read only for a stranded service, and the next outage overwrites it. */
+        bool is_read = !sim_service_up(reader->world, i) || sim_set_has(stranded(copy), i);
+        services(copy)[i].down_at =
+            is_read ? baselines_before(reader->world, services(copy)[i].down_at) : 0;
         services(copy)[i].migration_failed_at =
             baselines_before(reader->world, services(copy)[i].migration_failed_at);
     }

@@ -204,6 +204,34 @@ static uint32_t count_turns_without_digest(void)
     return 12 - with_digest;
 }
 
+/* The percentage of permanent node faults whose runs end early, in a cluster with a witness and a
+ * database. The digests of such runs differ if they show when the fault has struck. */
+static uint64_t percent_ended_early(void)
+{
+    static const char text[] =
+        "{\"caucus\": 1, \"cluster\": {\"name\": \"c\", \"quorum\": {\"witness\": {\"algorithm\": "
+        "\"ffsplit\"}}}, \"nodes\": 12, \"roles\": [{\"name\": \"a\", \"service\": \"db\", "
+        "\"node\": \"node1\", \"promotable\": true, \"promoted\": true}, {\"name\": \"b\", "
+        "\"service\": \"db\", \"node\": \"node2\", \"promotable\": true}],"
+        " \"updates\": [{\"id\": \"kernel\", \"install\": \"4m\", \"restart\": true}]}";
+    const struct verify_space_options options = {.seed = 1,
+                                                 .kinds = 1u << VERIFY_CRASH | 1u << VERIFY_ISOLATE,
+                                                 .permanent = true,
+                                                 .singles_max = 600};
+    CAU_OWNED char *why = NULL;
+    struct scenario *scenario = scenario_read(text, sizeof text - 1, NULL, &why);
+    struct verify_space space;
+    struct tally tally = {0};
+    if (scenario == NULL || !verify_space_init(&space, scenario, &options, &why)) {
+        fprintf(stderr, "%s\n", why);
+        exit(1);
+    }
+    compare_pass(&space, 0, 0, &tally);
+    verify_space_done(&space);
+    scenario_free(scenario);
+    return tally.differ > 0 ? 0 : 100 * tally.reused / tally.runs;
+}
+
 int main(int argc, char **argv)
 {
     uint64_t first = argc == 4 ? strtoull(argv[1], NULL, 10) : 30;
@@ -221,5 +249,8 @@ int main(int argc, char **argv)
            tally.met_again);
     uint32_t without_digest = count_turns_without_digest();
     printf("%" PRIu32 " of 12 turns after a crash end without a digest\n", without_digest);
-    return tally.differ > 0 || tally.reused == 0 || tally.jumps == 0 || without_digest > 3;
+    uint64_t early = percent_ended_early();
+    printf("%" PRIu64 " %% of the runs with a permanent fault of a node end early\n", early);
+    return tally.differ > 0 || tally.reused == 0 || tally.jumps == 0 || without_digest > 3 ||
+           early < 50;
 }
