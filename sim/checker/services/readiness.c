@@ -45,9 +45,19 @@ static bool must_refuse(const struct sim_checker *c)
            policy->recover_limit_ms > 0;
 }
 
+/* Pacemaker also counts the failure that belongs to a takeover [SPEC 9.23]. */
+static uint32_t count_failed_monitors(const struct sim_checker *c)
+{
+    uint32_t count = c->judge.failed_monitors;
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        count += c->judged[n].takeover_failures;
+    }
+    return count;
+}
+
 static void check_refusal(struct sim_checker *c)
 {
-    bool has_repeated = c->scenario->fail_count_count > 0 || c->judge.failed_monitors > 1 ||
+    bool has_repeated = c->scenario->fail_count_count > 0 || count_failed_monitors(c) > 1 ||
                         c->judge.happened[SIM_MIGRATION_FAILED];
     if (violates(c, RULE_S102, !has_repeated || run_options(c)->policy.allow_failing_services)) {
         checker_violation(c, c->now, "S102: the run is refused although no service keeps failing");
@@ -62,7 +72,7 @@ void readiness_record(struct sim_checker *c, const struct cau_record *record)
                record->why == CAU_WHY_SERVICE_KEEPS_FAILING) {
         check_refusal(c);
     } else if (record->transient && record->why == CAU_WHY_UPDATE_FAILED &&
-               !run_options(c)->policy.rollback) {
+               record->state != CAU_NODE_STAGING && !run_options(c)->policy.rollback) {
         c->judged[record->node].run.left_unfinished =
             checker_has_unfinished_update(c, c->judge.world, record->node);
     }
