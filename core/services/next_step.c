@@ -86,6 +86,8 @@ enum cau_next_run cau_mark_next_run(const struct cau_incidents *store, uint32_t 
     }
     bool is_unjudged = awaits_check(store, node) ||
                        cau_mark_is_only_unchecked(store, node, situation->others_failed);
-    return is_unjudged && !situation->after_rollback ? CAU_NEXT_RUN_CHECKS
-                                                     : CAU_NEXT_RUN_AFTER_REPAIR;
+    /* An idle run has not brought the service to the node, and neither would the next. */
+    bool was_tried = situation->after_rollback ||
+                     (situation->run_was_idle && store->marks[node].cause.service != 0);
+    return is_unjudged && !was_tried ? CAU_NEXT_RUN_CHECKS : CAU_NEXT_RUN_AFTER_REPAIR;
 }

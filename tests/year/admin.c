@@ -66,6 +66,12 @@ void admin_record(struct admin *admin, uint32_t coordinator, const struct cau_re
 
 /* ---- what `caucus status` advises ---- */
 
+static bool has_copy_of_leader(const struct sim_world *w, uint32_t role, uint32_t node)
+{
+    uint32_t leader = sim_role_followed(w, role);
+    return leader == NONE || (sim_baseline_instance(w, leader, node) & CAU_INSTANCE_RUNNING);
+}
+
 /* Returns whether the service has failed on the node, and `crm_resource --move` could bring it. */
 static bool can_move(const struct sim_world *w, uint32_t service, uint32_t node)
 {
@@ -73,7 +79,8 @@ static bool can_move(const struct sim_world *w, uint32_t service, uint32_t node)
     const struct scenario_role *role = &w->scenario->roles[given->roles[0]];
     return sim_is_marked(w, node) && sim_service_exists(w, service) &&
            sim_mark_has_service(w, node, service) && !role->clone && !role->promotable &&
-           roles(w)[given->roles[0]].node != node && sim_fail_count(w, service, node) == 0;
+           roles(w)[given->roles[0]].node != node && sim_fail_count(w, service, node) == 0 &&
+           has_copy_of_leader(w, given->roles[0], node);
 }
 
 static struct cau_mark_situation describe(const struct admin *admin, const struct sim_world *w,
@@ -134,6 +141,20 @@ static bool may_be_repaired(const struct admin *admin, const struct sim_world *w
            !(cau_mark_get_checks(&store, node) & CAU_CHECK_AFTER_UNDO);
 }
 
+/* Returns whether the advised rollback says to boot the previous kernel first. */
+static bool needs_boot(const struct sim_world *w, uint32_t node)
+{
+    const struct cau_incidents store = sim_incidents(w);
+    for (uint32_t u = 0; u < w->scenario->update_count; u++) {
+        enum cau_suspect_state state = cau_suspect_state(&store, node, u);
+        if (state != CAU_SUSPECT_NONE && state < CAU_SUSPECT_UNDONE &&
+            !w->scenario->updates[u].restart) {
+            return false;
+        }
+    }
+    return marks(w)[node].cause.why != CAU_WHY_KERNEL_FAILED;
+}
+
 /* A rollback is the alternative to a repair, but a run is not. */
 static struct advice find_first_step(const struct admin *admin, const struct sim_world *w)
 {
@@ -146,7 +167,11 @@ static struct advice find_first_step(const struct admin *admin, const struct sim
         failing |= (uint32_t)fails_since_update(w, n) << n;
         if (sim_is_marked(w, n)) {
             enum cau_next_run run = cau_mark_next_run(&store, n, &situation);
-            to_undo |= (uint32_t)cau_mark_needs_rollback(&store, n, &situation) << n;
+            bool rolls_back = cau_mark_needs_rollback(&store, n, &situation);
+            if (rolls_back && needs_boot(w, n)) {
+                return (struct advice){STEP_NONE, 0};
+            }
+            to_undo |= (uint32_t)rolls_back << n;
             without_service |= (uint32_t)(run == CAU_NEXT_RUN_WITH_SERVICE) << n;
             first = run < first ? run : first;
             waits |= needs_repair(w, n) ||
@@ -249,9 +274,10 @@ static char *describe_progress(const struct sim_world *w)
                         nodes(w)[n].restart_needed);
         for (uint32_t u = 0; u < w->scenario->update_count; u++) {
             const struct cau_incident *incident = cau_incident_of(&store, u);
-            cau_text_printf(&text, "%d%u%u", sim_world_update_installed(w, n, u),
+            cau_text_printf(&text, "%d%u%u%x,", sim_world_update_installed(w, n, u),
                             cau_suspect_state(&store, n, u),
-                            incident != NULL ? incident->failures : 0u);
+                            incident != NULL ? incident->failures : 0u,
+                            incident != NULL ? incident->cause.service : 0u);
         }
     }
     return cau_text_take(&text);

@@ -54,7 +54,26 @@ void marks_fill_facts(const struct guard *guard, const struct snapshot_node *nod
     cau_evidence_add_kernel(facts, runs_newest);
 }
 
-static char *find_move(const struct mark *mark, const struct snapshot *snapshot, const char *name)
+/* Returns the promotable service that this one is, or has to run with; or NULL. */
+static const struct service *find_leader(const struct services *services,
+                                         const struct service *service)
+{
+    CAU_OWNED uint8_t *followers = xcalloc(services->count, sizeof *followers);
+    for (uint32_t i = 0; i < services->count; i++) {
+        if (services->list[i].promotable) {
+            guard_mark_with_dependents(services, i, followers, GUARD_BANNED);
+        }
+        if (followers[service - services->list] != 0) {
+            return &services->list[i];
+        }
+    }
+    return NULL;
+}
+
+/* Returns the arguments that move the service to the marked node, or NULL. Sets `*ret_promotes` if
+ * Pacemaker may promote a replica for that move, which it does however far that is behind. */
+static char *find_move(const struct mark *mark, const struct snapshot *snapshot, const char *name,
+                       bool *ret_promotes)
 {
     const struct snapshot_node *node = snapshot_find_node(snapshot, mark->node);
     const struct service *service = node != NULL ? services_find(&snapshot->services, name) : NULL;
@@ -65,9 +84,13 @@ static char *find_move(const struct mark *mark, const struct snapshot *snapshot,
     bool promotion = needs_promotion(mark, name);
     bool movable = promotion ? own != NULL && own->role == SERVICE_UNPROMOTED
                              : own == NULL && service->kind == SERVICE_PLAIN;
-    if (!movable) {
+    const struct service *leader = find_leader(&snapshot->services, service);
+    const struct service_instance *copy =
+        leader != NULL ? service_instance_on(leader, mark->node) : NULL;
+    if (!movable || (leader != NULL && copy == NULL)) {
         return NULL;
     }
+    *ret_promotes |= copy != NULL && copy->role == SERVICE_UNPROMOTED;
     CAU_TEXT(arguments);
     cau_text_say(&arguments, "--resource ");
     cau_text_word(&arguments, service->parent);
@@ -78,20 +101,6 @@ static char *find_move(const struct mark *mark, const struct snapshot *snapshot,
                      node->facts.feature_set >= PROMOTED_SINCE ? " --promoted" : " --master");
     }
     return cau_text_take(&arguments);
-}
-
-/* Returns whether the service depends on a primary that has a replica on the node. Pacemaker may
- * then promote that replica in order to move the service, however far it is behind. */
-static bool follows_primary(const struct services *services, const char *name, const char *node)
-{
-    CAU_OWNED uint8_t *followers = xcalloc(services->count, sizeof *followers);
-    for (uint32_t i = 0; i < services->count; i++) {
-        const struct service_instance *own = service_instance_on(&services->list[i], node);
-        if (services->list[i].promotable && own != NULL && own->role == SERVICE_UNPROMOTED) {
-            guard_mark_with_dependents(services, i, followers, GUARD_FOLLOWER);
-        }
-    }
-    return followers[services_find(services, name) - services->list] != 0;
 }
 
 void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
@@ -105,10 +114,9 @@ void mark_find_moves(struct mark *mark, const struct snapshot *snapshot)
     strv_clear(&mark->moves);
     mark->moves_primary = false;
     for (uint32_t i = 0; i < names.count; i++) {
-        CAU_OWNED char *move = find_move(mark, snapshot, names.list[i]);
+        CAU_OWNED char *move = find_move(mark, snapshot, names.list[i], &mark->moves_primary);
         if (move != NULL) {
             strv_add_once(&mark->moves, move);
-            mark->moves_primary |= follows_primary(&snapshot->services, names.list[i], mark->node);
         }
     }
 }

@@ -5,8 +5,9 @@
 #include "real-backend/run/account/past.h"
 #include "real-backend/run/marks/marks.h"
 
-#define INSTEAD   "or, instead of a rollback, "
-#define SELECTIVE "; to roll back only some packages, add Query=NAME to --cau-plugin-arguments"
+#define INSTEAD    "or, instead of a rollback, "
+#define BOOT_FIRST "; first boot the previous kernel where a suspect one is running"
+#define SELECTIVE  "; to roll back only some packages, add Query=NAME to --cau-plugin-arguments"
 
 struct adviser {
     const struct marks *marks;
@@ -66,16 +67,20 @@ static bool has_rollback_failed(const struct adviser *adviser, const struct mark
             json_get_bool(past_node(adviser->past, mark->node), "RollbackFailed"));
 }
 
+static bool is_present(const struct marks *marks, const struct mark *mark, uint32_t update)
+{
+    enum cau_suspect_state state = cau_suspect_state(marks->store, mark->index, update);
+    return state != CAU_SUSPECT_NONE && state < CAU_SUSPECT_UNDONE;
+}
+
 /* Returns the plug-in that can undo a suspect of this node, or NULL. A kernel that a rollback has
  * left is the running one. */
 static const char *find_plugin(const struct marks *marks, const struct mark *mark)
 {
     for (uint32_t i = 0; !mark->has_left && i < marks->update_count; i++) {
-        enum cau_suspect_state state = cau_suspect_state(marks->store, mark->index, i);
         bool is_kept = suspect_is_kernel(&marks->updates[i]) &&
                        cau_suspect_was_passed_over(marks->store, mark->index, i);
-        if (state != CAU_SUSPECT_NONE && state < CAU_SUSPECT_UNDONE && !is_kept &&
-            plugin_can_undo(marks->updates[i].plugin)) {
+        if (is_present(marks, mark, i) && !is_kept && plugin_can_undo(marks->updates[i].plugin)) {
             return marks->updates[i].plugin;
         }
     }
@@ -103,16 +108,29 @@ static const char *find_undoing_plugin(const struct adviser *adviser, const stru
                : NULL;
 }
 
+/* Returns whether all suspects that the node has are kernels. It may be running one of them. */
+static bool has_only_kernels(const struct marks *marks, const struct mark *mark)
+{
+    for (uint32_t i = 0; i < marks->update_count; i++) {
+        if (is_present(marks, mark, i) && !suspect_is_kernel(&marks->updates[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Returns whether it has advised one. */
 static bool advise_rollback(const struct adviser *adviser, const struct mark *first, uint32_t count)
 {
     const char *plugin = NULL;
-    bool several = false;
+    bool several = false, needs_boot = false;
     for (const struct mark *mark = first; mark < first + count; mark++) {
         const char *own = find_undoing_plugin(adviser, mark);
         plugin = own != NULL ? own : plugin;
         several |=
             own != NULL && has_several_packages(adviser->marks, mark, WIRE_SUSPECT_INSTALLED);
+        needs_boot |= own != NULL && has_only_kernels(adviser->marks, mark) &&
+                      mark_row(mark)->cause.why != CAU_WHY_KERNEL_FAILED;
     }
     if (plugin == NULL) {
         return false;
@@ -120,8 +138,8 @@ static bool advise_rollback(const struct adviser *adviser, const struct mark *fi
     CAU_OWNED char *command = run_rollback_command(adviser->items->cluster, adviser->options,
                                                    (struct run_rollback_scope){.plugin = plugin});
     CAU_OWNED char *detail =
-        xasprintf("%s%s", adviser->after_rollback ? " that are still installed" : "",
-                  several ? SELECTIVE : "");
+        xasprintf("%s%s%s", adviser->after_rollback ? " that are still installed" : "",
+                  needs_boot ? BOOT_FIRST : "", several ? SELECTIVE : "");
     CAU_ADD(adviser->items, CAU_ADVICE_ROLL_BACK, .detail = detail, .extra = command);
     return true;
 }

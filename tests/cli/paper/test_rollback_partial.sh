@@ -49,4 +49,16 @@ is '[.. | .Id? // empty] | any(. == "AfterRepair" or . == "ProveRepair") | not' 
 is '[.. | .Id? // empty] | any(startswith("AfterRollback"))' true
 is '.ClusterResult.NodeResults[0].UndoObstacle | test("not undone: image 1")' true
 
+echo "if the kernel is the only suspect, the advice is to boot another one first"
+cluster_with_apt 2
+rm "$paper"/archive/image_*.deb
+sed -i 's/^Package: image/Package: linux-image/' "$tmp/kernel/DEBIAN/control"
+dpkg-deb --root-owner-group -b "$tmp/kernel" "$paper/archive" >/dev/null
+release app 1 # rewrites the archive's index
+echo --op-fail=web_start_0@n1=1 >"$tmp/fault"
+echo "DPkg::Post-Invoke {\"cp $tmp/fault $paper/broken\";};" >"$paper/n1/apt/etc/apt.conf.d/fault"
+night 1
+ends 0 status root@n1
+expect_match "$tmp/out" '^Next .* --partial.* boot .*kernel'
+
 finish "$checks checks"

@@ -189,6 +189,16 @@ static void test_kept_suspect(void)
     }
 }
 
+static void test_idle_run_is_not_repeated(void)
+{
+    begin("a", false);
+    set(0, "bcd", CAU_SUSPECT_INSTALLED);
+    struct cau_mark_situation situation = {0};
+    CU_ASSERT_EQUAL(cau_mark_next_run(&store, 0, &situation), CAU_NEXT_RUN_CHECKS);
+    situation.run_was_idle = true;
+    CU_ASSERT_EQUAL(cau_mark_next_run(&store, 0, &situation), CAU_NEXT_RUN_AFTER_REPAIR);
+}
+
 static void test_full_store(void)
 {
     begin("", true);
@@ -234,6 +244,7 @@ static const struct unit_test tests[] = {
     {"likely culprits stay withheld after their incident", test_culprits_are_remembered},
     {"a fix that was not checked is still a fix", test_unchecked_fix},
     {"a kept suspect needs evidence after two further failures", test_kept_suspect},
+    {"a run that could not judge a service is not advised again", test_idle_run_is_not_repeated},
     {"a full store still counts a try, and gives none back", test_full_store},
     {"a suspect that is offered during its try is no unfinished downgrade",
      test_try_ends_the_rollback},
