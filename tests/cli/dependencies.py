@@ -7,13 +7,14 @@ fault, and with a crash, a failed start in a drain and in a failback, a failed m
     needs    No service is up without what it is colocated with or ordered after. This judge knows the constraints from
              the generator, and reads only the events of a run.
     shuffle  The same CIB with its resources in another order gives the same outages. It is compared only if Pacemaker's
-             own answers are the same for both.
+             own answers are the same for both: the placements, and what it restarts when a node returns.
 """
 import argparse
 import itertools
 import json
 import os
 import random
+import re
 import shutil
 import sys
 import tempfile
@@ -162,6 +163,18 @@ def list_answers(scenario: Json) -> list[str]:
                   for move in scenario["placement"]["moves"])
 
 
+def list_restarts(folder: Path, name: str, nodes: list[str]) -> list[list[str]]:
+    """Returns what Pacemaker restarts in place when each node returns. Depending on the order of resources, it may
+    move a clone's instances among the nodes, which restarts what needs them."""
+    def on_return(node: str) -> list[str]:
+        run("crm_simulate", "--xml-file", folder / f"{name}.xml", "--simulate", "--node-down", node,
+            "--save-output", folder / "down.xml")
+        plan = run("crm_simulate", "--xml-file", folder / "down.xml", "--run", "--node-up", node)
+        return sorted(re.findall(r"\* Restart +([^\s:]+)", plan))
+
+    return [on_return(node) for node in nodes]
+
+
 def read_outages(out: Path) -> dict[str, list[str]]:
     """Returns the times at which each service went down and came back."""
     times: dict[str, list[str]] = {}
@@ -179,7 +192,7 @@ def judge(seed: int, folder: Path, counts: Counter[str]) -> None:
     shuffle_resources(rng, folder)
     scenario, shuffled = (capture(folder, name, config.nodes, seed) for name in ("cib", "shuffled"))
     is_comparable = list_answers(scenario) == list_answers(shuffled)
-    counts.update(configurations=1, comparable=is_comparable)
+    differences = []
     for name, fault in draw_faults(rng, scenario).items():
         out = simulate(folder, name.replace(" ", "-"), {**scenario, **fault})
         problem = next(judge_needs(config.needs, scenario, read_changes(out, scenario)), None)
@@ -188,10 +201,14 @@ def judge(seed: int, folder: Path, counts: Counter[str]) -> None:
             print(f"seed {seed}, {name}: {problem}", flush=True)
         if is_comparable:
             own, other = read_outages(out), read_outages(simulate(folder, f"{out.name}-shuffled", {**shuffled, **fault}))
-            counts.update(shuffle=own != other)
             if own != other:
                 different = sorted(service for service in own if own[service] != other[service])
-                print(f"seed {seed}, {name}: the order of resources changes the outages of {different}", flush=True)
+                differences.append(f"seed {seed}, {name}: the order of resources changes the outages of {different}")
+    if differences and list_restarts(folder, "cib", config.nodes) != list_restarts(folder, "shuffled", config.nodes):
+        is_comparable, differences = False, [f"seed {seed}: not compared, because Pacemaker restarts other services"]
+    counts.update(configurations=1, comparable=is_comparable, shuffle=len(differences) if is_comparable else 0)
+    for line in differences:
+        print(line, flush=True)
 
 
 def main() -> int:
