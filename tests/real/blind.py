@@ -24,6 +24,7 @@ import subprocess
 import sys
 import tempfile
 import time
+import xml.etree.ElementTree as ET
 from datetime import datetime
 from pathlib import Path
 from typing import Any
@@ -359,7 +360,11 @@ class ClientTrial(Trial):
         self.on("node1", "crm_resource", "--wait")
 
     def find_durations(self, service: str) -> dict[str, Any]:
-        return {"stop": "200ms", "start": "200ms"}
+        """The address has a real agent, so both operations get the longest time that the CIB records for one."""
+        path = "status//lrm_resource[@id='ip']/lrm_rsc_op"
+        longest = max(int(operation.get("exec-time", 0)) for operation in ET.parse(self.work / "cib.xml").findall(path)
+                      if operation.get("operation") in ("start", "stop"))
+        return dict.fromkeys(("stop", "start"), f"{longest}ms")
 
     def update(self) -> int:
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
