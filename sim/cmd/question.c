@@ -4,6 +4,7 @@
 #include "core/cli/options_unused.h"
 #include "core/driver/redact.h"
 #include "core/util/file.h"
+#include "core/util/jobs.h"
 #include "core/util/json.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
@@ -21,12 +22,6 @@
 
 #define SCENARIO_BYTES_MAX ((size_t)256 << 20) /* as of a scenario file */
 #define SSH_ERRORS_MAX     65536
-
-uint32_t question_processors(void)
-{
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    return processors > 0 ? (uint32_t)processors : 1;
-}
 
 int question_add_fault(void *into, const struct cau_flag *flag, const char *text)
 {
@@ -47,7 +42,7 @@ int question_run(const struct cau_command *command, struct question *question, c
     question->command_line = line.data;
     question->command = name;
     question->decider = "core";
-    question->jobs = question_processors();
+    question->jobs = cau_jobs();
     int code = cau_command_run(command, question, args);
     added_faults_clear(&question->faults);
     question->command = question->command_line = NULL;
@@ -243,6 +238,7 @@ int question_load(struct question *question)
     const char *command = question->command;
     const struct scenario_over settings = sim_over_of(&question->over, command);
     char *why = NULL;
+    cau_jobs_set(question->jobs); /* for the capture */
     int code = read_decider(question);
     if (code != 0) {
         return code;

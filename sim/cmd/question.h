@@ -78,9 +78,6 @@ int question_add_fault(void *into, const struct cau_flag *flag, const char *text
 /* Runs a command as cau_command_run does, and frees the question afterwards. */
 int question_run(const struct cau_command *command, struct question *question, char **args);
 
-/* The default of --jobs. */
-uint32_t question_processors(void);
-
 /* Whatever cannot be meant as a file is the address of a cluster. */
 bool question_is_live(const struct question *question);
 

@@ -1,89 +1,20 @@
 /* caucus campaign: many runs of many cells, and what is needed to trust the table of them. */
 #include "core/cli/wrap.h"
+#include "core/driver/output.h"
+#include "core/util/jobs.h"
+#include "core/util/owned.h"
 #include "core/util/process.h"
 #include "core/util/strv.h"
 #include "scenarios/format/schema.h"
-#include "sim/cmd/answer.h"
 #include "sim/cmd/campaign/open.h"
 #include "sim/cmd/commands.h"
-#include "sim/cmd/question.h"
-#include "sim/run/inputs.h"
-#include "sim/run/room.h"
 #include "sim/study/campaign/parts.h"
 #include "sim/study/campaign/strength.h"
 #include "sim/study/campaign/work.h"
-#include "sim/study/stats/explain.h"
-#include "sim/study/tune/change.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <sys/param.h>
 #include <unistd.h>
-
-/* Reads a plan and checks all its cells; campaign_close is due in any case. */
-/* Does the platform fit every cell? Factors can change the nodes and the network model. */
-static bool check_platform(const struct design *design, char **reterr_why)
-{
-    for (uint32_t cell = 0; design->campaign->scenario->platform.given && cell < design->cells;
-         cell++) {
-        CAU_OWNED char *impossible = NULL;
-        struct scenario *scenario = design_scenario(design, cell, &impossible);
-        if (scenario != NULL) {
-            *reterr_why = sim_simgrid_check(scenario);
-        }
-        scenario_free(scenario);
-        if (*reterr_why != NULL) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static void note_platform(struct strv *notes, const struct campaign *campaign)
-{
-    sim_note_inputs(notes, campaign->scenario);
-    sim_note_engine(notes, campaign->scenario, campaign_engine(campaign));
-}
-
-/* Adds a note for each key of the scenario that makes cells impossible, with the first such cell.
- */
-static void note_impossible(struct strv *notes, const struct design *design)
-{
-    STRV keys = {0};
-    STRV examples = {0};
-    CAU_OWNED uint32_t *counts = xcalloc(design->cells, sizeof *counts);
-    for (uint32_t cell = 0; cell < design->cells; cell++) {
-        CAU_OWNED char *why = NULL;
-        scenario_free(design_scenario(design, cell, &why));
-        if (why == NULL) {
-            continue;
-        }
-        CAU_OWNED char *name = design_name(design, cell);
-        const char *reason = why + strlen(name) + strlen(": ");
-        CAU_OWNED char *key = xstrndup(reason, strcspn(reason, ":"));
-        uint32_t k = 0;
-        while (k < keys.count && !streq(keys.list[k], key)) {
-            k++;
-        }
-        if (counts[k]++ == 0) {
-            strv_add(&keys, key);
-            strv_add(&examples, why);
-        }
-    }
-    for (uint32_t k = 0; k < keys.count; k++) {
-        strv_addf(notes, "%" PRIu32 " of the %" PRIu32 " cells %s %s", counts[k], design->cells,
-                  counts[k] == 1 ? "is impossible and is left out, namely"
-                                 : "are impossible and are left out, such as",
-                  examples.list[k]);
-    }
-}
-
-static bool open_plan(struct open_campaign *c, const char *plan, char **reterr_why)
-{
-    c->campaign = campaign_read_file(plan, reterr_why);
-    return c->campaign != NULL && design_init(&c->design, c->campaign, reterr_why) == 0 &&
-           design_check(&c->design, reterr_why) == 0 && check_platform(&c->design, reterr_why);
-}
 
 /* ---- the work ---- */
 
@@ -349,6 +280,7 @@ static int conclude(const char *dir, uint32_t jobs)
     }
     code = rc < 0 ? cau_say_why("campaign", why, rc == -EFAULT ? CAU_EXIT_INTERNAL : CAU_EXIT_INPUT)
                   : 0;
+    cau_jobs_set(jobs); /* the report runs the policy check */
     write_report(dir);
     return code;
 }
@@ -357,7 +289,7 @@ static int run(const struct request *request)
 {
     char *why = NULL;
     struct open_campaign plan = {0}, c = {0};
-    int code = open_plan(&plan, request->plan, &why) ? 0 : campaign_fail(why);
+    int code = campaign_read_plan(&plan, request->plan, &why) ? 0 : campaign_fail(why);
     code = code == 0 ? sim_parts_check_scheduler(&request->parts) : code;
     if (code == 0 && !request->parts.sharded &&
         (why = cau_output_check_files(request->out, CAU_OUTPUT_CAMPAIGN_REPORT, NULL)) != NULL) {
@@ -370,8 +302,7 @@ static int run(const struct request *request)
     code = code == 0 ? set_other_runs_aside(request) : code;
     STRV notes = {0};
     if (code == 0 && !request->parts.sharded) {
-        note_impossible(&notes, &plan.design);
-        note_platform(&notes, plan.campaign);
+        campaign_note_plan(&notes, &plan.design);
     }
     for (uint32_t i = 0; i < notes.count; i++) {
         cau_say("campaign", "note: %s", notes.list[i]);
@@ -390,189 +321,7 @@ static int run(const struct request *request)
     return code == 0 && !request->parts.sharded ? conclude(request->out, request->jobs) : code;
 }
 
-/* ---- the others ---- */
-
-/* Options that have less or more effect than the plan's author may expect. */
-static void find_notes(struct strv *notes, const struct design *design)
-{
-    CAU_OWNED bool *noted = xcalloc(design->campaign->policy_count, sizeof *noted);
-    uint32_t least = UINT32_MAX, most = 0; /* max_lost_nodes, where it is not given */
-    note_impossible(notes, design);
-    for (uint32_t cell = 0; cell < design->cells; cell++) {
-        CAU_OWNED char *why = NULL;
-        struct scenario *scenario =
-            design_rival(design, cell) == NULL ? design_scenario(design, cell, &why) : NULL;
-        if (scenario == NULL) {
-            continue;
-        }
-        CAU_OWNED char *note = noted[design_policy(design, cell)] ? NULL : sim_room_note(scenario);
-        if (note != NULL) {
-            CAU_OWNED char *name = design_name(design, cell);
-            strv_addf(notes, "%s: %s", name, note);
-            noted[design_policy(design, cell)] = true;
-        }
-        if (!scenario->options.max_lost_nodes_given) {
-            least = MIN(least, scenario->options.policy.max_lost_nodes);
-            most = MAX(most, scenario->options.policy.max_lost_nodes);
-        }
-        scenario_free(scenario);
-    }
-    note_platform(notes, design->campaign);
-    if (least < most && design->campaign->policy_count > 1) {
-        strv_addf(notes,
-                  "max_failed_nodes also sets max_lost_nodes, the number of nodes that may "
-                  "stay out of service, which therefore varies from %" PRIu32 " to %" PRIu32
-                  ". To vary only max_failed_nodes, set max_lost_nodes in the policy",
-                  least, most);
-    }
-}
-
-static bool has_same_options(const struct scenario *a, const struct scenario *b)
-{
-    for (size_t i = 0; i < cau_option_count; i++) {
-        if (!cau_option_equal(&a->options, &b->options, &cau_option_table[i])) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* What the report needs to know: the first cell with the current policy, and the assumed rates. */
-static void put_basis(struct json_writer *json, const struct design *design)
-{
-    struct scenario *current = campaign_current(design->campaign, NULL);
-    CAU_OWNED char *assumed = NULL;
-    bool has_bad_updates = false;
-    uint32_t found = UINT32_MAX, first = design_first_possible(design);
-    for (uint32_t cell = first; cell < design->cells && found == UINT32_MAX; cell++) {
-        CAU_OWNED char *why = NULL;
-        struct scenario *scenario = design_scenario(design, cell, &why);
-        if (scenario != NULL && current != NULL && design_rival(design, cell) == NULL &&
-            has_same_options(scenario, current)) {
-            found = cell;
-        }
-        assumed = cell == first && scenario != NULL ? scenario_assumptions(scenario) : assumed;
-        for (uint32_t kind = 0; cell == first && scenario != NULL && kind < BAD_KINDS; kind++) {
-            has_bad_updates |= scenario->bad_updates.rates[kind] > 0;
-        }
-        scenario_free(scenario);
-    }
-    scenario_free(current);
-    json_put_raw(json, "CurrentCell", found != UINT32_MAX ? "%" PRIu32 : "null", found);
-    json_put_string(json, "Assumed", assumed);
-    json_put_bool(json, "HasBadUpdates", has_bad_updates);
-}
-
-static uint32_t count_impossible(const struct design *design)
-{
-    uint32_t count = 0;
-    for (uint32_t cell = 0; cell < design->cells; cell++) {
-        count += !design_is_possible(design, cell);
-    }
-    return count;
-}
-
-/* What `policy check` answers for the change from the current policy to that of a cell. */
-struct cell_check {
-    bool checked; /* false: another tool decides, or one of the policies is invalid there */
-    char *loss;   /* malloc'd, or NULL */
-};
-
-/* Uses one process, because the report that asks for this has no --jobs. */
-static int check_cell(const struct open_campaign *c, const char *word, struct cell_check *ret)
-{
-    uint64_t number = 0;
-    if (!cau_whole_read(word, 0, UINT32_MAX, &number)) {
-        return cau_usage_error("campaign", "CELL: must be a whole number");
-    }
-    uint32_t cell = (uint32_t)number;
-    int code = campaign_check_cell(c, cell);
-    if (code != 0 || design_rival(&c->design, cell) != NULL) {
-        return code;
-    }
-    CAU_OWNED char *why = NULL;
-    struct scenario *before = design_current(&c->design, cell);
-    struct scenario *after = design_scenario(&c->design, cell, &why);
-    enum engine_id engine = campaign_engine(c->campaign);
-    const struct sim_estimate_options options = {
-        .scenario = after,
-        .engine = engine,
-        .seed = c->campaign->seed,
-        .runs = MIN(c->campaign->runs, tune_change_runs(0, engine)),
-        .jobs = 1};
-    ret->checked = before != NULL && after != NULL;
-    if (ret->checked && !has_same_options(before, after) &&
-        tune_change_find_loss(&options, before, false, &ret->loss, &why) != 0) {
-        code = cau_fail("campaign", CAU_EXIT_INTERNAL, "%s", why);
-    }
-    scenario_free(before);
-    scenario_free(after);
-    return code;
-}
-
-static void print_cell_check(const struct cell_check *check, const char *cell)
-{
-    if (check->loss != NULL) {
-        printf("cell %s: " CHOICE_REJECTED "\n", cell, "its policy", check->loss);
-    } else {
-        printf("cell %s: its policy %s the current one\n", cell,
-               check->checked ? "is no less safe than" : "cannot be compared with");
-    }
-}
-
-/* `error` is NULL if the plan is valid. */
-static void print_check_json(const char *plan, const char *error, const struct open_campaign *c,
-                             const struct strv *notes, const struct cell_check *cell)
-{
-    CAU_TEXT(text);
-    struct json_writer json = {.out = &text};
-    answer_begin_check(&json, plan, error);
-    if (error == NULL) {
-        json_put_uint(&json, "Cells", c->design.cells);
-        json_put_uint(&json, "ImpossibleCells", count_impossible(&c->design));
-        json_put_uint(&json, "RunsPerCell", c->campaign->runs);
-        json_put_bool(&json, "MayStopEarly", c->campaign->until.given);
-        json_put_raw(&json, "Seed", "\"%" PRIu64 "\"", c->campaign->seed);
-        json_put_string(&json, "Engine", engine_name(campaign_engine(c->campaign)));
-        put_basis(&json, &c->design);
-    }
-    if (cell->checked) {
-        json_put_string(&json, "RejectedByCheck", cell->loss);
-    }
-    answer_print_list(&json, "Notes", notes);
-}
-
-static int do_check(char **words, bool json)
-{
-    const char *plan = words[0];
-    CAU_AT_END(campaign_close) struct open_campaign c = {0};
-    STRV notes = {0};
-    char *why = NULL;
-    bool valid = open_plan(&c, plan, &why);
-    if (valid) {
-        find_notes(&notes, &c.design);
-    }
-    struct cell_check cell = {0};
-    int code = valid && words[1] != NULL ? check_cell(&c, words[1], &cell) : 0;
-    if (code != 0) {
-        return code;
-    }
-    if (json) {
-        print_check_json(plan, why, &c, &notes, &cell);
-    } else if (valid) {
-        printf("%s: %" PRIu32 " cell%s, %s%" PRIu32 " runs of each\n", plan, c.design.cells,
-               c.design.cells == 1 ? "" : "s", c.campaign->until.given ? "at most " : "",
-               c.campaign->runs);
-        for (uint32_t i = 0; i < notes.count; i++) {
-            printf("%s: note: %s\n", plan, notes.list[i]);
-        }
-        if (words[1] != NULL) {
-            print_cell_check(&cell, words[1]);
-        }
-    }
-    free(cell.loss);
-    return valid ? 0 : campaign_fail(why);
-}
+/* ---- merging ---- */
 
 /* The first part also creates the directory and opens `c`. */
 static int merge_part(struct open_campaign *c, const struct request *request, const char *dir)
@@ -658,7 +407,7 @@ static const struct cau_flag flag_list[] = {
     {"--out", "DIR", "directory for the results; runs that it already has are not repeated",
      CAU_FLAG_TEXT, CAU_FLAG_AT(request, out)},
     {"--jobs", "N", "number of processes; does not affect the results [one per processor]",
-     CAU_FLAG_NUMBER(request, jobs, 1, 1024)},
+     CAU_FLAG_NUMBER(request, jobs, 1, CAU_JOBS_MAX)},
     SIM_PARTS_FLAGS(offsetof(struct request, parts)),
 };
 
@@ -729,7 +478,7 @@ static const struct cau_command command = {
 static int do_merge(char **words)
 {
     int code = merge(words[0], words + 1);
-    return code == 0 ? conclude(words[0], question_processors()) : code;
+    return code == 0 ? conclude(words[0], cau_jobs()) : code;
 }
 
 static int do_schema(char **words)
@@ -746,7 +495,7 @@ static const struct subcommand {
     int (*run)(char **words);
     int (*answer)(char **words, bool json); /* instead of `run`, if it has --format */
 } subcommands[] = {
-    {"check", 1, 2, .answer = do_check},
+    {"check", 1, 2, .answer = campaign_cmd_check},
     {"merge", 2, SIM_PARTS_MAX, .run = do_merge},
     {"cell", 2, 2, .run = campaign_cmd_cell},
     {"repeat", 3, 7, .run = campaign_cmd_repeat},
@@ -799,6 +548,6 @@ int sim_cmd_campaign(char **argv)
             return run_subcommand(&subcommands[i], argv + 2);
         }
     }
-    struct request request = {.parts = SIM_PARTS_INIT("campaign"), .jobs = question_processors()};
+    struct request request = {.parts = SIM_PARTS_INIT("campaign"), .jobs = cau_jobs()};
     return cau_command_run(&command, &request, argv + 1);
 }

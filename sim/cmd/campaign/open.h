@@ -3,6 +3,7 @@
 #define CAMPAIGN_OPEN_H
 
 #include "core/cli/command.h"
+#include "core/util/strv.h"
 #include "sim/study/campaign/folder.h"
 
 struct open_campaign {
@@ -17,6 +18,12 @@ int campaign_open(struct open_campaign *c, const char *path);
 int campaign_open_plan(struct open_campaign *c, const char *path); /* without its results */
 int campaign_check_cell(const struct open_campaign *c, uint32_t cell);
 void campaign_close(struct open_campaign *c);
+
+/* check.c: reads a plan and checks all its cells. Returns false with a message (malloc'd);
+ * campaign_close is due in any case. */
+bool campaign_read_plan(struct open_campaign *c, const char *plan, char **reterr_why);
+/* Adds the notes about impossible cells and about the platform. */
+void campaign_note_plan(struct strv *notes, const struct design *design);
 
 /* Prints and frees a message about a bad plan or directory, and returns the exit code. */
 int campaign_fail(char *why);
@@ -36,6 +43,7 @@ char *campaign_stored_origin(const char *dir);
 int campaign_record_origin(struct open_campaign *c, const char *dir, const char *origin);
 
 /* Subcommands of `caucus campaign`. `words` are their arguments. */
+int campaign_cmd_check(char **words, bool json);
 int campaign_cmd_cell(char **words);
 int campaign_cmd_repeat(char **words);
 int campaign_cmd_verify(char **words, bool json);
