@@ -1,6 +1,7 @@
 /* See transition.h. */
 #include "real-backend/capture/transition.h"
 
+#include "core/util/jobs.h"
 #include "core/util/owned.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/tree.h"
@@ -193,6 +194,27 @@ static char *handle_plan(struct node_settle *one, struct node_settle *plan)
     return next;
 }
 
+struct planning {
+    struct node_settle *tries, *asked;
+    char **applied; /* by try: the CIB after its planned transition, while that is confirmed */
+    bool releases;  /* it is confirmed without the constraints of capture_cib_drawn */
+};
+
+/* The first plan is applied, and the second confirms that. */
+static bool on_plan(void *ctx, size_t index)
+{
+    const struct planning *planning = ctx;
+    struct node_settle *one = &planning->tries[index], *plan = &planning->asked[index];
+    char *next = plan->graph == NULL ? NULL : handle_plan(one, plan);
+    if (next != NULL && planning->releases) {
+        cau_replace(&next, capture_cib_without(next, NULL, 0));
+    }
+    node_settle_done(plan);
+    cau_replace(&planning->applied[index], next);
+    *plan = (struct node_settle){.cib = next, .scores = one->scores};
+    return next != NULL;
+}
+
 void capture_settle_here(struct node_settle *tries, size_t count)
 {
     CAU_OWNED struct node_settle *asked = xcalloc(count + 1, sizeof *asked);
@@ -201,20 +223,12 @@ void capture_settle_here(struct node_settle *tries, size_t count)
         tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
         asked[i] = tries[i];
     }
-    for (int step = 0; step < 2; step++) { /* plan, then confirm */
-        node_plan(asked, count);
-        for (size_t i = 0; i < count; i++) {
-            char *next = asked[i].graph == NULL ? NULL : handle_plan(&tries[i], &asked[i]);
-            node_settle_done(&asked[i]);
-            cau_replace(&applied[i], next);
-            asked[i] = (struct node_settle){.cib = next, .scores = tries[i].scores};
-        }
-    }
+    node_plan(asked, count, cau_jobs(), on_plan, &(struct planning){tries, asked, applied, false});
     for (size_t i = 0; i < count; i++) {
         asked[i] = (struct node_settle){.cib = tries[i].rest == NULL ? tries[i].cib : NULL,
                                         .scores = tries[i].scores};
     }
-    node_settle(asked, count, 0);
+    node_settle(asked, count, cau_jobs());
     for (size_t i = 0; i < count; i++) {
         if (asked[i].cib != NULL) {
             node_settle_done(&tries[i]);
@@ -226,18 +240,7 @@ void capture_settle_here(struct node_settle *tries, size_t count)
 bool capture_settle_released(struct node_settle *one)
 {
     struct node_settle plan = {.cib = one->cib};
-    node_plan(&plan, 1);
-    CAU_OWNED char *moved = plan.graph == NULL ? NULL : handle_plan(one, &plan);
-    CAU_OWNED char *released = moved == NULL ? NULL : capture_cib_without(moved, NULL, 0);
-    node_settle_done(&plan);
-    if (released == NULL) {
-        return false;
-    }
-    plan.cib = released;
-    node_plan(&plan, 1);
-    if (plan.graph != NULL) {
-        free(handle_plan(one, &plan));
-    }
-    node_settle_done(&plan);
-    return one->rest != NULL;
+    char *applied = NULL;
+    node_plan(&plan, 1, 1, on_plan, &(struct planning){one, &plan, &applied, true});
+    return one->rest != NULL && !streq(one->rest, one->cib); /* else no transition was confirmed */
 }

@@ -125,45 +125,83 @@ static bool wave_end(struct wave *wave)
 
 /* ---- all of them ---- */
 
-/* One wave each of those that `due` says, `width` at a time. */
-static void next_waves(struct node_settle *tries, size_t count, bool *due, struct wave *waves,
-                       size_t width, bool plan_only)
+/* Indexes of tries, in a ring. Each try is in it at most once. */
+struct queue {
+    size_t *list;
+    size_t capacity, first, count;
+};
+
+static void enqueue(struct queue *queue, size_t index)
 {
-    for (size_t i = 0, begun; i < count;) {
-        for (begun = 0; i < count && begun < width; i++) {
-            if (due[i]) {
-                wave_begin(&waves[begun++], &tries[i], plan_only);
-            }
-        }
-        for (size_t k = 0; k < begun; k++) {
-            due[waves[k].one - tries] = wave_end(&waves[k]);
-        }
+    queue->list[(queue->first + queue->count++) % queue->capacity] = index;
+}
+
+static size_t dequeue(struct queue *queue)
+{
+    size_t index = queue->list[queue->first];
+    queue->first = (queue->first + 1) % queue->capacity;
+    queue->count--;
+    return index;
+}
+
+struct pipeline {
+    struct node_settle *tries;
+    bool plan_only;
+    struct queue waiting;
+    struct wave *waves; /* a ring of those that run */
+    size_t width, oldest, running;
+};
+
+static void fill(struct pipeline *pipeline)
+{
+    while (pipeline->running < pipeline->width && pipeline->waiting.count > 0) {
+        size_t slot = (pipeline->oldest + pipeline->running++) % pipeline->width;
+        wave_begin(&pipeline->waves[slot], &pipeline->tries[dequeue(&pipeline->waiting)],
+                   pipeline->plan_only);
     }
 }
 
-static void run_all(struct node_settle *tries, size_t count, size_t width, bool plan_only)
+/* Starts the next wave as soon as the oldest has ended. Without `on_plan`, it simulates. */
+static void run_all(struct node_settle *tries, size_t count, size_t width, node_on_plan *on_plan,
+                    void *ctx)
 {
-    long processors = sysconf(_SC_NPROCESSORS_ONLN);
-    width = width > 0 ? width : processors > 0 ? (size_t)processors : 1;
-    CAU_OWNED bool *due = xcalloc(count, sizeof *due);
+    CAU_OWNED size_t *waiting = xcalloc(count, sizeof *waiting);
+    CAU_OWNED int *answers = xcalloc(count, sizeof *answers);
     CAU_OWNED struct wave *waves = xcalloc(width, sizeof *waves);
+    struct pipeline pipeline = {.tries = tries,
+                                .plan_only = on_plan != NULL,
+                                .waiting = {waiting, count},
+                                .waves = waves,
+                                .width = width};
     for (size_t i = 0; i < count; i++) {
         tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
-        due[i] = tries[i].cib != NULL;
+        if (tries[i].cib != NULL) {
+            enqueue(&pipeline.waiting, i);
+        }
     }
-    for (int wave = 0; wave < WAVES_MAX; wave++) {
-        next_waves(tries, count, due, waves, width, plan_only);
+    for (fill(&pipeline); pipeline.running > 0; fill(&pipeline)) {
+        size_t index = (size_t)(waves[pipeline.oldest].one - tries);
+        bool again = wave_end(&waves[pipeline.oldest]) && ++answers[index] < WAVES_MAX;
+        pipeline.oldest = (pipeline.oldest + 1) % width;
+        pipeline.running--;
+        if (on_plan != NULL && width > 1) {
+            fill(&pipeline); /* so that no processor waits for the caller */
+        }
+        if (on_plan != NULL ? on_plan(ctx, index) : again) {
+            enqueue(&pipeline.waiting, index);
+        }
     }
 }
 
 void node_settle(struct node_settle *tries, size_t count, size_t width)
 {
-    run_all(tries, count, width, false);
+    run_all(tries, count, width, NULL, NULL);
 }
 
-void node_plan(struct node_settle *tries, size_t count)
+void node_plan(struct node_settle *tries, size_t count, size_t width, node_on_plan *on_plan,
+               void *ctx)
 {
-    run_all(tries, count, 0, true);
+    run_all(tries, count, width, on_plan, ctx);
 }
 
 void node_settle_done(struct node_settle *one)

@@ -23,12 +23,16 @@ struct node_settle {
     char *graph;     /* of the first transition: its actions, and which waits for which */
 };
 
-/* Follows each of them, `width` at once; 0: as many as this machine has processors. */
+/* Follows each of them, `width` at once, which must be at least 1. */
 void node_settle(struct node_settle *tries, size_t count, size_t width);
+
+/* Handles the plan of one try. Returns true if it has reset that try to another CIB to plan. */
+typedef bool node_on_plan(void *ctx, size_t index);
 
 /* Only plans the first transition of each, which is much cheaper. Sets `graph` and `answer`, whose
  * status is that before the transition; both stay NULL if the scheduler gave no answer. */
-void node_plan(struct node_settle *tries, size_t count);
+void node_plan(struct node_settle *tries, size_t count, size_t width, node_on_plan *on_plan,
+               void *ctx);
 
 void node_settle_done(struct node_settle *one);
 
