@@ -555,6 +555,18 @@ static void test_still_behind(void)
     }
 }
 
+static void test_later_failure_hides_none(void)
+{
+    const struct cau_service web = {WEB(1)};
+    struct cau_service mail = web;
+    struct cau_node_facts facts = {0};
+    mail.id++;
+    cau_facts_add_unnoted_failure(&facts, &web, (struct cau_failures)CRASHED(3, 1000));
+    cau_facts_add_unnoted_failure(&facts, &mail, (struct cau_failures)CRASHED(1, 2000));
+    CU_ASSERT(facts.monitor_failed == mail.id && !facts.monitor_repeated);
+    CU_ASSERT(facts.failing_service == web.id && facts.failing_at == 1000);
+}
+
 static const struct unit_test tests[] = {
     {"states", test_states},
     {"objections", test_objections},
@@ -567,6 +579,7 @@ static const struct unit_test tests[] = {
     {"failures", test_failures},
     {"a takeover", test_takeover},
     {"an old failed start", test_old_failed_start},
+    {"a later failure does not hide a repeated one", test_later_failure_hides_none},
     {"waiting", test_waiting},
     {"budget", test_budget_applies},
     {"still behind", test_still_behind},
