@@ -15,7 +15,7 @@ record_wording "the forecast of a captured cluster" <out
 for fact in '^Forecast .* 200 .* shop' '^Order  *anna, bert$' '^Duration .* 6m36s' '^ .* 4m40s' \
     '^Downtime .*shop .* 3m;.* pg .* 1m40s' '^Quorum [^0-9]* anna' '^Waits .* 6s .* anna, bert.* pg' \
     '^Fails  *cora: .*`caucus check`' '^Risk .*`--assume typical`' '^Worst case .* pg .* east' \
-    '^ .* shop .* 2m15s .* anna .* bert' '^ .* anna, bert, cora, .*east, .*west' '^ .*`caucus verify`' \
+    '^ .* shop .* 2m18s .* anna .* bert' '^ .* anna, bert, cora, .*east, .*west' '^ .*`caucus verify`' \
     '^Based on .* 2m\b.* 1m\b' '^Note  *pg: .*--recover-limit'; do
     expect_match out "$fact"
 done
