@@ -8,6 +8,7 @@
  * equally often. An ordinary run must have digests again soon after a fault, or nothing is gained.
  */
 #include "core/util/owned.h"
+#include "sim/study/verify/costs.h"
 #include "sim/study/verify/timings.h"
 #include "sim/world/digest.h"
 #include "tests/swarm/cluster.h"
@@ -157,6 +158,49 @@ static void compare_pass(struct verify_space *space, uint64_t cluster, uint32_t 
     tdestroy(visits, free);
 }
 
+static struct verify_costs search_costs(const struct scenario *scenario, uint64_t seed,
+                                        uint32_t runs, bool costs_only)
+{
+    const struct verify_space_options options = {.seed = seed,
+                                                 .kinds = verify_kinds_without_run(),
+                                                 .permanent = true,
+                                                 .singles_max = runs,
+                                                 .costs_only = costs_only};
+    struct verify_costs costs;
+    const struct verify_search search = {
+        .faults = 1, .jobs = 1, .ctx = &costs, .report = verify_costs_add};
+    CAU_AT_END(verify_timings_done) struct verify_timings timings;
+    char *why = NULL;
+    if (!verify_timings_init(&timings, scenario, &options, &search, &why)) {
+        abort(); /* compare_cluster has accepted it */
+    }
+    verify_costs_init(&costs, &timings.search.space->catalog);
+    if (verify_timings_run(&timings, &why) != 0) {
+        fprintf(stderr, "%s\n", why);
+        exit(1);
+    }
+    return costs;
+}
+
+/* The search of a comparison takes further shortcuts, which must not change what a fault costs. */
+static void compare_costs(const struct scenario *scenario, uint64_t cluster, uint32_t runs,
+                          struct tally *tally)
+{
+    struct verify_costs full = search_costs(scenario, cluster, runs, false);
+    struct verify_costs brief = search_costs(scenario, cluster, runs, true);
+    for (uint32_t i = 0; i < full.count; i++) {
+        const struct verify_fault_cost *a = &full.list[i], *b = &brief.list[i];
+        if (a->quorum_lost != b->quorum_lost || a->service_lost != b->service_lost ||
+            a->down != b->down || a->aborted != b->aborted || a->unpatched != b->unpatched) {
+            tally->differ++;
+            printf("cluster %" PRIu64 ", %s of target %" PRIu32 ": the costs differ\n", cluster,
+                   verify_kinds[a->fault.kind].word, a->fault.target);
+        }
+    }
+    free(full.list);
+    free(brief.list);
+}
+
 static void compare_cluster(uint64_t cluster, uint32_t runs, struct tally *tally)
 {
     struct scenario *scenario = swarm_cluster(cluster);
@@ -174,6 +218,7 @@ static void compare_cluster(uint64_t cluster, uint32_t runs, struct tally *tally
     for (uint32_t i = 0; i < timings.count; i++) {
         compare_pass(&timings.passes[i].space, cluster, runs, tally);
     }
+    compare_costs(scenario, cluster, runs / 8, tally);
     tally->clusters_with_reuse += tally->reused > reused;
     verify_timings_done(&timings);
     scenario_free(scenario);

@@ -82,12 +82,13 @@ int sim_variant_search(struct sim_variant *variant, const struct sim_estimate_op
 {
     struct verify_costs costs;
     struct verify_timings timings;
-    const struct verify_space_options space = sim_quick_search(variant->scenario, options->seed);
+    struct verify_space_options space = sim_quick_search(variant->scenario, options->seed);
     const struct verify_search search = {
         .faults = 1, .jobs = options->jobs, .ctx = &costs, .report = verify_costs_add};
     if (!variant->estimate.took_node_out) {
         return 0;
     }
+    space.costs_only = true;
     if (!verify_timings_init(&timings, variant->scenario, &space, &search, reterr_why)) {
         return -1;
     }

@@ -75,14 +75,17 @@ bool verify_trial_digest(const struct verify_trial *trial, struct sim_digest *re
 {
     const struct scenario *scenario = trial->scenario;
     const struct sim_meter *meter = &trial->run.meter;
+    const struct sim_checker *checker = trial->run.checker;
     sim_nsec now = world_time(trial);
     *ret = (struct sim_digest){0};
     if (MAX(now, now + trial->shift) > LATEST || meter->quorum.since != SIM_NEVER ||
-        !sim_checker_is_calm(trial->run.checker, sim_play_world(trial->run.play)) ||
+        (checker != NULL && !sim_checker_is_calm(checker, sim_play_world(trial->run.play))) ||
         !sim_play_digest(trial->run.play, ret)) {
         return false;
     }
-    sim_checker_digest(trial->run.checker, sim_play_world(trial->run.play), ret);
+    if (checker != NULL) {
+        sim_checker_digest(checker, sim_play_world(trial->run.play), ret);
+    }
     const int64_t fields[] = {meter->guessed, meter->guessed_out, now - trial->moments.last,
                               trial->moments.minor};
     sim_digest_add(ret, fields, sizeof fields);
@@ -146,7 +149,7 @@ static struct verify_remainder *begin_remainder(const struct verify_trial *trial
 {
     struct verify_remainder *remainder = xmalloc(sizeof *remainder + totals_size(trial));
     remainder->digest = digest;
-    remainder->look_backs = sim_checker_look_backs(trial->run.checker);
+    remainder->look_backs = verify_trial_look_backs(trial);
     read_totals(trial, remainder->totals);
     return remainder;
 }
@@ -209,7 +212,7 @@ static void jump(struct verify_trial *trial, const struct verify_stop *stop, con
     verify_trial_copy(trial, &stop->trial);
     write_totals(trial, totals);
     trial->jumped = true;
-    trial->look_backs_at_jump = sim_checker_look_backs(trial->run.checker);
+    trial->look_backs_at_jump = verify_trial_look_backs(trial);
 }
 
 void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial,
@@ -224,7 +227,7 @@ void verify_reuse_advance(struct verify_reuse *reuse, struct verify_trial *trial
     free(reuse->last_stop);
     reuse->last_stop = NULL;
     while (verify_trial_next_turn(trial, until)) {
-        uint32_t looked = sim_checker_look_backs(trial->run.checker);
+        uint32_t looked = verify_trial_look_backs(trial);
         sim_nsec now = world_time(trial) + trial->shift, turn = now - turn_began;
         turn_began = now;
         /* Other trials join a path at its start, and leave it at about the same turn. */
@@ -291,7 +294,7 @@ static bool finish_early(struct verify_reuse *reuse, const struct verify_remaind
     ret->no_quorum = totals[NO_QUORUM];
     ret->down = xmemdup(&totals[DOWN], trial->scenario->service_count, sizeof *ret->down);
     trial->moments.count = (uint32_t)totals[MOMENTS];
-    trial->look_backs = sim_checker_look_backs(trial->run.checker);
+    trial->look_backs = verify_trial_look_backs(trial);
     verify_trial_drop(trial);
     reuse->ended_early++;
     return true;

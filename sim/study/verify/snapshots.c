@@ -31,14 +31,15 @@ void verify_snapshots_clear(struct verify_snapshots *snapshots)
 
 /* Brings the snapshot to just before the last fault of the placement. */
 static void advance(struct verify_snapshot *snapshot, const struct verify_base *base, uint64_t seed,
-                    const struct verify_placement *placement)
+                    const struct verify_placement *placement, bool unchecked)
 {
     sim_nsec at = placement->faults[placement->count - 1].when.at;
     if (!snapshot->exists || snapshot->at > at) {
         char *why = NULL;
         drop(snapshot);
         verify_variant_init(&snapshot->variant, base, placement, VERIFY_WITH_SPARE);
-        if (!verify_trial_begin(&snapshot->trial, &snapshot->variant.scenario, seed, &why)) {
+        if (!(unchecked ? verify_trial_begin_unchecked : verify_trial_begin)(
+                &snapshot->trial, &snapshot->variant.scenario, seed, &why)) {
             abort(); /* the same options have been accepted for the run without faults */
         }
         sim_play_skip_journals(snapshot->trial.run.play);
@@ -72,7 +73,7 @@ struct verify_trial *verify_snapshots_branch(struct verify_snapshots *snapshots,
                               trunk->shift);
     } else {
         drop_trunk(snapshots);
-        advance(snapshot, base, seed, placement);
+        advance(snapshot, base, seed, placement, snapshots->unchecked);
         verify_trial_copy(trunk, &snapshot->trial);
         verify_variant_inject(&snapshot->variant, sim_play_world(trunk->run.play), fault);
         verify_moments_restart(&trunk->moments, fault->when.at);
@@ -108,4 +109,20 @@ bool verify_snapshots_run(struct verify_snapshots *snapshots, const struct verif
     }
     *ret_moments = trial->moments;
     return valid;
+}
+
+bool verify_snapshots_keep_quorum(struct verify_snapshots *snapshots,
+                                  const struct verify_base *base, uint64_t seed,
+                                  const struct verify_placement *placement)
+{
+    const struct verify_fault *fault = &placement->faults[placement->count - 1];
+    /* A node that rejoins in time has to be missed a second time. */
+    sim_nsec noticed = fault->when.at + 2 * verify_rejoining_cut(&base->scenario);
+    struct verify_trial spare,
+        *trial = verify_snapshots_branch(snapshots, base, seed, placement, &spare);
+    verify_trial_advance(trial, noticed);
+    bool keeps = verify_trial_next_turn(trial, SIM_NEVER) && trial->run.meter.quorum.total == 0 &&
+                 trial->run.meter.quorum.since == SIM_NEVER;
+    verify_trial_drop(trial);
+    return keeps;
 }

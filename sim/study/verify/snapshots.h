@@ -19,7 +19,8 @@ struct verify_snapshots {
     struct verify_trial trunk; /* with `trunk_fault`, paused before that ends */
     struct verify_fault trunk_fault;
     bool has_trunk;
-    bool reuses; /* the caller's choice: single faults use `reuse` */
+    bool reuses;    /* the caller's choice: single faults use `reuse` */
+    bool unchecked; /* likewise: its trials have no checker */
     struct verify_reuse reuse;
 };
 
@@ -38,5 +39,11 @@ struct verify_trial *verify_snapshots_branch(struct verify_snapshots *snapshots,
 bool verify_snapshots_run(struct verify_snapshots *snapshots, const struct verify_base *base,
                           uint64_t seed, const struct verify_placement *placement,
                           struct verify_moments *ret_moments, struct verify_measures *ret);
+
+/* Runs such a placement only until a node's turn ends after the cluster has noticed the fault.
+ * Returns true if it gets that far and never loses quorum. */
+bool verify_snapshots_keep_quorum(struct verify_snapshots *snapshots,
+                                  const struct verify_base *base, uint64_t seed,
+                                  const struct verify_placement *placement);
 
 #endif

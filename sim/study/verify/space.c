@@ -138,8 +138,10 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
     const struct verify_placement none = {0};
     struct verify_measures planned;
     struct verify_trial trial;
-    *ret = (struct verify_space){.judge = {.seed = options->seed},
-                                 .snapshots.reuses = !options->plain};
+    *ret = (struct verify_space){
+        .judge = {.seed = options->seed},
+        .snapshots = {.reuses = !options->plain, .unchecked = options->costs_only},
+        .quorum_only = options->quorum_only};
     verify_base_init(&ret->base, scenario, options->timing);
     if (!verify_trial_begin(&trial, &ret->base.scenario, options->seed, reterr_why)) {
         verify_base_done(&ret->base);
@@ -375,10 +377,16 @@ void verify_space_run(struct verify_space *space, const struct verify_placement 
                       struct verify_measures *ret, uint64_t *ret_size)
 {
     struct verify_moments moments = {0};
-    if (placement->count == 0 || verify_kinds[last_of(placement)->kind].timeless ||
-        last_of(placement)->kind == VERIFY_FAILED_MONITOR || /* a snapshot has no fail counts */
-        !verify_snapshots_run(&space->snapshots, &space->base, space->judge.seed, placement,
-                              &moments, ret)) {
+    bool branches =
+        placement->count > 0 && !verify_kinds[last_of(placement)->kind].timeless &&
+        last_of(placement)->kind != VERIFY_FAILED_MONITOR; /* a snapshot has no fail counts */
+    if (branches && space->quorum_only && space->judge.planned.no_quorum == 0 &&
+        verify_snapshots_keep_quorum(&space->snapshots, &space->base, space->judge.seed,
+                                     placement)) {
+        *ret = space->judge.planned;
+        ret->down = xmemdup(ret->down, space->base.scenario.service_count, sizeof *ret->down);
+    } else if (!branches || !verify_snapshots_run(&space->snapshots, &space->base,
+                                                  space->judge.seed, placement, &moments, ret)) {
         run_whole(space, placement, false, &moments, ret);
     }
     *ret_size = size_of(space, placement, moments.count);

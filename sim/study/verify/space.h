@@ -25,6 +25,9 @@ struct verify_space_options {
     uint32_t complete;    /* bits of the enum sim_timing_kind to which that limit does not apply */
     struct sim_timing timing;
     bool plain; /* simulate every run to its end; see reuse.h */
+    /* Only what costs.h adds up is read, so runs omit the checker. */
+    bool costs_only;
+    bool quorum_only; /* set for one timing: a run ends once it has shown that quorum holds */
 };
 
 /* A run with some faults, on which one more is placed. */
@@ -54,6 +57,7 @@ struct verify_space {
     struct verify_measures *idle;      /* by fault of the catalog: see verify_judge */
     struct verify_measures *full_disk; /* by write of `plain`: see full_disk.h */
     enum verify_migrating migrating;
+    bool quorum_only; /* as in the options */
     /* What consecutive numbers share. */
     struct verify_course drawn;
     struct verify_id drawn_id;

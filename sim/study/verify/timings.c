@@ -56,6 +56,15 @@ static bool voters_differ(const struct scenario *scenario)
     return differ;
 }
 
+/* If the votes that quorum needs never change, a fault costs it only through the votes that are
+ * missing at the same time. The timings about restarts try each fault with each such set. */
+static bool has_fixed_quorum(const struct scenario *scenario)
+{
+    const struct cau_quorum_options *quorum = &scenario->quorum;
+    return quorum->family == CAU_QUORUM_VOTEQUORUM && !quorum->last_man_standing &&
+           !quorum->allow_downscale;
+}
+
 static bool add_overlaps(struct verify_timings *timings, const struct scenario *scenario,
                          struct verify_space_options options, char **reterr_why)
 {
@@ -71,6 +80,7 @@ static bool add_overlaps(struct verify_timings *timings, const struct scenario *
         return false;
     }
     options.timing.kind = SIM_TIMING_OVERLAP;
+    options.quorum_only = options.costs_only && has_fixed_quorum(scenario);
     bool ok = add_pass(timings, scenario, &options, reterr_why);
     if (!parallel || !voters_differ(scenario)) {
         return ok;
@@ -97,15 +107,6 @@ static bool needs_measurements(const struct verify_search *search)
         }
     }
     return false;
-}
-
-/* If the votes that quorum needs never change, a fault costs it only through the votes that are
- * missing at the same time. The timings about restarts try each fault with each such set. */
-static bool has_fixed_quorum(const struct scenario *scenario)
-{
-    const struct cau_quorum_options *quorum = &scenario->quorum;
-    return quorum->family == CAU_QUORUM_VOTEQUORUM && !quorum->last_man_standing &&
-           !quorum->allow_downscale;
 }
 
 uint32_t verify_deciding_timings(const struct scenario *scenario,

@@ -45,6 +45,7 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
 {
     struct verify_trial *trial = ctx;
     (void)coordinator;
+    trial->lockings += record->type == CAU_REC_ACTIVITY_ID_MAP;
     if (!trial->over) {
         trial->turn_ended |= record->type == CAU_REC_NODE_RESULT;
         verify_moments_record(&trial->moments, sim_world_now(sim_play_world(trial->run.play)),
@@ -52,31 +53,54 @@ static void on_record(void *ctx, uint32_t coordinator, const struct cau_record *
     }
 }
 
-bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
-                        char **reterr_why)
+static bool has_run(const struct scenario *scenario)
+{
+    return scenario->coordinators[0].start != SIM_NEVER;
+}
+
+static bool begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
+                  bool checked, char **reterr_why)
 {
     const struct sim_run_options options = {.scenario = scenario,
                                             .seed = seed,
                                             .engine = ENGINE_HEAP,
                                             .watch = &ret->watch,
                                             .quiet = true};
-    bool has_run = scenario->coordinators[0].start != SIM_NEVER;
     *ret = (struct verify_trial){.watch = {.ctx = ret,
                                            .event = on_event,
                                            .record = on_record,
                                            .halt = &ret->halt,
                                            .operation = on_operation},
                                  .scenario = scenario,
-                                 .over = !has_run};
+                                 .over = !has_run(scenario)};
     ret->moments.lead = scenario->detection / 2 / 1000000 * 1000000;
     if (!sim_measure_begin(&ret->run, options,
-                           SIM_WITHOUT_COSTS | (has_run ? 0 : SIM_WITHOUT_CHECKER), reterr_why)) {
+                           SIM_WITHOUT_COSTS | (checked ? 0 : SIM_WITHOUT_CHECKER), reterr_why)) {
         verify_trial_drop(ret);
         return false;
     }
     /* The search tells what a fault does anyway by comparing with a cluster without a run. */
     sim_meter_begin(&ret->run.meter, sim_play_world(ret->run.play));
     return true;
+}
+
+bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
+                        char **reterr_why)
+{
+    return begin(ret, scenario, seed, has_run(scenario), reterr_why);
+}
+
+bool verify_trial_begin_unchecked(struct verify_trial *ret, const struct scenario *scenario,
+                                  uint64_t seed, char **reterr_why)
+{
+    return begin(ret, scenario, seed, false, reterr_why);
+}
+
+/* A coordinator that takes the lock reads the progress record. The checker counts that too. */
+uint32_t verify_trial_look_backs(const struct verify_trial *trial)
+{
+    return trial->run.checker != NULL ? sim_checker_look_backs(trial->run.checker)
+                                      : trial->lockings;
 }
 
 void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from)
@@ -146,7 +170,7 @@ static void read_run(const struct sim_measurement *run, struct verify_measures *
     uint32_t principal = sim_principal(&run->outcome);
     const struct sim_outcome_coordinator *last = &run->outcome.coordinators[principal];
     sim_nsec start = run->outcome.coordinators[0].started_at;
-    if (sim_checker_violations(run->checker) > 0) {
+    if (run->checker != NULL && sim_checker_violations(run->checker) > 0) {
         snprintf(ret->violation, sizeof ret->violation, "%s", sim_checker_first(run->checker));
     }
     ret->length = start < ret->end ? ret->end - start : 0;
@@ -181,8 +205,8 @@ void verify_trial_finish(struct verify_trial *trial, struct verify_measures *ret
     for (uint32_t i = 0; i < trial->scenario->service_count; i++) {
         ret->down[i] = meter->services[i].down ? SIM_NEVER : meter->services[i].total;
     }
-    if (trial->run.checker != NULL) {
-        trial->look_backs = sim_checker_look_backs(trial->run.checker);
+    if (has_run(trial->scenario)) {
+        trial->look_backs = verify_trial_look_backs(trial);
         read_run(&trial->run, ret);
     }
     verify_trial_drop(trial);

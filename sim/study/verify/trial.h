@@ -35,12 +35,13 @@ struct verify_measures {
 struct verify_trial {
     struct sim_watch watch;
     const struct scenario *scenario;
-    struct sim_measurement run; /* without a checker if no coordinator starts */
+    struct sim_measurement run; /* may lack the checker, as when no coordinator starts */
     struct verify_moments moments;
     sim_nsec shift;      /* the run's time minus the world's; see reuse.h */
     uint32_t look_backs; /* of the checker, once the trial is finished */
     uint32_t look_backs_at_jump;
-    bool jumped; /* it continues from another trial's snapshot */
+    uint32_t lockings; /* times that a coordinator has taken the lock */
+    bool jumped;       /* it continues from another trial's snapshot */
     bool over;
     bool turn_ended; /* a node has got its result, and no event has followed yet */
     bool halt;       /* after that event */
@@ -49,6 +50,13 @@ struct verify_trial {
 /* Returns false with a sentence (malloc'd) if the scenario's options do not fit it. */
 bool verify_trial_begin(struct verify_trial *ret, const struct scenario *scenario, uint64_t seed,
                         char **reterr_why);
+
+/* The same without the checker, for a search that only measures. */
+bool verify_trial_begin_unchecked(struct verify_trial *ret, const struct scenario *scenario,
+                                  uint64_t seed, char **reterr_why);
+
+/* How often the run or its checker has used a part of the past that digests leave out. */
+uint32_t verify_trial_look_backs(const struct verify_trial *trial);
 
 /* A snapshot of a trial that keeps no list of moments. */
 void verify_trial_copy(struct verify_trial *ret, const struct verify_trial *from);
