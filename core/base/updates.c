@@ -248,11 +248,13 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
     if (result->update_count > core->plan.max_updates_per_node) {
         return false;
     }
+    /* A scan that has failed does not show that a package is finished [SPEC 10.1]. */
+    uint8_t kept = result->code == CAU_RC_OK ? 0 : CAU_ROW_UNFINISHED;
     for (uint32_t i = node->rows; i != CAU_NONE; i = cau_row_at(core, i)->next) {
         struct cau_row *row = cau_row_at(core, i);
         row->offered &= row->plugin != plugin;
         row->withheld &= row->plugin != plugin;
-        row->kinds = row->plugin != plugin ? row->kinds : 0;
+        row->kinds = row->plugin != plugin ? row->kinds : row->kinds & kept;
     }
     const struct cau_update *forbidden = find_forbidden(node, result);
     struct row_index index;
