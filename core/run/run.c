@@ -202,6 +202,16 @@ void cau_run_timers(struct cau_core *core, struct cau_actions *ret)
     }
 }
 
+static bool has_any_node_begun(const struct cau_core *core)
+{
+    for (uint32_t i = 0; i < core->plan.node_count; i++) {
+        if (cau_node_at(core, i)->stored.begun) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* After a take-over or a rest, once the cluster has been seen afresh. */
 static void go_on(struct cau_core *core)
 {
@@ -210,6 +220,9 @@ static void go_on(struct cau_core *core)
     }
     core->rest_why = CAU_WHY_NONE;
     cau_recover(core);
+    if (!has_any_node_begun(core)) {
+        cau_marks_check_failing(core); /* [SPEC 10.10] */
+    }
     cau_run_begin_scanning(core);
 }
 
