@@ -248,11 +248,30 @@ static uint32_t slots_without(const struct cau_core *core, const struct cau_node
     return core->turn_count + cau_tally_between(core, candidate, true) + (spared ? 0u : dead);
 }
 
+/* A further attempt suspends the watch, but until its drain the node's services can still fail. */
+static bool is_observed_in_retry(const struct cau_node *node)
+{
+    return node->events.observing && node->epoch.in_turn && node->stored.watch == CAU_WATCH_OFF &&
+           !cau_is_suspended(node);
+}
+
+/* Such nodes do not wait for each other, since only their drains end that doubt. */
+static bool is_other_observed_in_retry(const struct cau_core *core, const struct cau_node *node)
+{
+    for (uint32_t i = 0; !is_observed_in_retry(node) && i < core->active_count; i++) {
+        if (is_observed_in_retry(cau_node_at(core, cau_active(core)[i]))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A node that is out already is finished, since that brings it back soonest [SPEC 11.1]. */
 static bool doubt_bars(const struct cau_core *core, const struct cau_node *node)
 {
     bool is_out = cau_is_suspended(node) && node->facts.standby == CAU_STANDBY_OURS;
-    return core->doubt_count > 0 && !is_out && !(node->epoch.in_turn && node->attempt.touched);
+    return !is_out && !(node->epoch.in_turn && node->attempt.touched) &&
+           (core->doubt_count > 0 || is_other_observed_in_retry(core, node));
 }
 
 /* Even a drained node installs nothing new while a node that may have died of the same updates is
