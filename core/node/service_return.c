@@ -186,7 +186,11 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
         /* A node that cannot be seen does not succeed, and is not blamed [SPEC 3.5, 9.21]. */
         node->attempt.check_skipped |= gives_up && is_judged(core, node);
         if (gives_up && node->error == CAU_WHY_NONE && !node->stored.stopped) {
-            cau_node_error(core, node, (enum cau_reason)core->stop_why, ret);
+            /* Any other reason of the stop is about another node. */
+            bool is_canceled = cau_reason_has(core->stop_why, CAU_REASON_CANCELS_RUN);
+            cau_node_error(core, node,
+                           is_canceled ? (enum cau_reason)core->stop_why : CAU_WHY_NOT_OBSERVED,
+                           ret);
         }
         node->step.limit = overdue ? CAU_NEVER : node->step.limit;
         return gives_up;
