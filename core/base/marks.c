@@ -67,8 +67,11 @@ void cau_mark_set(struct cau_core *core, struct cau_node *node, struct cau_node_
         node->local.mark_was_deleted = false;
     }
     uint8_t specific = cau_mark_names_culprit(mark.why) ? mark.why : old.why;
+    /* A service that did not recover need only run somewhere, but one that failed must run here. */
+    bool is_stricter = old.why == CAU_WHY_SERVICE_NOT_RECOVERED &&
+                       mark.why == CAU_WHY_SERVICE_FAILED && mark.service == old.service;
     /* What broke first still has to be shown to work. */
-    if (cau_mark_names_cause(old.why) && (old.service != 0 || mark.service == 0)) {
+    if (cau_mark_names_cause(old.why) && (old.service != 0 || mark.service == 0) && !is_stricter) {
         mark.why = old.why;
         mark.service = old.service;
     }
