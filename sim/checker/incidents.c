@@ -358,6 +358,9 @@ void incidents_event(struct sim_checker *c, const struct sim_event *event)
                event->kind == SIM_FAILURES_EXPIRED) {
         forget_failures(c, event->node);
         c->judged[event->node].takeover_failures = 0;
+    } else if (event->kind == SIM_TRANSITION) {
+        c->judge.no_failover_at =
+            event->at; /* the cluster was idle, which has no event of its own */
     } else if (event->kind == SIM_SERVICE_CHANGED || event->kind == SIM_BANNED) {
         c->judge.services_changed_at = event->at;
     } else if (event->kind == SIM_ROLE_STARTED && c->scenario->roles[event->value].copy != 0) {

@@ -106,6 +106,7 @@ static void on_node_lost(struct sim_checker *c, const struct sim_event *event)
         return;
     }
     judged->was_lost = true;
+    judged->run.losses += judged->run.changed && !judged->holds[FACT_DOWN];
     judged->fenced_at = event->kind == SIM_FENCED ? event->at : judged->fenced_at;
     if (!judged->holds[FACT_DOWN] && is_watched(c, event->node)) {
         judged->run.crashed_at = MIN(judged->run.crashed_at, event->at);
@@ -259,7 +260,7 @@ static void check_mark(struct sim_checker *c, uint32_t node, sim_nsec now)
         flaw = "crashed after its update, but is not marked";
     } else if (mark == CAU_WHY_NONE && judged->run.skipped != NULL) {
         flaw = "was not checked after its update, but is not marked";
-    } else if (mark == CAU_WHY_NODE_CRASHED && is_shared_loss(c, node)) {
+    } else if (mark == CAU_WHY_NODE_CRASHED && judged->run.losses <= 1 && is_shared_loss(c, node)) {
         flaw = "is marked for a loss that it shares with a node that was not updated";
     }
     if (violates(c, RULE_S69, flaw != NULL)) {

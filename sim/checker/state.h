@@ -246,8 +246,9 @@ struct judged_node {
     struct judged_copy {
         sim_nsec caught_up_at; /* 0: it has never lagged */
         bool lags, promoted, lost_writes;
-        bool drained; /* by the current run, and it has not caught up since */
-    } copy;           /* its replica */
+        bool drained;       /* by the current run, and it has not caught up since */
+        bool outlasted_run; /* a run has ended since its drain, before it could be seen in sync */
+    } copy;                 /* its replica */
     struct judged_run {
         sim_nsec crashed_at;  /* first, after the run had changed and returned it; or SIM_NEVER */
         const char *skipped;  /* the check that it has succeeded without, or NULL */
@@ -256,6 +257,7 @@ struct judged_node {
         sim_nsec monitor_failed_at; /* of `failed_service`, after the node's update; or 0 */
         sim_nsec repeated_at;       /* that was its second failure on updated nodes; or 0 */
         uint32_t failed_service;    /* 1 + the service, or 0 */
+        uint32_t losses;            /* how often it went down after the run had changed it */
         uint32_t conditions;        /* as reported */
         uint8_t waits_for;          /* enum cau_reason */
         uint8_t status;             /* of its latest result */

@@ -54,6 +54,15 @@ static void repair_role(struct scenario_role *role)
     role->catch_up = role->catch_up == SIM_NEVER || !can_be_awaited ? 0 : role->catch_up;
 }
 
+/* The option elects_late asserts that a replica can be promoted, which no score can show. */
+static void allow_promotions(struct scenario *s, uint32_t service)
+{
+    for (uint32_t i = 0; i < s->services[service].role_count; i++) {
+        struct scenario_role *role = &s->roles[s->services[service].roles[i]];
+        role->score = role->score < 0 ? 0 : role->score;
+    }
+}
+
 static void repair_update(struct scenario_update *update)
 {
     update->fate = FATE_SUCCEEDS;
@@ -81,6 +90,9 @@ void repair_scenario(struct scenario *s, struct sim_world *w)
     }
     for (uint32_t i = 0; i < s->role_count; i++) {
         repair_role(&s->roles[i]);
+        if (s->roles[i].elects_late) {
+            allow_promotions(s, s->roles[i].service);
+        }
     }
     for (uint32_t i = 0; i < s->update_count; i++) {
         repair_update(&s->updates[i]);

@@ -82,6 +82,20 @@ static void on_role_failed(struct service_checker *c, const struct sim_world *wo
     note_trouble(c, c->scenario->roles[event->value].service, event->at);
 }
 
+/* A marked node that this run has not drained gets its instance back only in its own turn
+ * [SPEC 10.3]. */
+static void on_monitor_failed(struct service_checker *c, const struct sim_world *world,
+                              const struct sim_event *event)
+{
+    struct host_state *state = &c->nodes[event->node];
+
+    on_role_failed(c, world, event);
+    if (c->parent->nodes[event->node].was_marked &&
+        !cau_guid_equal(state->drain.run, c->parent->run.id)) {
+        state->away_at = event->at;
+    }
+}
+
 /* An administrator bans, adds or deletes the services of a fault [SPEC 9.18]. */
 static void on_configured(struct service_checker *c, const struct sim_world *world,
                           const struct sim_event *event)
@@ -197,7 +211,7 @@ static void (*const handlers[SIM_EVENTS])(struct service_checker *, const struct
     [SIM_INSTALLED] = on_installed,
     [SIM_CLEANED_UP] = on_stack_gone,
     [SIM_START_FAILED] = on_start_failed,
-    [SIM_MONITOR_FAILED] = on_role_failed,
+    [SIM_MONITOR_FAILED] = on_monitor_failed,
     [SIM_PROMOTION_FAILED] = on_role_failed,
     [SIM_DEMOTION_FAILED] = on_role_failed,
     [SIM_STOP_FAILED] = on_role_failed,
