@@ -28,10 +28,15 @@ static struct primaries count_primaries(const struct cau_copy *copies, uint32_t 
 
 /* Returns the state of a copy whose past the coordinator has not seen. */
 static enum cau_copy_state infer_state(const struct cau_copy *copy,
-                                       const struct cau_service *service)
+                                       const struct cau_service *service,
+                                       const struct primaries *primaries)
 {
-    bool was_awaited = copy->noted && (copy->has_hold || copy->ban == CAU_BAN_WAIVED);
-    if (was_awaited || cau_ban_is_in_force(copy->ban)) {
+    /* A person who has waived a ban after its run knows of the loss. */
+    bool was_awaited = copy->ban == CAU_BAN_WAIVED ? copy->noted : copy->unconfirmed;
+    /* The replica that it was held for may have replaced it, and then failed too. */
+    bool may_have_been_replaced =
+        copy->left_while_held && copy->online && (copy->instance & CAU_INSTANCE_PROMOTED);
+    if (was_awaited || may_have_been_replaced || cau_ban_is_in_force(copy->ban)) {
         return CAU_COPY_OUTDATED;
     }
     if (!(copy->instance & CAU_INSTANCE_RUNNING)) {
@@ -39,7 +44,8 @@ static enum cau_copy_state infer_state(const struct cau_copy *copy,
             copy->suspended && copy->note == CAU_COPY_LEFT_BEHIND && service->needs_primary;
         return left_behind ? CAU_COPY_OUTDATED : CAU_COPY_UNKNOWN;
     }
-    if (copy->instance & CAU_INSTANCE_UNANSWERED) {
+    bool lacks_source = primaries->listed == 0 && !copy->drained;
+    if (lacks_source || (copy->instance & CAU_INSTANCE_UNANSWERED)) {
         return CAU_COPY_UNKNOWN;
     }
     return copy->instance & CAU_INSTANCE_BEHIND ? CAU_COPY_OUTDATED : CAU_COPY_CURRENT;
@@ -51,7 +57,7 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
                          const struct cau_service *service, const struct primaries *primaries)
 {
     if (record->state == CAU_COPY_UNKNOWN) {
-        record->state = (uint8_t)infer_state(copy, service);
+        record->state = (uint8_t)infer_state(copy, service, primaries);
     }
     if (copy->instance & CAU_INSTANCE_PROMOTED) {
         /* Beside another primary, as with Galera, the promotion is how a copy catches up. */
@@ -71,8 +77,9 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
     }
 }
 
-/* Returns the ban that an outdated copy needs. The run answers for a node that it returns, and for
- * any copy that starts while it has drained the latest one. */
+/* Returns the ban that an outdated copy needs. The run answers for a node that it returns, for any
+ * copy that starts while it has drained the latest one, and for one that starts after a loss of
+ * quorum, to which the run's missing vote may have led. */
 static enum cau_ban choose_ban(const struct cau_copy_record *record, const struct cau_copy *copy,
                                const struct cau_service *service, const struct primaries *primaries,
                                bool in_switchover)
@@ -86,11 +93,13 @@ static enum cau_ban choose_ban(const struct cau_copy_record *record, const struc
     if (copy->ban == CAU_BAN_WAIVED) {
         return CAU_BAN_WAIVED;
     }
-    bool is_returning = record->stopped_by_run || copy->has_hold;
+    bool is_returning = record->stopped_by_run || record->lost_sight || copy->has_hold;
     if (primaries->staying > 0) {
         return is_returning || copy->ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
-    if (service->waits_for_copies) {
+    /* Until the primary's node is fenced, Pacemaker tells a starting copy that there is a primary.
+     * The agent mariadb then does not wait for the other copies. */
+    if (service->waits_for_copies && primaries->listed == primaries->online) {
         return copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     bool is_stopped = !(copy->instance & CAU_INSTANCE_RUNNING);
@@ -106,7 +115,8 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         return;
     }
     const struct primaries primaries = count_primaries(copies, count);
-    bool in_switchover = false, answers_for_primary = false;
+    bool in_switchover = false, answers_for_primary = false, is_loss_noted = false,
+         hold_has_lapsed = false;
     for (uint32_t i = 0; i < count; i++) {
         bool was_current = records[i].state == CAU_COPY_CURRENT;
         update_state(&records[i], &copies[i], service, &primaries);
@@ -115,9 +125,12 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].stopped_by_run =
             copies[i].suspended ||
             (records[i].stopped_by_run && !(copies[i].instance & CAU_INSTANCE_RUNNING));
+        records[i].lost_sight &= !(copies[i].instance & CAU_INSTANCE_RUNNING);
+        is_loss_noted |= records[i].promoted_outdated;
         bool is_primary = (copies[i].instance & CAU_INSTANCE_PROMOTED) != 0;
         records[i].returned_alone = (copies[i].drained || records[i].returned_alone) &&
                                     (is_primary || primaries.online == 0);
+        hold_has_lapsed |= is_primary && copies[i].left_while_held;
         answers_for_primary |= copies[i].has_hold || (is_primary && records[i].returned_alone);
         in_switchover |= copies[i].drained && records[i].state == CAU_COPY_CURRENT;
     }
@@ -133,11 +146,14 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].promotion_waits =
             copies[i].ban == CAU_BAN_PROMOTION && copies[i].in_service && primaries.staying > 0;
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
-        records[i].lacks_hold = records[i].dropped_out && !copies[i].has_hold &&
-                                answers_for_primary && primaries.staying > 0;
+        /* A lapsed hold protects nothing, and would make the next run suspect a loss. */
+        bool renews_hold = outdated && copies[i].unconfirmed && hold_has_lapsed && !is_loss_noted;
+        bool is_unheld = records[i].dropped_out && !copies[i].has_hold && answers_for_primary;
+        records[i].lacks_hold = (is_unheld || renews_hold) && primaries.staying > 0;
         records[i].held_for_failure =
             records[i].lacks_hold ||
             (records[i].held_for_failure && copies[i].has_hold && !copies[i].suspended);
+        records[i].is_confirmed = records[i].state == CAU_COPY_CURRENT || is_loss_noted;
         records[i].hold_is_stale =
             copies[i].has_hold && records[i].state == CAU_COPY_CURRENT &&
             (records[i].held_for_failure || (in_switchover && primaries.staying == 0));
@@ -146,6 +162,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
 
 void cau_copy_lose_sight(struct cau_copy_record *record)
 {
+    record->lost_sight = record->state == CAU_COPY_OUTDATED;
     if (record->state == CAU_COPY_CURRENT) {
         record->state = CAU_COPY_UNKNOWN;
     }

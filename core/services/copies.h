@@ -3,8 +3,9 @@
  *
  * A copy is what one node has of a promotable service, running or not. Nothing can be measured once
  * the primary is gone, so a coordinator keeps a record of each copy, and updates it from every view
- * that has quorum. The records are not stored. A new coordinator starts from what the cluster
- * shows, and takes a copy for outdated if it cannot tell. */
+ * that has quorum. The records are not stored, but a hold shows whether its copy was seen to catch
+ * up. A new coordinator starts from what the cluster shows, and takes a copy for outdated if it
+ * cannot tell. */
 #ifndef CAU_SERVICES_COPIES_H
 #define CAU_SERVICES_COPIES_H
 
@@ -42,6 +43,8 @@ struct cau_copy {
     bool drained;          /* that, and its services have to leave */
     bool noted;            /* this run has drained its node */
     bool has_hold;         /* the primary is held for it [SPEC 9.12] */
+    bool unconfirmed;      /* that hold records that nobody has seen it catch up [SPEC 9.25] */
+    bool left_while_held;  /* its node has left the cluster since it was held for such a copy */
     bool will_be_demoted;  /* it is promoted, but the scheduler is about to end that */
     bool strands_follower; /* it is promoted, but a service that goes with it cannot run there */
 };
@@ -59,6 +62,8 @@ struct cau_copy_record {
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
     bool hold_is_stale;     /* it has caught up, and no return of its node will release the hold */
     bool stopped_by_run;    /* and it has not run since */
+    bool lost_sight;        /* while it was outdated, and it has not run since */
+    bool is_confirmed;      /* it has caught up, or a loss is noted: its hold must record that */
     bool returned_alone;    /* the run has drained it, and no other has been the primary since */
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
     bool lacks_hold;        /* that, and the run answers for the primary that it could displace */

@@ -1,5 +1,6 @@
 /* Writes and lifts the bans of outdated copies in the background, one node at a time [SPEC 9.24].
- * The same request gives a copy that has failed its hold [SPEC 9.12]. See backend.h. */
+ * The same request gives a copy that has failed its hold [SPEC 9.12], and records in a hold that
+ * its copy has caught up [SPEC 9.25]. See backend.h. */
 #include "real-backend/coordinator/backend.h"
 
 #include "real-backend/coordinator/guard_hold.h"
@@ -39,8 +40,9 @@ static void send_changes(struct real_backend *backend, const struct guard *guard
         } else if (guard_hold_is_missing(guard, node, i)) {
             guard_hold_add(&changes, guard, host, i);
         }
+        guard_hold_confirm(&changes, guard, node, i);
     }
-    if (changes.ban_count + changes.hold_count == 0) {
+    if (changes.ban_count + changes.hold_count + changes.releases.count == 0) {
         return;
     }
     struct wire_request request = {

@@ -43,6 +43,10 @@ void guard_hold_release(struct hold_changes *changes, const struct guard *guard,
                         const struct snapshot_node *node);
 bool guard_hold_is_releasable(const struct guard *guard, const struct snapshot_node *node);
 
+/* Lets the holds for a copy record that it has caught up, if it has [SPEC 9.25]. */
+void guard_hold_confirm(struct hold_changes *changes, const struct guard *guard, uint32_t node,
+                        uint32_t index);
+
 /* Is the hold from an earlier run, and its replica shown to be in sync by now? */
 bool guard_hold_is_obsolete(const struct guard *guard, const struct hold *hold);
 

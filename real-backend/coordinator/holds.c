@@ -19,6 +19,8 @@ static void parse_hold(struct holds *holds, const struct cib *cib,
             hold.primary = term->value;
         } else if (streq(term->attribute, hold.id)) {
             hold.replica = term->value;
+        } else if (streq(term->attribute, HOLD_UNCONFIRMED)) {
+            hold.unconfirmed = true;
         } else if (streq(term->operation, "gte")) {
             hold.service = skip_prefix(term->attribute, HOLD_SCORE_PREFIX);
         }

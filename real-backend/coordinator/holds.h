@@ -12,6 +12,8 @@ struct hold {
     const char *replica; /* the node whose replica has to catch up */
     cau_msec expires;    /* CAU_NEVER, unless an earlier release wrote it; by the cluster's clock */
     bool has_marker;
+    bool unconfirmed; /* nobody has seen the replica catch up; earlier releases did not record that
+                       */
 };
 
 struct ban {

@@ -245,6 +245,8 @@ struct role {
     uint32_t instance_node; /* and where; both only if its service has a `row` */
     uint32_t held_primary;  /* the role that stays promoted while this replica recovers, */
     bool has_hold;          /* if this is set */
+    bool hold_unconfirmed;  /* nobody has seen it catch up since the hold was written */
+    bool hold_lapsed;       /* that, and the node of the held primary has been lost */
     uint8_t copy_note;      /* enum cau_copy_note, of its latest drain */
     bool lost_as_primary;   /* in SIM_ROLE_LOST */
     bool started_alone;     /* its agent waits for the other copies, since there is no primary */

@@ -88,6 +88,8 @@ primary_stays_off() {
 }
 
 set_up
+# The copy's node must return before the primary's is fenced. Its agent would then elect it without waiting.
+[ "$row" != mariadb ] || outside crm_resource --resource fence --set-parameter pcmk_delay_base --parameter-value 30s >/dev/null
 remember_packages
 for crash in ${CASES:-$crashes}; do
     name=$1-$crash

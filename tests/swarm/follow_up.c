@@ -280,8 +280,8 @@ static bool follow_advice(struct follow_up *f, const struct cau_status_run *run,
     bool changed = continued; /* its results include those of its predecessors */
     changed |=
         reports(f, run, CAU_WHY_RESTART_PENDING) && !reports(f, run, CAU_WHY_QUORUM_WOULD_BE_LOST);
-    if (run->why == CAU_WHY_LAGGING_PROMOTED && options->policy.pause != CAU_PAUSE_AUTO) {
-        options->policy.pause = CAU_PAUSE_AUTO; /* it has turned the guard off */
+    if (run->why == CAU_WHY_LAGGING_PROMOTED) { /* compare the copies, and run again */
+        options->policy.pause = CAU_PAUSE_AUTO; /* a forced pause turns the guard off */
         changed = true;
     }
     if (run->why == CAU_WHY_OTHER_KIND_OF_RUN || run->why == CAU_WHY_NOTHING_TO_TAKE_OVER) {

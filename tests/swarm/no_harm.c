@@ -48,6 +48,18 @@ static void on_idle_event(void *ctx, const struct sim_world *world, const struct
     run->halt = run->log.faults >= run->last_fault;
 }
 
+/* Returns whether the harm is a loss of quorum, or follows from one in a way that nobody can stop.
+ * With the policy demote, all copies keep running, so one is promoted the moment that quorum is
+ * back. */
+static bool depends_on_quorum(const struct harm_log *log, enum harm harm,
+                              const struct scenario *scenario)
+{
+    return harm == HARM_LOST_QUORUM ||
+           (scenario->no_quorum_policy == NO_QUORUM_DEMOTE &&
+            log->first[HARM_LOST_QUORUM].faults_before == log->first[harm].faults_before &&
+            log->first[HARM_LOST_QUORUM].at < log->first[harm].at);
+}
+
 static bool happens_anyway(const struct harm_log *log, enum harm harm,
                            const struct sim_run_options *given)
 {
@@ -65,7 +77,8 @@ static bool happens_anyway(const struct harm_log *log, enum harm harm,
     struct sim_world *world = sim_play_world(simulation);
     sim_play_on(simulation);
     sim_world_stop_faults(world, sim_world_now(world));
-    if (harm == HARM_LOST_QUORUM) { /* nobody can know sooner that a vote is missing */
+    if (depends_on_quorum(log, harm, options.scenario)) {
+        /* Nobody can know sooner that a vote is missing. */
         sim_play_until(simulation, sim_world_now(world) + options.scenario->detection);
     }
     sim_nsec end = log->first[harm].at + SIM_AFTERMATH;

@@ -125,8 +125,12 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
     copy.drained = copy.suspended && !host->undrained;
     for (uint32_t i = 0; i < snapshot->holds.count; i++) {
         const struct hold *hold = &snapshot->holds.list[i];
-        copy.has_hold |=
-            streq(hold->replica, host->name) && service_is_named(service, hold->service);
+        if (service_is_named(service, hold->service)) {
+            copy.has_hold |= streq(hold->replica, host->name);
+            copy.unconfirmed |= hold->unconfirmed && streq(hold->replica, host->name);
+            copy.left_while_held |=
+                hold->unconfirmed && !hold->has_marker && streq(hold->primary, host->name);
+        }
     }
     if (copy.instance & CAU_INSTANCE_PROMOTED) {
         const struct service_instance *next =
@@ -176,8 +180,9 @@ static void update_service(struct copy_tracker *tracker, const struct guard *gua
             tracked->outdated_at[i] =
                 date_outdated(guard->snapshot, i, index, was_watched ? now : 0);
         }
-        tracker->bans_differ |=
-            tracked->records[i].ban != copies[i].ban || guard_hold_is_missing(guard, i, index);
+        tracker->bans_differ |= tracked->records[i].ban != copies[i].ban ||
+                                guard_hold_is_missing(guard, i, index) ||
+                                (copies[i].unconfirmed && tracked->records[i].is_confirmed);
     }
 }
 

@@ -12,7 +12,7 @@ struct copy_tracker {
     char *nodes;          /* the names by which the records are ordered */
     cau_msec seen_at;     /* the last update */
     cau_msec blind_since; /* 0: the cluster is in sight, and has quorum */
-    bool bans_differ;     /* some copy had another ban then than it needs, or lacked a hold */
+    bool bans_differ;     /* some copy had another ban or hold then than it needs */
 };
 
 void copy_tracker_clear(struct copy_tracker *tracker);

@@ -253,6 +253,21 @@ bool guard_hold_is_releasable(const struct guard *guard, const struct snapshot_n
     return changes.releases.count > 0;
 }
 
+void guard_hold_confirm(struct hold_changes *changes, const struct guard *guard, uint32_t node,
+                        uint32_t index)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    for (uint32_t i = 0; i < snapshot->holds.count; i++) {
+        const struct hold *hold = &snapshot->holds.list[i];
+        if (hold->unconfirmed && streq(hold->replica, snapshot->nodes[node].name) &&
+            service_is_named(&snapshot->services.list[index], hold->service) &&
+            guard_copy(guard, node, index)->is_confirmed) {
+            CAU_OWNED char *id = xasprintf("%s." HOLD_UNCONFIRMED, hold->id);
+            strv_add(&changes->releases, id);
+        }
+    }
+}
+
 bool guard_hold_is_obsolete(const struct guard *guard, const struct hold *hold)
 {
     const struct snapshot *snapshot = guard->snapshot;

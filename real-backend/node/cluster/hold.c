@@ -63,7 +63,10 @@ void hold_append_constraint(struct cau_text *xml, const struct wire_request *req
     for (uint32_t i = 0; i < hold->unchanged_count; i++) {
         append_expression(xml, id, number++, hold->unchanged[i], "eq");
     }
-    cau_text_say(xml, "</rule></rsc_location>");
+    cau_text_printf(xml,
+                    "<expression id=\"%s." HOLD_UNCONFIRMED "\" attribute=\"" HOLD_UNCONFIRMED
+                    "\" operation=\"not_defined\"/></rule></rsc_location>",
+                    id);
 }
 
 void hold_append_ban(struct cau_text *xml, const struct wire_request *request,
@@ -131,9 +134,10 @@ enum cib_answer hold_delete(const char *config, const struct wire_request *reque
     for (uint32_t i = 0; i < request->release_count; i++) {
         cau_text_item(&ids, " ", "%s %s.marker", request->releases[i], request->releases[i]);
     }
-    CAU_OWNED char *xpath = xasprintf(
-        "(%s/constraints/rsc_location | %s/../status/node_state/transient_attributes/*/nvpair)"
-        "[contains(' %s ',concat(' ',@id,' '))]",
-        config, config, ids.data);
+    CAU_OWNED char *xpath =
+        xasprintf("(%s/constraints/rsc_location | %s/constraints/rsc_location/rule/expression"
+                  " | %s/../status/node_state/transient_attributes/*/nvpair)"
+                  "[contains(' %s ',concat(' ',@id,' '))]",
+                  config, config, config, ids.data);
     return cib_delete_all(xpath);
 }

@@ -11,6 +11,10 @@
  *
  * The marker is named like the constraint, and its value is the replica's node.
  *
+ * One expression of the rule is always true, and records that nobody has seen the replica catch up.
+ * Its id is that of the hold, a dot and HOLD_UNCONFIRMED. It is released by itself, which cannot
+ * bring back a hold that has been deleted meanwhile.
+ *
  * A ban takes the place of a hold while there is no primary that could be held. It keeps the clone,
  * or only its promoted role, off the replica's node. A person waives it by setting its score to 0.
  * Its id is BAN_PREFIX and "SECONDS.NODE.SERVICE", with the time since which the copy is outdated.
@@ -23,6 +27,7 @@
 #define HOLD_PREFIX       "caucus-hold-"
 #define BAN_PREFIX        HOLD_PREFIX "ban."
 #define HOLD_SCORE_PREFIX "master-"
+#define HOLD_UNCONFIRMED  "caucus-unconfirmed" /* a node attribute that is never set */
 
 /* Above the scores of agents (DRBD has 10000), and low enough for several holds to stay finite. */
 #define HOLD_SCORE "100000"
@@ -46,7 +51,7 @@ bool hold_primaries_are_members(const struct wire_request *request);
 /* In these two, `config` is an XPath to <configuration> with the conditions of the write. */
 enum cib_answer hold_write_markers(const char *config, const struct wire_request *request,
                                    char **ret_why);
-/* Deletes the constraints and markers of request->releases. */
+/* Deletes the constraints, markers and expressions of request->releases. */
 enum cib_answer hold_delete(const char *config, const struct wire_request *request);
 
 node_verb node_release; /* RELEASE: suspend.c */

@@ -4,8 +4,33 @@
 /* Returns whether one coordinator could watch the replicas all the time. */
 static bool was_always_watched(const struct sim_checker *c)
 {
-    return c->run.lockings <= 1 && c->last_cut_change == LONG_AGO && !c->refused &&
+    bool lost_before = c->judge.writes_lost_at != 0 && c->judge.writes_lost_at < c->run.locked_at;
+    return !lost_before && c->run.lockings <= 1 && c->last_cut_change == LONG_AGO && !c->refused &&
            !c->judge.happened[SIM_COORDINATOR_DIED] && !c->judge.happened[SIM_QUORUM_LOST];
+}
+
+/* Returns whether a run has ended before it could see some copy in sync. */
+static bool has_unconfirmed_copy(const struct sim_checker *c)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        if (c->judged[n].copy.outlasted_run) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns whether a copy has only just caught up, by its promotion beside another primary. */
+static bool has_new_second_primary(const struct sim_checker *c, sim_nsec now)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct judged_copy *copy = &c->judged[n].copy;
+        if (copy->promoted && copy->caught_up_at != 0 &&
+            copy->caught_up_at >= now - checker_slack(c)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void on_replica_changed(struct sim_checker *c, const struct sim_event *event, uint32_t index)
@@ -22,6 +47,8 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
             copy->caught_up_at != 0 &&
             (copy->caught_up_at >= c->judge.primary_left_at - checker_slack(c) ||
              c->has_impairments);
+        /* The next run knows only that a hold was left, and that the primary has changed. */
+        c->judge.promoted_unmeasured |= has_unconfirmed_copy(c);
         if (!copy->lost_writes && copy->drained && c->scenario->roles[index].probed &&
             role.promoted_lagging && c->judge.writes_lost_at == 0 &&
             c->judge.locked_at != SIM_NEVER) {
@@ -29,6 +56,8 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
         }
     } else if (!role.promoted && copy->promoted) {
         c->judge.primary_left_at = event->at;
+        copy->promoted = false;
+        c->judge.promoted_unmeasured |= has_new_second_primary(c, event->at);
         if (c->judge.writes_lost_at == event->at) { /* no view can show so brief a promotion */
             c->judge.writes_lost_at = 0;
         }
@@ -58,6 +87,7 @@ void lost_writes_event(struct sim_checker *c, const struct sim_event *event)
         }
     } else if (event->kind == SIM_SUSPENDED) {
         c->judged[event->node].copy.drained = true;
+        c->judged[event->node].copy.outlasted_run = false;
         if (was_always_watched(c) && violates(c, RULE_S94, is_loss_known(c, event->sent_at))) {
             checker_violation(c, event->at, "S94: %s is drained although writes were lost",
                               node_name(c, event->node));
@@ -89,6 +119,9 @@ void lost_writes_check_result(struct sim_checker *c, const struct cau_record *re
     }
     c->judge.writes_lost_at = 0;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        c->judged[n].copy.drained = false;
+        struct judged_copy *copy = &c->judged[n].copy;
+        copy->outlasted_run = copy->lags || (copy->caught_up_at != 0 &&
+                                             copy->caught_up_at >= c->now - checker_slack(c));
+        copy->drained = false;
     }
 }

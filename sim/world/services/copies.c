@@ -76,6 +76,18 @@ static bool is_primary_silent(const struct sim_world *w, uint32_t coordinator, u
     return node != NONE && !(nodes(w)[node].running && sim_connected_place(w, coordinator, node));
 }
 
+static bool has_left_while_held(const struct sim_world *w, uint32_t role)
+{
+    const struct scenario_service *s = &w->scenario->services[w->scenario->roles[role].service];
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        if (roles(w)[s->roles[i]].hold_lapsed && roles(w)[s->roles[i]].held_primary == role) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, uint32_t observer,
                                      uint32_t role)
 {
@@ -105,6 +117,8 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
         .drained = suspended && !n->maintenance,
         .noted = noted,
         .has_hold = r->has_hold,
+        .unconfirmed = r->hold_unconfirmed,
+        .left_while_held = has_left_while_held(w, role),
         .note = noted ? r->copy_note : CAU_COPY_LEFT_BEHIND,
         .will_be_demoted = r->phase == REPLICA_PROMOTED &&
                            sim_primary_node(w, w->scenario->roles[role].service, node) != node,
@@ -163,6 +177,9 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
     sim_baseline_describe(w, coordinator, service, &row);
     cau_copies_update(records, copies(w), s->role_count, &row);
     for (uint32_t i = 0; i < s->role_count; i++) {
+        if (may_write && records[i].is_confirmed) {
+            roles(w)[s->roles[i]].hold_unconfirmed = roles(w)[s->roles[i]].hold_lapsed = false;
+        }
         if (may_write && (is_hold_void(w, s->roles[i]) || records[i].hold_is_stale)) {
             sim_hold_delete(w, s->roles[i]);
         }

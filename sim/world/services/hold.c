@@ -19,14 +19,16 @@ void sim_hold_primary(struct sim_world *w, uint32_t replica)
 
     nodes(w)[s->node].holds += !r->has_hold;
     r->held_primary = sim_find_primary(w, &w->scenario->services[s->service]);
-    r->has_hold = true;
+    r->has_hold = r->hold_unconfirmed = true;
+    r->hold_lapsed = false;
 }
 
 void sim_hold_delete(struct sim_world *w, uint32_t replica)
 {
     uint32_t node = w->scenario->roles[replica].node;
 
-    roles(w)[replica].has_hold = false;
+    roles(w)[replica].has_hold = roles(w)[replica].hold_unconfirmed = false;
+    roles(w)[replica].hold_lapsed = false;
     roles(w)[replica].outranks = false; /* its monitor has run by now */
     nodes(w)[node].holds--;
     sim_touch(w, node);

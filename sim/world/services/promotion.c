@@ -18,10 +18,26 @@ static bool is_primary(const struct role *r)
     return r->phase == REPLICA_PROMOTED || r->phase == REPLICA_DEMOTING;
 }
 
+/* The holds of a primary lose their markers with its node. */
+static void lapse_holds(struct sim_world *w, uint32_t primary)
+{
+    const struct scenario_service *s = service_at(w, w->scenario->roles[primary].service);
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        struct role *replica = &roles(w)[s->roles[i]];
+
+        replica->hold_lapsed |= replica->hold_unconfirmed && replica->held_primary == primary;
+    }
+}
+
 void sim_promotion_set(struct sim_world *w, uint32_t role, enum replica_phase phase)
 {
     struct role *r = &roles(w)[role];
 
+    r->lost_as_primary &= phase == REPLICA_UNPROMOTED;
+    if (r->lost_as_primary) {
+        lapse_holds(w, role);
+    }
     nodes(w)[r->node].promoted -= is_primary(r);
     r->phase = (uint8_t)phase;
     nodes(w)[r->node].promoted += is_primary(r);

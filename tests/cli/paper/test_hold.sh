@@ -129,7 +129,7 @@ cib_lacks caucus-hold-
 echo "it removes an expired hold of an earlier release"
 touch "$tmp/lag"
 sed -n '/<rsc_location id="caucus-hold-/,/<\/rsc_location>/p' "$tmp/held" |
-    sed 's|</rule>|<date_expression id="until" operation="lt" end="2001-01-01T00:00:00Z"/>&|' >"$tmp/expired"
+    sed '/caucus-unconfirmed/d; s|</rule>|<date_expression id="until" operation="lt" end="2001-01-01T00:00:00Z"/>&|' >"$tmp/expired"
 cibadmin --create --scope constraints --xml-file "$tmp/expired"
 idle_run
 expect_wording "$tmp/log" 2001-01-01

@@ -36,6 +36,7 @@ primary_returns() {
     echo n2 >>"$paper/members"
     converge --node-up n2
 }
+is_confirmed() { ! cibadmin --query | grep -q caucus-unconfirmed; }
 runs() { placement | grep -qF " $1 "; }
 report_is() { want "the report must satisfy $1: $(cat "$tmp/log")" jq -se "last.ClusterResult | $1" "$tmp"/runs/*/report.json; }
 
@@ -52,7 +53,13 @@ await runs db@n1
 keep_score n1 3600 # a hold has replaced the ban
 never ' db\*n1'
 keep_score n1 50
+crm_attribute --name maintenance-mode --update true # so that the hold outlasts the catch-up
+await recorded n1 ClusterMaintenance
+expect_match "$paper/cib" caucus-unconfirmed
 rm "$tmp/lag"
+await is_confirmed
+expect_match "$paper/cib" 'rsc_location id=.caucus-hold-db'
+crm_attribute --name maintenance-mode --delete >/dev/null
 await has_ended
 is_placed 'db*n2'
 cib_lacks caucus-hold-
@@ -136,7 +143,7 @@ run_exits 1
 updated n1
 report_is '.Items[0].Id == "LostWrites"'
 
-echo "after the run has ended, status and the next run warn of such a crash"
+echo "after the run has ended, status and the next run report such a crash, and only once"
 pair Stateful
 install_on_replica
 touch "$tmp/go"
@@ -149,8 +156,11 @@ expect_wording "$tmp/out" '^Leftover .* db on n1 .* n2'
 rm "$tmp/lag" "$paper/installer"
 primary_returns
 start
+run_exits 1
+updated n1
+report_is '.Items[0].Id == "LostWrites"'
+start
 run_exits 0
-has_logged 'db on n1 has become the primary'
 cib_lacks caucus-hold-
 
 echo "a primary that the run has returned is held while the failed one is outdated"

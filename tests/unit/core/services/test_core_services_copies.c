@@ -58,7 +58,8 @@ static void exceptions_have_no_ban(void)
     drain_replica();
     CU_ASSERT_EQUAL(see(OUT(CAU_COPY_LEFT_BEHIND, .ban = CAU_BAN_WAIVED), DOWN), CAU_BAN_WAIVED);
     service.waits_for_copies = true;
-    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE); /* not fenced yet */
+    CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), DOWN), CAU_BAN_NONE);
     CU_ASSERT_TRUE(records[0].awaits_primary);
     drain_replica();
     service.stateless = true;
@@ -116,12 +117,58 @@ static void promotion_counts_until_measured(void)
     CU_ASSERT_FALSE(records[0].promoted_outdated);
 
     start_coordinator();
-    see(UP(PRIMARY, .noted = true, .has_hold = true), DOWN);
+    see(UP(PRIMARY, .has_hold = true, .unconfirmed = true), DOWN);
     CU_ASSERT_TRUE(records[0].promoted_outdated);
 
     start_coordinator();
-    see(UP(PRIMARY, .has_hold = true), DOWN); /* it may have caught up since an earlier run */
+    see(UP(PRIMARY, .has_hold = true), DOWN);
     CU_ASSERT_FALSE(records[0].promoted_outdated);
+
+    start_coordinator();
+    see(UP(PRIMARY, .has_hold = true, .unconfirmed = true, .ban = CAU_BAN_WAIVED), DOWN);
+    CU_ASSERT_FALSE(records[0].promoted_outdated);
+
+    start_coordinator();
+    see(UP(REPLICA), UP(REPLICA)); /* without a primary, this is no proof */
+    see(UP(LAGGING), UP(PRIMARY));
+    see(UP(PRIMARY), DOWN);
+    CU_ASSERT_TRUE(records[0].promoted_outdated);
+}
+
+static void hold_records_whether_the_copy_has_caught_up(void)
+{
+    start_coordinator();
+    see(UP(LAGGING, .has_hold = true, .unconfirmed = true), UP(PRIMARY));
+    CU_ASSERT_FALSE(records[0].is_confirmed);
+    see(UP(REPLICA, .has_hold = true, .unconfirmed = true), UP(PRIMARY));
+    CU_ASSERT_TRUE(records[0].is_confirmed);
+}
+
+static void primary_that_has_left_unseen_may_have_been_replaced(void)
+{
+    const struct cau_copy awaited = COPY(.has_hold = true, .unconfirmed = true);
+    start_coordinator();
+    see(awaited, UP(PRIMARY, .left_while_held = true));
+    CU_ASSERT_TRUE(records[1].promoted_outdated);
+    CU_ASSERT_TRUE(records[0].is_confirmed); /* the next run does not stop for it again */
+
+    start_coordinator();
+    see(awaited, COPY(.instance = PRIMARY, .left_while_held = true)); /* not fenced yet */
+    CU_ASSERT_FALSE(records[1].promoted_outdated || records[0].is_confirmed);
+    see(awaited, UP(REPLICA, .left_while_held = true));
+    see(awaited, UP(PRIMARY, .left_while_held = true)); /* this return was seen */
+    CU_ASSERT_FALSE(records[1].promoted_outdated);
+    CU_ASSERT_TRUE(records[0].lacks_hold);
+}
+
+static void outdated_copy_is_banned_after_a_loss_of_quorum(void)
+{
+    start_coordinator();
+    see(UP(LAGGING), UP(PRIMARY));
+    cau_copy_lose_sight(&records[0]);
+    cau_copy_lose_sight(&records[1]);
+    CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(records[1].ban, CAU_BAN_NONE);
 }
 
 static void failed_copy_gets_a_hold_beside_a_returned_primary(void)
@@ -162,6 +209,11 @@ static const struct unit_test tests[] = {
     {"a successor uses the note", successor_uses_the_note},
     {"an absent copy is banned only in a switchover", absent_copy_is_banned_only_in_a_switchover},
     {"a promotion counts until the copy is measured", promotion_counts_until_measured},
+    {"a hold records whether the copy has caught up", hold_records_whether_the_copy_has_caught_up},
+    {"a primary that has left unseen may have been replaced",
+     primary_that_has_left_unseen_may_have_been_replaced},
+    {"an outdated copy is banned after a loss of quorum",
+     outdated_copy_is_banned_after_a_loss_of_quorum},
     {"a failed copy gets a hold beside a returned primary",
      failed_copy_gets_a_hold_beside_a_returned_primary},
     {"an intended lack of a primary is no obstacle", intended_lack_of_a_primary_is_no_obstacle},
