@@ -165,6 +165,14 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
     return true;
 }
 
+/* Returns the error of a node that cannot be seen after a stop. Unless the run was canceled, the
+ * reason of the stop is about another node. */
+static enum cau_reason unseen_reason(const struct cau_core *core)
+{
+    return cau_reason_has(core->stop_why, CAU_REASON_CANCELS_RUN) ? (enum cau_reason)core->stop_why
+                                                                  : CAU_WHY_NOT_OBSERVED;
+}
+
 /* True when there is nothing more to wait for, whether the services have recovered or not. */
 static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct cau_actions *ret)
 {
@@ -186,11 +194,7 @@ static bool wait_is_over(struct cau_core *core, struct cau_node *node, struct ca
         /* A node that cannot be seen does not succeed, and is not blamed [SPEC 3.5, 9.21]. */
         node->attempt.check_skipped |= gives_up && is_judged(core, node);
         if (gives_up && node->error == CAU_WHY_NONE && !node->stored.stopped) {
-            /* Any other reason of the stop is about another node. */
-            bool is_canceled = cau_reason_has(core->stop_why, CAU_REASON_CANCELS_RUN);
-            cau_node_error(core, node,
-                           is_canceled ? (enum cau_reason)core->stop_why : CAU_WHY_NOT_OBSERVED,
-                           ret);
+            cau_node_error(core, node, unseen_reason(core), ret);
         }
         node->step.limit = overdue ? CAU_NEVER : node->step.limit;
         return gives_up;
