@@ -346,6 +346,8 @@ caucus_test_long(bench.sizes 200 ${compare} tests/bench/sizes.sh "${old}/bin/cau
     COVERS real-backend/cib/ sim/world/updates sim/world/roles tests/bench/sizes.sh)
 caucus_test_long(bench.status 80 ${measure} tests/bench/status.sh "${new}/bin/caucus"
     COVERS ${run}/fleet/ ${run}/status tests/bench/status.sh)
+caucus_test_long(bench.studies 400 ${compare} tests/bench/studies.sh "${new}/tests/busy" "${new}/bin/caucus" "${old}/bin/caucus"
+    COVERS sim/study/pool sim/study/tune/ sim/cmd/vary/ core/util/jobs tests/bench/busy.c tests/bench/studies.sh)
 caucus_test_long(bench.vary 20 ${measure} tests/bench/vary.sh "${new}/bin/caucus" COVERS sim/cmd/vary/ tests/bench/vary.sh)
 caucus_test_long(bench.verify 120 ${measure} tests/bench/verify.sh "${new}/bin/caucus"
     COVERS sim/cmd/verify/ sim/study/verify/ tests/bench/verify.sh)
