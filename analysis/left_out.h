@@ -1,4 +1,4 @@
-/* What a run left out: see real-backend/manual/PATCHED.md. */
+/* What a run left out: see core/manual/PATCHED.md. */
 #ifndef ANALYSIS_LEFT_OUT_H
 #define ANALYSIS_LEFT_OUT_H
 

@@ -258,7 +258,7 @@ caucus_test_long(real.receivers 60 RUN real/receivers.sh
     COVERS ${run}/notice/ ${coordinator}/gate ${coordinator}/alert_query real-backend/dist/alerts.yml)
 caucus_test_long(real.rings 400 ALONE RUN real/rings.sh COVERS real-backend/dist/ansible/ ${run}/history/approved)
 caucus_test_long(real.boot_files 300 RUN real/boot_files.sh COVERS ${node}/base/corosync_conf core/node/down)
-caucus_test_long(real.remote 150 RUN real/remote.sh COVERS real-backend/manual/DISTRIBUTIONS.md ${node}/look)
+caucus_test_long(real.remote 150 RUN real/remote.sh COVERS core/manual/DISTRIBUTIONS.md ${node}/look)
 caucus_test_long(real.role 700 RUN real/role.sh COVERS ${run}/role/ ${node}/cluster/role)
 caucus_test_long(real.services 200 RUN real/services.sh
     COVERS core/services/hosts core/services/hold ${coordinator}/services/guard tests/real/services/)
@@ -329,7 +329,7 @@ caucus_test_long(bench.capture 90 ${measure} tests/bench/capture.sh "${new}/bin/
 caucus_test_long(bench.growth 100 GATE ${measure} tests/bench/run.sh growth
     COVERS ${decisions} sim/world/ tests/bench/bench.c tests/bench/run.sh)
 caucus_test_long(bench.limits 120 ${measure} tests/bench/limits.sh "${new}/bin/caucus"
-    COVERS real-backend/capture/config/limits scenarios/format/check real-backend/manual/LIMITS.md tests/bench/limits.sh)
+    COVERS real-backend/capture/config/limits scenarios/format/check core/manual/LIMITS.md tests/bench/limits.sh)
 caucus_test_long(bench.overhead 500 ${compare} tests/real/overhead.sh "${old}/bin" "${new}/bin"
     COVERS ${run}/drive ${coordinator}/backend ${node}/pace ${node}/look tests/real/overhead.sh)
 caucus_test_long(bench.plan 90 GATE ${measure} tests/bench/plan.sh "${new}/bin/caucus"

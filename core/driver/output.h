@@ -1,5 +1,5 @@
 /* Decides what a command may replace: files that Caucus wrote, and the one file that the user named
- * as the output. real-backend/manual/FILES.md describes the rule.
+ * as the output. core/manual/FILES.md describes the rule.
  *
  * A file counts as written by Caucus if both its name and its first bytes match a row of
  * output.def. This needs no record of what was written, so it also works for directories of earlier

@@ -1,5 +1,5 @@
 /* Who moves where when nodes are out: Pacemaker's answers, kept in a scenario so that a simulation
- * needs no Pacemaker. The form is described in scenarios/KEYS.md, "placement". */
+ * needs no Pacemaker. The form is described in core/manual/KEYS.md, "placement". */
 #ifndef CAPTURE_PLACEMENT_H
 #define CAPTURE_PLACEMENT_H
 

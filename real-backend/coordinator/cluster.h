@@ -1,6 +1,6 @@
 /* CLUSTER, the argument of every command: how its nodes are reached.
  *
- *     a file         JSON, see real-backend/manual/ACCESS.md: contacts, ssh options, addresses
+ *     a file         JSON, see core/manual/ACCESS.md: contacts, ssh options, addresses
  *     [USER@]HOST[:PORT], ssh://[USER@]HOST[:PORT]
  *                    an ssh destination, any node of the cluster
  *     local          this machine is one of the cluster's nodes

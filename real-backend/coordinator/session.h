@@ -1,6 +1,6 @@
 /* A session with the helper on one node: lines down, lines up, begun anew whenever it breaks.
  *
- * The command on the node is constant (real-backend/manual/NODES.md, "The helper"). Is the helper
+ * The command on the node is constant (core/manual/NODES.md, "The helper"). Is the helper
  * not there, or of another version, it is copied there first, by another constant command. All
  * sessions share one libuv loop and call back from it only. A session that is down answers nothing:
  * whoever waits for an end is told by `down`. */

@@ -1,4 +1,4 @@
-# Caucus without SimGrid's engine. real-backend/manual/BUILDING.md says how to build it.
+# Caucus without SimGrid's engine. core/manual/BUILDING.md says how to build it.
 Name:           caucus
 Version:        0.6.0
 Release:        1%{?dist}

@@ -63,7 +63,7 @@ endif()
 
 if(problems)
     list(JOIN problems "\n  " problems)
-    message(FATAL_ERROR "Caucus cannot be built:\n  ${problems}\nSee real-backend/manual/BUILDING.md.")
+    message(FATAL_ERROR "Caucus cannot be built:\n  ${problems}\nSee core/manual/BUILDING.md.")
 endif()
 
 # Before glibc 2.34, threads need a library of their own.

@@ -1,4 +1,4 @@
-/* Is the storage whole that this node has a part in? Contract: real-backend/manual/STORAGE.md. */
+/* Is the storage whole that this node has a part in? Contract: core/manual/STORAGE.md. */
 #ifndef NODE_STORAGE_H
 #define NODE_STORAGE_H
 

@@ -1,5 +1,5 @@
 /* Collects what the nodes report as left out, and whether their restart had a trial boot, for the
- * records: see real-backend/manual/PATCHED.md. The core knows nothing of this.
+ * records: see core/manual/PATCHED.md. The core knows nothing of this.
  *
  * The state is a JSON list with an entry for each node that was scanned. It is kept in the run
  * directory for `--resume`, and on the nodes for a successor and for `caucus status`. */

@@ -1,5 +1,5 @@
 #!/bin/bash
-# limits.sh CAUCUS [PATTERN] - gives Caucus an input beyond each limit of real-backend/manual/LIMITS.md, under
+# limits.sh CAUCUS [PATTERN] - gives Caucus an input beyond each limit of core/manual/LIMITS.md, under
 # `ulimit -v 2000000`, and prints the CPU time of the refusal, children included. PATTERN selects cases by name.
 #
 # Exit code 1 if an input is accepted, the message does not name the limit, or a refusal takes more than 5 seconds.

@@ -1,9 +1,9 @@
 #!/bin/sh
-# The numbers of real-backend/manual/LIMITS.md equal the constants that it names.
+# The numbers of core/manual/LIMITS.md equal the constants that it names.
 . tests/golden/rig.sh
-sed -n 's/^|[^|]*| \([0-9,]*\) *\([A-Za-z]*\) *|.*| `\([^`:]*\): \([A-Z_]*\)` |$/\3 \4 \1 \2/p' real-backend/manual/LIMITS.md |
+sed -n 's/^|[^|]*| \([0-9,]*\) *\([A-Za-z]*\) *|.*| `\([^`:]*\): \([A-Z_]*\)` |$/\3 \4 \1 \2/p' core/manual/LIMITS.md |
     tr -d , >"$tmp/rows"
-want "each row with a constant has a number" [ "$(wc -l <"$tmp/rows")" = "$(grep -c '[A-Z]` |$' real-backend/manual/LIMITS.md)" ]
+want "each row with a constant has a number" [ "$(wc -l <"$tmp/rows")" = "$(grep -c '[A-Z]` |$' core/manual/LIMITS.md)" ]
 while read -r file name stated unit; do
     case $unit in
     KiB) stated=$((stated << 10)) ;;

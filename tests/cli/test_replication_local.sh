@@ -92,7 +92,7 @@ reports "MariaDB: no link" db . 'is not connected to the primary'
 
 mkdir -p "$work/etc/caucus/replica-probes"
 printf '%s\n' '[client]' user=repl "password=$password" "socket=$work/replica.sock" port=13306 >"$work/etc/caucus/login.cnf"
-sed -n '/^### A probe for a database/,/^#/s/^    //p' "$(dirname "$0")/../../real-backend/manual/SERVICES.md" |
+sed -n '/^### A probe for a database/,/^#/s/^    //p' "$(dirname "$0")/../../core/manual/SERVICES.md" |
     sed "s|/etc/|$work&|; s|primary.example.com|$host|" | install /dev/stdin "$work/etc/caucus/replica-probes/db"
 reports "the probe: no link" db ! 'is not in sync: disconnected'
 

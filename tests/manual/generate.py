@@ -231,11 +231,11 @@ class Keys:
 def keys_page(program: Program) -> str:
     scenario, campaign = (Keys(name, json.loads(program.output(name, "schema"))) for name in ("scenario", "campaign"))
     text = page(f"the schemas, whose descriptions are in {DESCRIPTIONS}", "Keys of scenarios and campaign plans",
-                "[Writing a scenario](README.md#values) explains how the types of value are written. "
+                "[Writing a scenario](SCENARIOS.md#values) explains how the types of value are written. "
                 "`nodes[].votes` means the key `votes` in each object of the list `nodes`.",
                 "## Scenario", *scenario.sections(), "## Campaign plan", *campaign.sections(),
                 "## Settings of other tools", "`caucus campaign deciders` lists the tools that a "
-                "[campaign](campaigns/CAMPAIGNS.md) can compare, with their settings and defaults:",
+                "[campaign](CAMPAIGNS.md) can compare, with their settings and defaults:",
                 verbatim(program.output("campaign", "deciders")))
     unused = re.findall(r"^([^#\s]\S*): ", (TOP / DESCRIPTIONS).read_text("utf-8"), re.M)
     for path in scenario.described | campaign.described:
@@ -325,13 +325,13 @@ def main() -> int:
     arguments = parser.parse_args()
     program = Program(os.path.abspath(arguments.caucus))
     files = {
-        "core/cli/COMMANDS.md": commands_page(program),
-        "core/cli/OPTIONS.md": options_page(program),
-        "core/cli/EXIT-CODES.md": exit_codes_page(program),
-        "scenarios/KEYS.md": keys_page(program),
-        "real-backend/manual/CHECK-RULES.md": rules_page(),
-        "real-backend/manual/DATABASES.md": agents_page(),
-        "real-backend/manual/REASONS.md": reasons_page(),
+        "core/manual/COMMANDS.md": commands_page(program),
+        "core/manual/OPTIONS.md": options_page(program),
+        "core/manual/EXIT-CODES.md": exit_codes_page(program),
+        "core/manual/KEYS.md": keys_page(program),
+        "core/manual/CHECK-RULES.md": rules_page(),
+        "core/manual/DATABASES.md": agents_page(),
+        "core/manual/REASONS.md": reasons_page(),
         "scenarios/schema/scenario.json": program.output("scenario", "schema"),
         "scenarios/schema/campaign.json": program.output("campaign", "schema"),
     }

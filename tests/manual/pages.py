@@ -91,11 +91,12 @@ def index_problems(top: Path) -> Iterator[str]:
     """Finds user pages that are more than two clicks from the README, and equal file names among its links."""
     top = top.resolve()
     guides = linked_pages(top / "README.md")
-    listed = guides | linked_pages(top / "core/REFERENCE.md")
+    index = top / "core/manual/README.md"
+    listed = {index} | guides | linked_pages(index)
     for page in all_pages(top):
         name = page.relative_to(top)
-        if page not in listed and str(name).startswith(("real-backend/manual/", "scenarios/", "sim/")):
-            yield f"{name}: is listed neither in README.md nor in core/REFERENCE.md"
+        if page not in listed and name.is_relative_to("core/manual"):
+            yield f"{name}: is listed neither in README.md nor in core/manual/README.md"
         if page in guides and any(other.name == page.name for other in guides - {page}):
             yield f"{name}: README.md links another page of that name"
 

@@ -10,7 +10,7 @@ normalize() {
 # shows PAGE COMMAND: each line that the page shows below `$ caucus COMMAND` is in $tmp/out.
 shows() {
     awk -v command="    \$ caucus $2" '!/^    / || /^    [$] / { on = $0 == command; next } on && !/^ *\[[.]+\]$/' \
-        "real-backend/manual/$1" >"$tmp/shown"
+        "core/manual/$1" >"$tmp/shown"
     need 1 "lines of output for '$2' in $1" "$(wc -l <"$tmp/shown")"
     normalize <"$tmp/out" >"$tmp/printed"
     while read -r line; do

@@ -14,7 +14,7 @@ mkdir -p "$plugins" "$CAUCUS_NODE_ROOT/bin"
 chmod 755 "$plugins"
 
 awk '/^    #!\/bin\/sh$/ { on = 1 } on && !/^    / { exit } on { print substr($0, 5) }' \
-    real-backend/manual/PLUGINS.md >"$plugins/card"
+    core/manual/PLUGINS.md >"$plugins/card"
 chmod 755 "$plugins/card"
 
 # the vendor's tool: what is installed is in a file, what it is asked to flash in another

@@ -10,7 +10,7 @@ for machine in ppc64le s390x aarch64; do
         machines+=("$machine")
     fi
 done
-[ ${#machines[@]} -gt 0 ] || skip "needs qemu-user and a cross compiler of real-backend/manual/BUILDING.md"
+[ ${#machines[@]} -gt 0 ] || skip "needs qemu-user and a cross compiler of core/manual/BUILDING.md"
 
 mkdir -p "$work/build/bin"
 cp "$caucus" "$caucus-run" "$caucus-node" "$work/build/bin"

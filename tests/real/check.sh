@@ -17,8 +17,8 @@ healthy() { # OPTION...
 finds() { # RULE NODES OPTION...; its severity is the one in the manual
     local rule=$1 where=$2 code=0 want=2
     shift 2
-    ! grep -q "\`$rule\` | error" "$real/../../real-backend/manual/CHECK-RULES.md" || want=1
-    ! grep -q "\`$rule\` | note" "$real/../../real-backend/manual/CHECK-RULES.md" || want=0
+    ! grep -q "\`$rule\` | error" "$real/../../core/manual/CHECK-RULES.md" || want=1
+    ! grep -q "\`$rule\` | note" "$real/../../core/manual/CHECK-RULES.md" || want=0
     "$caucus" check testbed --format json "$@" >"$work/found" || code=$?
     jq -e --arg rule "$rule" --arg where "$where" '.Findings | all(.Rule == $rule and .Remedy != "") and
         (map(.Node // "-") | unique | join(" ")) == $where' "$work/found" >/dev/null ||

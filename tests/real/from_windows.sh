@@ -12,7 +12,7 @@ remember_packages
 
 example() { # NUMBER: its output is in $work/NUMBER, and its run directory in $work/runs-NUMBER
     local arguments
-    arguments=$(cau_example "$real/../../real-backend/manual/FROM-WINDOWS.md" "$1" testbed /srv/hotfixes)
+    arguments=$(cau_example "$real/../../core/manual/FROM-WINDOWS.md" "$1" testbed /srv/hotfixes)
     [ -n "$arguments" ] || fail "the page has no example $1"
     eval "CAUCUS_RUNS=\$work/runs-$1 \"\$caucus\" $arguments" >"$work/$1" 2>&1 </dev/null ||
         fail "example $1 ended with $?: $(cat "$work/$1")"

@@ -112,7 +112,7 @@ fix_single_instance() {
 }
 
 manager=$2
-sed -n '/cat >bad.json/,/^ *END/p' "$real/../../real-backend/manual/BAD-UPDATE.md" | sed '1d;$d' >"$work/bad.json"
+sed -n '/cat >bad.json/,/^ *END/p' "$real/../../core/manual/BAD-UPDATE.md" | sed '1d;$d' >"$work/bad.json"
 bed_up "$work/bad.json" --suite "$1" --packages "$manager"
 run_manual_example
 

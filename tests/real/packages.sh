@@ -1,5 +1,5 @@
 #!/bin/bash
-# Each way of real-backend/manual/INSTALL.md to install Caucus, from the last commit: built in one minimal Debian 12, then
+# Each way of core/manual/INSTALL.md to install Caucus, from the last commit: built in one minimal Debian 12, then
 # installed, used and removed in another. The installation from a clone and the Debian package each follow the tutorial's
 # first section, which plans and updates a testbed. Prints a transcript of that.
 # With Debian packages as arguments, it only installs, uses and removes those.
@@ -117,7 +117,7 @@ use_rpm() {
 
 mirror=${CAUCUS_TESTBED_MIRROR:-http://deb.debian.org/debian}
 git clone --quiet --bare --no-local "$top" "$work/shared/caucus.git"
-sed -n '/^## 1[.]/q; s/^    \$ sudo //p' "$top/real-backend/manual/TUTORIAL.md" |
+sed -n '/^## 1[.]/q; s/^    \$ sudo //p' "$top/core/manual/TUTORIAL.md" |
     sed 's/^caucus run .*/& --force/' >"$work/shared/commands" # nobody is there to confirm
 apt-config dump | sed -nE '/^Acquire::(https?::Proxy|Check-Valid-Until|Check-Date) /p' >"$work/apt.conf"
 mmdebstrap --quiet --variant=minbase --aptopt="$work/apt.conf" --dpkgopt=force-unsafe-io --skip=cleanup/apt/lists \

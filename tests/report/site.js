@@ -9,12 +9,12 @@ const site = fs.realpathSync(process.argv[2]);
 const flags = ['--disable-gpu', '--no-first-run', '--disable-background-networking', '--disable-component-update',
     '--disable-sync'];
 const guides = {
-    'rollback': 'real-backend/manual/BAD-UPDATE.html',
-    'MaxFailedNodes': 'real-backend/manual/RUNS.html',
-    'Invoke-CauRun': 'real-backend/manual/FROM-WINDOWS.html',
-    'site order': 'real-backend/manual/RUNS.html',
+    'rollback': 'core/manual/BAD-UPDATE.html',
+    'MaxFailedNodes': 'core/manual/RUNS.html',
+    'Invoke-CauRun': 'core/manual/FROM-WINDOWS.html',
+    'site order': 'core/manual/RUNS.html',
 };
-const screenshots = ['index.html', 'scenarios/GALLERY.html', 'real-backend/manual/BAD-UPDATE.html'];
+const screenshots = ['index.html', 'core/manual/GALLERY.html', 'core/manual/BAD-UPDATE.html'];
 let failures = 0;
 
 function fail(message) {

@@ -14,7 +14,7 @@ DESTDIR=$work cmake --install "$build" --prefix /usr >/dev/null
 site=$work/usr/share/doc/caucus/html
 python3 -B "$top/tests/manual/pages.py" site --top "$site"
 for name in $("$caucus" scenario list | grep -o '^[a-z][^ ]*'); do
-    grep -q "<img [^>]*/$name.svg" "$site/scenarios/GALLERY.html" || { echo "FAILED: the gallery lacks $name"; exit 1; }
+    grep -q "<img [^>]*/$name.svg" "$site/core/manual/GALLERY.html" || { echo "FAILED: the gallery lacks $name"; exit 1; }
 done
 cd "$keep"
 NODE_PATH=$work/node_modules node "$top/tests/report/site.js" "$site"

@@ -1,4 +1,4 @@
-/* What a run left out, summed up over its nodes: see real-backend/manual/PATCHED.md.
+/* What a run left out, summed up over its nodes: see core/manual/PATCHED.md.
  *
  * A NodeResult has "LeftOut": [{Kind, Message, Plugin, Step}] once the node has been scanned. */
 #ifndef CAU_REPORT_LEFT_OUT_H

@@ -1,4 +1,4 @@
-/* A cluster file: JSON that says how a cluster's nodes are reached (real-backend/manual/ACCESS.md,
+/* A cluster file: JSON that says how a cluster's nodes are reached (core/manual/ACCESS.md,
  * "Addresses and jump hosts").
  *
  * It can name options of ssh, and with them programs, so only one that nobody else can change is

@@ -19,8 +19,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 TOP = HERE.parents[2]
 README = Path("README.md")
-INDEX = Path("core/REFERENCE.md")
-GALLERY = Path("scenarios/GALLERY.md")
+INDEX = Path("core/manual/README.md")
+GALLERY = Path("core/manual/GALLERY.md")
 LINK = re.compile(r"(?<=\]\()[\w./-]+(?=[#)])")
 
 

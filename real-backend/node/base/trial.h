@@ -1,4 +1,4 @@
-/* A new kernel is booted once, on trial, where GRUB allows it: see real-backend/manual/NODES.md. */
+/* A new kernel is booted once, on trial, where GRUB allows it: see core/manual/NODES.md. */
 #ifndef NODE_TRIAL_H
 #define NODE_TRIAL_H
 

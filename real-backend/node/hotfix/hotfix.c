@@ -1,6 +1,6 @@
 /* The plug-in hotfix: each file in a folder is an update, and rules say what installs it, as in
  * CAU's HotfixPlugin. An update is called by its path and a digest of its content, and is installed
- * once on each node. The plug-in exec runs the installers. See real-backend/manual/UPDATES.md. */
+ * once on each node. The plug-in exec runs the installers. See core/manual/UPDATES.md. */
 #include "core/util/file.h"
 #include "core/util/json_write.h"
 #include "real-backend/node/base/job.h"

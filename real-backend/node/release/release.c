@@ -1,7 +1,7 @@
 /* The plug-in release-upgrade: the plug-in apt with the sources of Debian's next release.
  *
  * Scan and staging use a draft of those sources, so a node that the run never reaches is as it was.
- * See real-backend/manual/UPDATES.md. */
+ * See core/manual/UPDATES.md. */
 #include "real-backend/node/apt/apt.h"
 #include "real-backend/node/base/distribution.h"
 #include "real-backend/node/release/sources.h"

@@ -439,7 +439,7 @@ static const struct cau_command command = {
         "Runs a large study: one scenario, several policies, and factors that vary. Each "
         "combination of a policy and factor values is called a cell, and is simulated many times. "
         "To compare a few values of one option, `caucus forecast --vary` is simpler.\n\nPLAN is a "
-        "JSON file, or - for standard input; its format is described in scenarios/KEYS.md.",
+        "JSON file, or - for standard input; its format is described in core/manual/KEYS.md.",
     .background =
         "Results are collected in DIR/results.db. When all runs are done, they are also written to "
         "DIR/results.csv, and `report` follows unless --shard is given. Runs are added for rare "

@@ -14,7 +14,7 @@ done
 cau_hotfixes "$tmp/hotfixes" "uname -n >>$tmp/fixed" | sh
 
 example() {
-    eval "ends 0 $(cau_example real-backend/manual/FROM-WINDOWS.md "$1" root@n1 "$tmp/hotfixes")"
+    eval "ends 0 $(cau_example core/manual/FROM-WINDOWS.md "$1" root@n1 "$tmp/hotfixes")"
 }
 noted() {
     want "'$1' is wanted once in: $(cat "$tmp/err")" [ "$(grep -c -e "$1" "$tmp/err")" = 1 ]

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Every command replaces only its own files, or the one named as its output (real-backend/manual/FILES.md).
+# Every command replaces only its own files, or the one named as its output (core/manual/FILES.md).
 # shellcheck disable=SC2086 # the rows of the tables are split into arguments
 . tests/cli/paper.sh
 released=$PWD/tests/released

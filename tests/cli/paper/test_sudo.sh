@@ -61,7 +61,7 @@ run_options="--force --no-forecast --cau-plugin-name exec --cau-plugin-arguments
 echo "the sudoers file takes effect under the manual's name, beside a rule that asks for a password"
 echo 'caucus ALL=(ALL) ALL' | rule waagent
 expect_refusal 69 'sudo-password-from' status n1
-name=$(sed -n 's|.* install .*/etc/sudoers.d/||p' real-backend/manual/ACCESS.md)
+name=$(sed -n 's|.* install .*/etc/sudoers.d/||p' core/manual/ACCESS.md)
 rule "$name" <real-backend/dist/sudoers
 ends 0 status n1
 rm -r /var/lib/caucus

@@ -1,6 +1,6 @@
 """The true figures of a policy, as far as many plain runs show them, and the choice that follows from them.
 
-The thresholds and the rule are written down here a second time on purpose: see sim/study/METHOD.md.
+The thresholds and the rule are written down here a second time on purpose: see core/manual/METHOD.md.
 """
 import math
 import random
