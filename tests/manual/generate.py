@@ -287,7 +287,7 @@ def agents_page() -> str:
             others.append([f"`{agent}`", software, note])
         else:
             replicated.append([f"`{agent}`", software, "measured" if macro == "MEASURED" else EVIDENCE[evidence], text, note])
-    others += [[f"`{agent}`", software, f"After each outage, [clients wait](PLAN.md#clients-that-recover-slowly) up to {seconds} s for {cause}."]
+    others += [[f"`{agent}`", software, f"After each outage, [clients wait](PLAN-RULES.md#clients-that-recover-slowly) up to {seconds} s for {cause}."]
                for agent, software, seconds, cause in
                re.findall(r'^RECOVERY\("(.*?)", "(.*?)", (\d+), "(.*)"\)$', (TOP / AGENTS).read_text("utf-8"), re.M)]
     stateless = [[purpose, ", ".join(f"`{name}`" for name in types.replace('"', " ").split())] for purpose, types in
