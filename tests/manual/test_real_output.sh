@@ -1,6 +1,6 @@
 #!/bin/sh
 # The output that the guides show for commands that need a real cluster is what they print on a paper cluster.
-. tests/cli/paper_packages.sh
+. tests/cli/paper_plan.sh
 
 # Joins all lines and names the nodes as the guides do, so that the width of a column does not matter.
 normalize() {
@@ -48,4 +48,14 @@ cluster_with_repo 2
 dies_at n1
 ends 0 status root@n1
 shows RECOVERY.md 'status root@node1'
+
+# SIMULATE.md replays a real run from the scenario in its directory, which must have the run's options.
+cluster_with_repo 3
+echo 'openssl 3.0.17-1' >"$paper/repo"
+make_plan 0 --runs 10 --node-order n3,n2,n1
+ends 0 run --plan "$plan" --force --out "$tmp/tonight"
+ends 2 simulate "$tmp/tonight/forecast.json" --fault crash:node=n1,when=n1:Installing --out "$tmp/replay"
+ends 1 compare "$tmp/tonight" "$tmp/replay" --format json
+is '[.A.Nodes[] | select(.Same).Name] == ["n2", "n3"]' true
+ends 1 simulate "$tmp/replay/scenario.json" --max-failed-nodes 0
 finish "the guides show real output"
