@@ -1,8 +1,8 @@
 /* Random failures of a scenario: its bad updates, the example rates of --assume, and their scaling.
  *
  * No example is a measurement. The result of --assume is an ordinary scenario. New faults follow
- * its own, whose draws are keyed by their index and so stay the same. core/manual/SCENARIOS.md lists the
- * rates. */
+ * its own, whose draws are keyed by their index and so stay the same. core/manual/SCENARIOS.md
+ * lists the rates. */
 #include "core/cli/talk.h"
 #include "core/driver/turn.h"
 #include "core/util/units.h"

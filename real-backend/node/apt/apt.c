@@ -1,5 +1,5 @@
 /* The plug-in apt: its arguments, and which verb does what. See apt.h,
- * core/manual/UPDATES.md. */
+ * core/manual/PACKAGES.md. */
 #include "real-backend/node/apt/apt.h"
 
 #include "real-backend/node/apt/dpkg_state.h"

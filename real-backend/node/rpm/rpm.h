@@ -1,4 +1,4 @@
-/* The common half of the plug-ins dnf and zypper. See core/manual/UPDATES.md.
+/* The common half of the plug-ins dnf and zypper. See core/manual/PACKAGES.md.
  *
  * What would be done is the package manager's own dry run; what was done is rpm's database, never
  * an exit code. An update is NAME.ARCH=VERSION, where VERSION is [EPOCH:]VERSION-RELEASE. Functions

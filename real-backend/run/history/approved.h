@@ -1,5 +1,5 @@
 /* --approved: limits a run or scan to the updates in a report, in the records of a scan, or in a
- * list with the member "caucus_approved"; see core/manual/UPDATES.md.
+ * list with the member "caucus_approved"; see core/manual/PACKAGES.md.
  *
  * The list is stored with the pins (coordinator/pins.h), and its digest beside the lock. A
  * successor that finds only the digest installs nothing. */

@@ -6,7 +6,8 @@
 #include "sim/study/verify/space.h"
 
 /* Adds their names, as in `--fault-kinds` and `--fault`. Kinds that cannot occur in the
- * scenario are left out. The failures that the model lacks follow; core/manual/SEARCH.md lists them. */
+ * scenario are left out. The failures that the model lacks follow; core/manual/SEARCH.md lists
+ * them. */
 void verify_list_uncovered(const struct verify_space *space, struct strv *names);
 
 /* Adds the ids of the ignored constraints that can affect the service (or SIM_ANY_SERVICE). */
