@@ -99,6 +99,14 @@ static void add_events(struct sim_estimate *estimate, const struct result *resul
     }
 }
 
+static void record_length(struct sim_estimate *estimate, uint32_t index, sim_nsec length)
+{
+    estimate->longest = MAX(estimate->longest, length);
+    if (index < SIM_TIMED_RUNS_MAX) {
+        estimate->lengths[index] = length;
+    }
+}
+
 static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct result *row,
                     char **reterr_why)
 {
@@ -120,7 +128,7 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
     const struct result *result = &figures.result;
     double length = result_through(result);
     if (index < estimate->runs) {
-        estimate->lengths[index] = isinf(length) ? SIM_NEVER : (sim_nsec)length * MSEC;
+        record_length(estimate, index, isinf(length) ? SIM_NEVER : (sim_nsec)length * MSEC);
     }
     add_events(estimate, result, index);
     for (uint32_t i = 0; i < options->requirement_count; i++) {
@@ -258,13 +266,14 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                       .service_down = options->service_down,
                                       .detailed = options->detailed,
                                       .took = collect};
+    uint32_t timed = sim_timed_runs(options->runs);
     *ret = (struct sim_estimate){.runs = options->runs,
-                                 .lengths = xcalloc(options->runs, sizeof *ret->lengths)};
+                                 .lengths = xcalloc(timed, sizeof *ret->lengths)};
     sim_strata_init(&ret->strata, options->scenario, options->seed, options->first_run,
                     options->runs);
     visit_counts(ret, options->requirement_count, reset_count);
     int rc = sim_sample_run(&sample, reterr_why);
-    sim_sort_times(ret->lengths, ret->runs);
+    sim_sort_times(ret->lengths, timed);
     visit_counts(ret, options->requirement_count, bound_count);
     return rc != 0 ? rc : find_defect(ret, options, reterr_why);
 }
@@ -277,8 +286,8 @@ void sim_estimate_done(struct sim_estimate *estimate)
 
 sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share)
 {
-    uint32_t rank = (uint32_t)ceil(share * estimate->runs);
-    return estimate->lengths[rank > 0 ? rank - 1 : 0];
+    uint32_t rank = (uint32_t)ceil(share * sim_timed_runs(estimate->runs));
+    return share >= 1 ? estimate->longest : estimate->lengths[rank > 0 ? rank - 1 : 0];
 }
 
 uint32_t sim_runs_needed(const struct sim_requirement *requirements, uint32_t count, uint32_t least)

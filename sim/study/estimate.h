@@ -14,6 +14,9 @@
 #define SIM_RUNS_MAX   10000000u
 #define SIM_NO_RUN     UINT32_MAX
 
+/* Quantiles of times come from the first runs, so that memory does not grow beyond this many. */
+#define SIM_TIMED_RUNS_MAX 100000u
+
 /* How often something happened, and its probability with each stratum weighted by its rate. */
 struct sim_count {
     uint32_t hits;                         /* in the plain runs */
@@ -60,7 +63,8 @@ struct sim_estimate {
     uint32_t unasked_out; /* the maximum over the runs; see struct result */
     bool took_node_out;   /* in any run */
     bool hides_failure;   /* likewise */
-    sim_nsec *lengths;    /* of the plain runs, ascending; SIM_NEVER: the run was aborted */
+    sim_nsec *lengths;    /* of the timed runs, ascending; SIM_NEVER: the run was aborted */
+    sim_nsec longest;     /* of all plain runs */
     struct sim_count events[CAMPAIGN_EVENTS], required[SIM_REQUIREMENTS_MAX];
     /* As `required`, but a run with a guessed placement counts as if the event happened. */
     struct sim_count possible[SIM_REQUIREMENTS_MAX];
@@ -85,7 +89,12 @@ bool sim_has_failures(const struct scenario *scenario);
 /* The command that replays a run, malloc'd; NULL: there is no file to name. */
 char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run);
 
-/* The length that this share of the runs does not exceed. */
+static inline uint32_t sim_timed_runs(uint32_t runs)
+{
+    return runs < SIM_TIMED_RUNS_MAX ? runs : SIM_TIMED_RUNS_MAX;
+}
+
+/* The length that this share of the timed runs does not exceed; for 1, the longest of all. */
 sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share);
 
 /* As many runs as prove the strictest requirement if its event never happens; `least` or more. */

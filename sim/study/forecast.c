@@ -8,17 +8,16 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#define KEPT_MAX     1000u   /* runs whose course is kept */
-#define DETAILED_MAX 100000u /* runs whose downtimes are */
-#define ABORTED      1e15
+#define KEPT_MAX 1000u /* runs whose course is kept */
+#define ABORTED  1e15
 
 struct many {
     const struct sim_estimate_options *options;
     struct forecast *forecast;
-    double *ranks;                /* by run: its length in ms, plus ABORTED if it is */
-    uint32_t *failed;             /* by run: nodes */
+    double *ranks;                /* by timed run: its length in ms, plus ABORTED if it is */
+    uint32_t *failed;             /* by timed run: nodes */
     struct sim_run_figures *rows; /* of every `stride`-th run */
-    uint32_t stride, kept;
+    uint32_t timed, stride, kept;
 };
 
 static void count_windows(struct forecast *forecast, const struct result *result)
@@ -44,8 +43,10 @@ static void collect(void *ctx, uint32_t run, const struct sim_run_figures *figur
         many->rows[run / many->stride] = *figures;
     }
     count_windows(many->forecast, result);
-    many->failed[run] = (uint32_t)result->of[RESULT_NODES_FAILED];
-    many->ranks[run] = result_length(result) + ABORTED * measure_of(MEASURE_ABORTED, result);
+    if (run < many->timed) {
+        many->failed[run] = (uint32_t)result->of[RESULT_NODES_FAILED];
+        many->ranks[run] = result_length(result) + ABORTED * measure_of(MEASURE_ABORTED, result);
+    }
 }
 
 static int by_row_length(const void *a, const void *b)
@@ -88,7 +89,7 @@ static void pick_courses(struct many *many)
 static uint32_t pick_typical(const struct many *many, double median)
 {
     uint32_t best = CAU_NO_NODE;
-    for (uint32_t i = 0; i < many->options->runs; i++) {
+    for (uint32_t i = 0; i < many->timed; i++) {
         if ((many->ranks[i] >= ABORTED) == (median >= ABORTED) &&
             (best == CAU_NO_NODE || many->failed[i] < many->failed[best] ||
              (many->failed[i] == many->failed[best] &&
@@ -102,7 +103,7 @@ static uint32_t pick_typical(const struct many *many, double median)
 static void sum_up(struct many *many)
 {
     struct forecast *forecast = many->forecast;
-    uint32_t runs = many->options->runs;
+    uint32_t runs = many->timed;
     CAU_OWNED double *sorted = xmemdup(many->ranks, runs, sizeof *sorted);
     double median = stats_quantile(sorted, runs, 0.5, SIM_CONFIDENCE).value;
     forecast->typical = pick_typical(many, median);
@@ -118,10 +119,12 @@ static int make_many(struct forecast *ret, const struct sim_estimate_options *op
                      char **reterr_why)
 {
     uint32_t stride = (options->runs + KEPT_MAX - 1) / KEPT_MAX;
+    uint32_t timed = sim_timed_runs(options->runs);
     struct many many = {.options = options,
                         .forecast = ret,
-                        .ranks = xcalloc(options->runs, sizeof *many.ranks),
-                        .failed = xcalloc(options->runs, sizeof *many.failed),
+                        .ranks = xcalloc(timed, sizeof *many.ranks),
+                        .failed = xcalloc(timed, sizeof *many.failed),
+                        .timed = timed,
                         .stride = stride,
                         .kept = (options->runs + stride - 1) / stride};
     struct sim_estimate_options all = *options;
@@ -159,7 +162,7 @@ int forecast_make(struct forecast *ret, const struct sim_estimate_options *optio
                   char **reterr_why)
 {
     struct sim_estimate_options all = *options;
-    all.detailed = options->runs < DETAILED_MAX ? options->runs : DETAILED_MAX;
+    all.detailed = sim_timed_runs(options->runs);
     size_t size = ((size_t)all.detailed * options->scenario->service_count + 1) * sizeof(int64_t);
     all.service_down = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     *ret = (struct forecast){0};

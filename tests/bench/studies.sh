@@ -66,11 +66,11 @@ study plan 1 - plan "$metro" --out "$tmp/out"
 study verify 1 - verify "$metro" --faults 1
 study tune 1 0.5 tune "$metro" --assume typical
 
-for runs in 10000 100000; do
+for runs in 100000 400000; do
     run "memory$runs" "$caucus" forecast "$metro" --assume typical --runs $runs
 done
 # shellcheck disable=SC2016
-awk -v few="$(median memory10000 '$4')" -v many="$(median memory100000 '$4')" 'BEGIN {
-    printf "%-14s %d KiB for 10,000 runs of a forecast, and %d KiB for 100,000\n", "memory", few, many
-    exit many > 1.25 * few }' || status=1
+awk -v few="$(median memory100000 '$4')" -v many="$(median memory400000 '$4')" 'BEGIN {
+    printf "%-14s %d KiB for 100,000 runs of a forecast, and %d KiB for 400,000\n", "memory", few, many
+    exit many > 1.1 * few }' || status=1
 exit $status
