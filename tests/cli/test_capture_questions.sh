@@ -16,7 +16,11 @@ cat >bin/crm_simulate <<END
 echo "\$1" >>"$tmp/calls"
 ! grep -q 'name="standby"' "\$3" || cat "\$3" >"$tmp/drain.xml"
 [ "\$1" != --run ] || [ ! -e "$tmp/slow" ] || exit 1
-exec "$scheduler" "\$@"
+mkdir "$tmp/running" 2>/dev/null || : >"$tmp/overlapped"
+"$scheduler" "\$@"
+code=\$?
+rmdir "$tmp/running" 2>/dev/null
+exit \$code
 END
 chmod +x bin/crm_simulate
 PATH=$tmp/bin:$PATH
@@ -85,4 +89,8 @@ want "with 17, each node leaves first, but not each pair" [ "$(first 17.json) $(
 want "with 18, each pair is out" [ "$(pairs 18.json)" = 6 ]
 want "the default order has the same forecast" diff -u 18.forecast 0.forecast
 ends 64 capture --cib "$shop" --questions many
+
+rm -f overlapped
+ends 0 plan guests.xml --jobs 1 --out plan
+want "--jobs also limits the scheduler's calls" [ ! -e overlapped ]
 finish "capture asks what a run needs"

@@ -4,6 +4,7 @@
 #include "real-backend/node/base/settle.h"
 
 #include "core/util/file.h"
+#include "core/util/strv.h"
 #include "real-backend/node/base/job.h"
 
 #include <stdio.h>
@@ -104,7 +105,7 @@ static bool wave_end(struct wave *wave)
         one->graph = cau_read_path(wave->paths[2], NODE_OUTPUT_MAX, NULL);
         one->answer = node_tool_take(tool);
     } else if (rest != NULL && *rest != '\0') {
-        more = !at_rest(one->answer, tool->output);
+        more = !at_rest(one->answer, tool->output) && !streq(one->rest, rest);
         if (one->graph == NULL) {
             one->graph = cau_read_path(wave->paths[2], NODE_OUTPUT_MAX, NULL);
         }

@@ -3,6 +3,7 @@
 #include "core/cli/options_notes.h"
 #include "core/util/clock.h"
 #include "core/util/file.h"
+#include "core/util/jobs.h"
 #include "scenarios/format/file.h"
 #include "sim/cmd/answer.h"
 #include "sim/cmd/commands.h"
@@ -33,6 +34,7 @@ static bool is_cluster_file(const char *path)
 static int load_cluster(struct plan *plan)
 {
     struct question *question = &plan->question;
+    cau_jobs_set(question->jobs);
     int code = plan->is_file ? plan_capture_file(plan) : plan_capture(plan);
     if (code != 0) {
         return code;
