@@ -139,21 +139,11 @@ static void add_side(struct output *out, const char *name, const struct side *si
     output_field(out, name, "%s: %s", side->dir, headline);
 }
 
-static const struct run_node *find_node(const struct run *run, const char *name)
-{
-    for (size_t i = 0; i < run->node_count; i++) {
-        if (streq(run->nodes[i].name, name)) {
-            return &run->nodes[i];
-        }
-    }
-    return NULL;
-}
-
 /* The nodes whose results differ. */
 static void add_results(struct output *out, const struct run *a, const struct run *b)
 {
     for (size_t i = 0; i < a->node_count; i++) {
-        const struct run_node *x = &a->nodes[i], *y = find_node(b, x->name);
+        const struct run_node *x = &a->nodes[i], *y = run_find_node(b, x->name);
         if (y != NULL && !streq(x->status, y->status)) {
             output_field(out, x->name, "%s in A, %s in B", *x->status ? x->status : "no result",
                          *y->status ? y->status : "no result");
@@ -173,7 +163,7 @@ static void add_times(struct output *out, const struct run *a, const struct run 
     add_duration(out, a->end_ms - a->start_ms);
     add_duration(out, b->end_ms - b->start_ms);
     for (size_t i = 0; i < a->node_count; i++) {
-        const struct run_node *x = &a->nodes[i], *y = find_node(b, x->name);
+        const struct run_node *x = &a->nodes[i], *y = run_find_node(b, x->name);
         if (y != NULL) {
             output_cell(out, "%s out of service", x->name);
             add_duration(out, x->suspended_ms);

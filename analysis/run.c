@@ -493,3 +493,13 @@ const char *run_node_status_text(const struct run_node *node)
     }
     return *node->status ? node->status : "no result";
 }
+
+const struct run_node *run_find_node(const struct run *run, const char *name)
+{
+    for (size_t i = 0; i < run->node_count; i++) {
+        if (streq(run->nodes[i].name, name)) {
+            return &run->nodes[i];
+        }
+    }
+    return NULL;
+}

@@ -215,6 +215,9 @@ struct run *run_load(const char *dir, char **reterr_why);
 struct run *run_watch(const char *dir, int64_t now_utc_ms, char **reterr_why);
 void run_free(struct run *run);
 
+/* Returns the node with this name, or NULL. */
+const struct run_node *run_find_node(const struct run *run, const char *name);
+
 /* The time during which votes were recorded and the cluster was not quorate, and the smallest
  * margin; 0 and INT64_MAX without votes. */
 int64_t run_unquorate_ms(const struct run *run);

@@ -119,16 +119,6 @@ static char *load_series(struct series *series, const char *dir)
 
 /* ---- when a node was behind ---- */
 
-static const struct run_node *find_node(const struct run *run, const char *name)
-{
-    for (size_t i = 0; i < run->node_count; i++) {
-        if (streq(run->nodes[i].name, name)) {
-            return &run->nodes[i];
-        }
-    }
-    return NULL;
-}
-
 static const struct run_update *find_update(const struct run *run, const struct run_node *node,
                                             const char *id)
 {
@@ -193,7 +183,7 @@ static void add_update(struct periods *periods, const struct series *series, con
     }
     for (size_t i = 0; i < series->count; i++) {
         const struct entry *entry = &series->entries[i];
-        const struct run_node *node = find_node(entry->run, name);
+        const struct run_node *node = run_find_node(entry->run, name);
         if (node == NULL) {
             continue;
         }
@@ -285,7 +275,7 @@ static void draw_node(struct chart *chart, const struct series *series, double u
     free(behind.list);
     for (size_t i = 0; i < series->count; i++) {
         const struct entry *entry = &series->entries[i];
-        const struct run_node *node = find_node(entry->run, name);
+        const struct run_node *node = run_find_node(entry->run, name);
         bool has_result = node != NULL && node->ended_ms != RUN_NO_TIME;
         if (has_result && (node->succeeded > 0 || ends_with(node->status, "Failed"))) {
             draw_result(chart, entry->run, node->status,

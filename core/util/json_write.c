@@ -2,6 +2,7 @@
 #include "core/util/json_write.h"
 
 #include "core/util/owned.h"
+#include "core/util/strv.h"
 #include "core/util/utf8.h"
 
 #include <assert.h>
@@ -109,4 +110,20 @@ void json_put_raw(struct json_writer *json, const char *key, const char *format,
     va_start(args, format);
     cau_text_vprintf(json->out, format, args);
     va_end(args);
+}
+
+void json_put_if_true(struct json_writer *json, const char *key, bool value)
+{
+    if (value) {
+        json_put_bool(json, key, true);
+    }
+}
+
+void json_put_strings(struct json_writer *json, const char *key, const struct strv *strings)
+{
+    json_begin_array(json, key);
+    for (uint32_t i = 0; i < strings->count; i++) {
+        json_put_string(json, NULL, strings->list[i]);
+    }
+    json_end(json);
 }

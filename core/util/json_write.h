@@ -12,6 +12,8 @@
 
 #include "core/util/text.h"
 
+struct strv;
+
 enum json_layout {
     JSON_COMPACT,  /* {"a":1,"b":2} */
     JSON_SPACED,   /* {"a": 1, "b": 2} */
@@ -41,6 +43,12 @@ void json_put_string(struct json_writer *json, const char *key, const char *valu
 void json_put_int(struct json_writer *json, const char *key, int64_t value);
 void json_put_uint(struct json_writer *json, const char *key, uint64_t value);
 void json_put_bool(struct json_writer *json, const char *key, bool value);
+
+/* Writes `true`, or leaves the member out. */
+void json_put_if_true(struct json_writer *json, const char *key, bool value);
+
+/* Writes an array of strings. */
+void json_put_strings(struct json_writer *json, const char *key, const struct strv *strings);
 
 /* The formatted text must be a JSON value: a number such as "%.3f", "null", or a document. */
 void json_put_raw(struct json_writer *json, const char *key, const char *format, ...)

@@ -154,3 +154,11 @@ char *cau_text_take(struct cau_text *text)
     text->data = text->fixed;
     return data;
 }
+
+void cau_text_flag(struct cau_text *text, const char *flag, const char *value)
+{
+    if (value != NULL) {
+        cau_text_printf(text, " %s ", flag);
+        cau_text_word(text, value);
+    }
+}

@@ -66,6 +66,9 @@ void cau_text_quote(struct cau_text *text, const char *string);
  * quotes. */
 void cau_text_word(struct cau_text *text, const char *word);
 
+/* Appends " FLAG VALUE" with the value quoted likewise, or nothing if `value` is NULL. */
+void cau_text_flag(struct cau_text *text, const char *flag, const char *value);
+
 /* The text as malloc'd memory. Ends the text's life. */
 char *cau_text_take(struct cau_text *text);
 

@@ -65,7 +65,7 @@ static void put_primaries(struct json_writer *json, const struct table *table, u
         }
     }
     if (any) {
-        capture_put_names(json, "promoted", &names);
+        json_put_strings(json, "promoted", &names);
     }
 }
 
@@ -84,7 +84,7 @@ static void append_place(struct cau_text *text, const struct table *table, uint3
     }
     struct json_writer json = capture_begin_row(text);
     if (moved.count > 0) {
-        capture_put_names(&json, "moved", &moved);
+        json_put_strings(&json, "moved", &moved);
     }
     put_primaries(&json, table, index, at, promoted);
     json_end(&json);
@@ -102,7 +102,7 @@ static void put_restarts(struct json_writer *json, const struct table *table,
         }
     }
     if (restarts.count > 0) {
-        capture_put_names(json, "restarts", &restarts);
+        json_put_strings(json, "restarts", &restarts);
     }
 }
 

@@ -72,13 +72,6 @@ struct role {
     uint32_t part_count;
 };
 
-static void append_duration(struct json_writer *json, const char *key, cau_msec ms)
-{
-    if (ms > 0) {
-        capture_put_duration(json, key, ms);
-    }
-}
-
 /* Writes a flag, unless it has its default value. */
 static void append_flag(struct writer *writer, const char *key, bool value, bool usual)
 {
@@ -101,7 +94,7 @@ static void append_names(struct writer *writer, const struct role *role)
         strv_add(&members, role->parts[i]->primitive);
     }
     if (group || (first->kind == SERVICE_BUNDLE && *first->primitive != '\0')) {
-        capture_put_names(&writer->json, "members", &members);
+        json_put_strings(&writer->json, "members", &members);
     }
     CAU_OWNED char *agent = strv_join(&agents, " ");
     json_put_string(&writer->json, "agent", agent);
@@ -150,7 +143,7 @@ static void append_nodes(struct writer *writer, const struct role *role)
         }
     }
     if (nodes.count < snapshot->node_count) {
-        capture_put_names(&writer->json, "nodes", &nodes);
+        json_put_strings(&writer->json, "nodes", &nodes);
     }
 }
 
@@ -174,7 +167,7 @@ static void append_failure_limits(struct writer *writer, const struct role *role
     if (lowest < CIB_INFINITY) {
         json_put_int(&writer->json, "migration_threshold", lowest);
     }
-    append_duration(&writer->json, "failure_timeout", timeout);
+    capture_put_nonzero_duration(&writer->json, "failure_timeout", timeout);
 }
 
 /* Returns the longest time until a recurring monitor reports that the resource hangs. */
@@ -212,11 +205,11 @@ static void append_failure_handling(struct writer *writer, const struct role *ro
             notice = cau_msec_max(notice, time_to_notice(resource));
         }
     }
-    append_duration(&writer->json, "noticed_after", notice);
-    append_duration(&writer->json, "stop_timeout", stop);
-    append_duration(&writer->json, "start_timeout", start);
-    append_duration(&writer->json, "promote_timeout", promote);
-    append_duration(&writer->json, "demote_timeout", demote);
+    capture_put_nonzero_duration(&writer->json, "noticed_after", notice);
+    capture_put_nonzero_duration(&writer->json, "stop_timeout", stop);
+    capture_put_nonzero_duration(&writer->json, "start_timeout", start);
+    capture_put_nonzero_duration(&writer->json, "promote_timeout", promote);
+    capture_put_nonzero_duration(&writer->json, "demote_timeout", demote);
     const char *const keys[] = {"stop", "start", "monitor"};
     const uint8_t values[] = {on_fail.stop == RECOVERY_BLOCK ? RECOVERY_BLOCK : 0, on_fail.start,
                               on_fail.monitor};
@@ -312,10 +305,10 @@ static void append_durations(struct writer *writer, const struct role *role)
         }
         *(op == CIB_MIGRATE_TO ? &migration : &restart) += sum.timeout;
         cau_msec guess = sum.unknown ? cau_msec_min(keys[i].guess, sum.at_most) : 0;
-        append_duration(&writer->json, keys[i].key, cau_msec_max(sum.recorded, guess));
-        append_duration(&limits, keys[i].key, sum.unknown ? sum.at_most : 0);
+        capture_put_nonzero_duration(&writer->json, keys[i].key, cau_msec_max(sum.recorded, guess));
+        capture_put_nonzero_duration(&limits, keys[i].key, sum.unknown ? sum.at_most : 0);
     }
-    append_duration(&writer->json, "timeout", cau_msec_max(restart, migration));
+    capture_put_nonzero_duration(&writer->json, "timeout", cau_msec_max(restart, migration));
     if (limits.has_members) {
         json_end(&limits);
         json_put_raw(&writer->json, "unknown", "%s", unknown.data);

@@ -112,13 +112,11 @@ void capture_put_duration(struct json_writer *json, const char *key, cau_msec ms
     json_put_raw(json, key, "\"%" PRId64 "ms\"", ms);
 }
 
-void capture_put_names(struct json_writer *json, const char *key, const struct strv *names)
+void capture_put_nonzero_duration(struct json_writer *json, const char *key, cau_msec ms)
 {
-    json_begin_array(json, key);
-    for (uint32_t i = 0; i < names->count; i++) {
-        json_put_string(json, NULL, names->list[i]);
+    if (ms > 0) {
+        capture_put_duration(json, key, ms);
     }
-    json_end(json);
 }
 
 /* Starts a key of the scenario on a line of its own. Returns a writer for its value. */
@@ -447,7 +445,7 @@ static void append_other_services(struct cau_text *text, const struct services *
         }
     }
     struct json_writer json = begin_key(text, "other_services");
-    capture_put_names(&json, NULL, &listed);
+    json_put_strings(&json, NULL, &listed);
 }
 
 /* A plug-in that is named twice is one that runs twice. */
@@ -472,7 +470,7 @@ static void say_excluded(struct cau_text *text, const struct snapshot *snapshot)
     if (remote.count > 0) {
         struct json_writer json = begin_key(text, "policy");
         json_begin_object(&json, NULL);
-        capture_put_names(&json, "exclude", &remote);
+        json_put_strings(&json, "exclude", &remote);
         json_end(&json);
     }
 }
@@ -497,7 +495,7 @@ static void append_cluster(struct cau_text *text, const struct real_answer *answ
         capture_put_duration(&cluster, "start_delay", more->start_delay_ms);
     }
     if (more != NULL && more->ignored_options->count > 0) {
-        capture_put_names(&cluster, "ignored_options", more->ignored_options);
+        json_put_strings(&cluster, "ignored_options", more->ignored_options);
     }
     json_end(&cluster);
 }

@@ -50,8 +50,6 @@ const char *capture_name(const struct real_answer *answer);
 struct json_writer capture_begin_row(struct cau_text *text);
 
 void capture_put_duration(struct json_writer *json, const char *key, cau_msec ms);
-
-/* Writes a list of strings. */
-void capture_put_names(struct json_writer *json, const char *key, const struct strv *names);
+void capture_put_nonzero_duration(struct json_writer *json, const char *key, cau_msec ms);
 
 #endif

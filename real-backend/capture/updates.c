@@ -198,11 +198,7 @@ static void say_update(struct cau_text *text, const struct asking_all *all, uint
         json_put_string(&json, "withdrawn", "0s");
     }
     if (update->replaces.count > 0) {
-        json_begin_array(&json, "replaces");
-        for (uint32_t i = 0; i < update->replaces.count; i++) {
-            json_put_string(&json, NULL, update->replaces.list[i]);
-        }
-        json_end(&json);
+        json_put_strings(&json, "replaces", &update->replaces);
     }
     if (update->restart) {
         json_put_bool(&json, "restart", true);

@@ -383,11 +383,7 @@ static void put_node(struct json_writer *json, const struct shown *shown, const 
 static void put_lines(struct json_writer *json, const struct cau_items *items, const char *label)
 {
     STRV lines = cau_account_lines(items, label);
-    json_begin_array(json, label);
-    for (uint32_t i = 0; i < lines.count; i++) {
-        json_put_string(json, NULL, lines.list[i]);
-    }
-    json_end(json);
+    json_put_strings(json, label, &lines);
 }
 
 static void print_json(const struct known *known)

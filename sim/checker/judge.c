@@ -546,17 +546,12 @@ static bool is_true(const struct sim_checker *c, uint8_t why, uint32_t node)
     }
 }
 
-static bool is_limit(uint8_t why)
-{
-    return why == CAU_WHY_MAX_FAILED_NODES_EXCEEDED || why == CAU_WHY_MAX_LOST_NODES_EXCEEDED;
-}
-
 static void check_first_cause(struct sim_checker *c, const struct cau_record *result)
 {
     const char *flaw = NULL;
     if ((result->cause == CAU_WHY_NONE) != (result->status == CAU_STATUS_SUCCEEDED)) {
         flaw = "contradicts the status";
-    } else if (is_limit(result->cause) ||
+    } else if (sim_is_limit_exceeded(result->cause) ||
                (result->cause == CAU_WHY_CANARY_FAILED && c->judge.observed)) {
         flaw = "is only the limit that ended the run";
     } else if (!is_true(c, result->cause, result->cause_node)) {

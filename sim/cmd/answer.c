@@ -59,11 +59,7 @@ void answer_begin_check(struct json_writer *json, const char *path, const char *
 
 void answer_print_list(struct json_writer *json, const char *key, const struct strv *messages)
 {
-    json_begin_array(json, key);
-    for (uint32_t i = 0; i < messages->count; i++) {
-        json_put_string(json, NULL, messages->list[i]);
-    }
-    json_end(json);
+    json_put_strings(json, key, messages);
     json_end(json);
     puts(json->out->data);
 }

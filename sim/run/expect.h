@@ -11,12 +11,6 @@ uint32_t sim_closing(const struct sim_outcome *outcome);
 /* Counts the runs besides these two that took the lock and ended without success. */
 uint32_t sim_hidden_failures(const struct sim_outcome *outcome);
 
-/* Did a run fail only because it counted one failed or lost node too many? */
-static inline bool sim_is_limit_exceeded(uint8_t why)
-{
-    return why == CAU_WHY_MAX_FAILED_NODES_EXCEEDED || why == CAU_WHY_MAX_LOST_NODES_EXCEEDED;
-}
-
 /* earlier.ndjson, as a real take-over leaves it: the records of those whose run a coordinator went
  * on with; malloc'd, "" if there was nobody. */
 char *sim_earlier_records(const struct sim_outcome *outcome, uint32_t coordinator);

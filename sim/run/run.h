@@ -98,6 +98,12 @@ struct sim_outcome {
     bool by_rival;    /* another tool decided, and not the core */
 };
 
+/* Did a run fail only because it counted one failed or lost node too many? */
+static inline bool sim_is_limit_exceeded(uint8_t why)
+{
+    return why == CAU_WHY_MAX_FAILED_NODES_EXCEEDED || why == CAU_WHY_MAX_LOST_NODES_EXCEEDED;
+}
+
 /* A run in progress. On an engine that pauses it can be halted and copied; a copy goes on by
  * itself, exactly as the original would. */
 struct sim_play;

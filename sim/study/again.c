@@ -4,14 +4,6 @@
 
 #include <inttypes.h>
 
-static void say_flag(struct cau_text *text, const char *flag, const char *value)
-{
-    if (value != NULL) {
-        cau_text_printf(text, " %s ", flag);
-        cau_text_word(text, value);
-    }
-}
-
 /* The simulator does not need the secrets. */
 static void append_setting(struct cau_text *text, const char *setting)
 {
@@ -22,7 +14,7 @@ static void append_setting(struct cau_text *text, const char *setting)
     size += setting[size] != '\0';
     CAU_OWNED char *value = sim_over_redact(sim_over_option_of(setting), setting + size);
     CAU_OWNED char *shown = xasprintf("%.*s%s", (int)size, setting, value);
-    say_flag(text, "--set", shown);
+    cau_text_flag(text, "--set", shown);
 }
 
 void sim_again_append_flags(struct cau_text *text, const struct sim_over *over)
@@ -31,9 +23,9 @@ void sim_again_append_flags(struct cau_text *text, const struct sim_over *over)
         return;
     }
     CAU_OWNED char *durations = sim_durations_format(&over->durations);
-    say_flag(text, "--profile", over->profile);
-    say_flag(text, "--assume", over->assume);
-    say_flag(text, "--durations", durations);
+    cau_text_flag(text, "--profile", over->profile);
+    cau_text_flag(text, "--assume", over->assume);
+    cau_text_flag(text, "--durations", durations);
     if (over->coordinator_outside) {
         cau_text_say(text, " --coordinator-outside");
     }
@@ -47,7 +39,7 @@ void sim_again_say(struct cau_text *text, const struct sim_again *again)
     cau_text_say(text, "caucus simulate ");
     cau_text_word(text, again->scenario);
     sim_again_append_flags(text, again->over);
-    say_flag(text, "--decider", again->decider);
+    cau_text_flag(text, "--decider", again->decider);
     for (size_t i = 0; i < again->setting_count; i++) {
         append_setting(text, again->settings[i]);
     }

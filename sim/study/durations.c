@@ -91,16 +91,11 @@ bool sim_duration_is_replaceable(const struct scenario *scenario, enum sim_durat
     return !scenario->captured || sim_is_unmeasured(scenario, kind);
 }
 
-static struct scenario_dist fixed(sim_nsec duration)
-{
-    return (struct scenario_dist){.law = LAW_FIXED, .a = duration / MSEC * MSEC};
-}
-
 static void set_restart(struct scenario_node *node, sim_nsec figure)
 {
     sim_nsec step = MIN(figure / 3, SECOND);
-    node->shutdown = node->startup = fixed(step);
-    node->boot = node->soft_boot = fixed(figure - 2 * step);
+    node->shutdown = node->startup = sim_fixed_duration(step);
+    node->boot = node->soft_boot = sim_fixed_duration(figure - 2 * step);
 }
 
 /* `timeout` is 0 if the duration is known, which in a capture means that it was measured. */
@@ -133,7 +128,7 @@ void sim_durations_apply(struct scenario *s, const struct sim_durations *duratio
         of[kind] = sim_duration_is_replaceable(s, kind) ? durations->of[kind] : 0;
     }
     for (uint32_t i = 0; of[SIM_FOR_INSTALLS] > 0 && i < s->update_count; i++) {
-        s->updates[i].install = fixed(of[SIM_FOR_INSTALLS] / s->update_count);
+        s->updates[i].install = sim_fixed_duration(of[SIM_FOR_INSTALLS] / s->update_count);
     }
     for (uint32_t i = 0; of[SIM_FOR_RESTARTS] > 0 && i < s->node_count; i++) {
         set_restart(&s->nodes[i], of[SIM_FOR_RESTARTS]);

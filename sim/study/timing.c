@@ -46,7 +46,7 @@ void sim_view_done(struct scenario *view)
     free(view->coordinators);
 }
 
-static struct scenario_dist fixed(sim_nsec duration)
+struct scenario_dist sim_fixed_duration(sim_nsec duration)
 {
     return (struct scenario_dist){.law = LAW_FIXED, .a = duration / MSEC * MSEC};
 }
@@ -107,7 +107,7 @@ static bool slow_down(struct scenario_dist *const *steps, uint32_t count, sim_ns
     for (uint32_t i = 0; i < count; i++) {
         if (steps[i]->law != LAW_FIXED) {
             sim_nsec median = quantile(steps[i], 0.5), high = quantile(steps[i], SLOW_QUANTILE);
-            *steps[i] = fixed(median + (sim_nsec)(share * (double)(high - median)));
+            *steps[i] = sim_fixed_duration(median + (sim_nsec)(share * (double)(high - median)));
             changed = true;
         }
     }
@@ -208,7 +208,7 @@ static void shorten(sim_nsec *duration)
 static void shorten_dist(struct scenario_dist *dist)
 {
     if (dist->law != LAW_FIXED) {
-        *dist = fixed(SHORT_STEP);
+        *dist = sim_fixed_duration(SHORT_STEP);
     }
     shorten(&dist->a);
 }
@@ -263,7 +263,7 @@ static void apply_overlap(struct scenario *s, uint32_t straggler)
         struct scenario_node *node = &s->nodes[i];
         sim_nsec boot = straggler == CAU_NO_NODE || i == straggler ? absence : noticed;
         sim_nsec speedup = without_vote > 0 ? absence / boot : 1;
-        node->boot = node->soft_boot = fixed(boot);
+        node->boot = node->soft_boot = sim_fixed_duration(boot);
         node->speed = (double)speedup;
         shorten_dist(&node->shutdown);
         shorten_dist(&node->startup);
@@ -272,13 +272,14 @@ static void apply_overlap(struct scenario *s, uint32_t straggler)
     for (uint32_t i = 0; i < s->update_count; i++) {
         struct scenario_update *update = &s->updates[i];
         update->size = MIN(update->size, 1);
-        update->install = without_vote > 0 && stops_stack(s, update)
-                              ? fixed(MIN(absence, sim_install_limit(s) / 2) / without_vote)
-                              : fixed(SHORT_INSTALL / s->update_count);
+        update->install =
+            without_vote > 0 && stops_stack(s, update)
+                ? sim_fixed_duration(MIN(absence, sim_install_limit(s) / 2) / without_vote)
+                : sim_fixed_duration(SHORT_INSTALL / s->update_count);
     }
     for (uint32_t i = 0; i < s->plugin_count; i++) {
         if (s->plugins[i].reboot.a != SIM_NEVER) {
-            s->plugins[i].reboot = fixed(absence);
+            s->plugins[i].reboot = sim_fixed_duration(absence);
         }
     }
 }

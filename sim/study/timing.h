@@ -44,6 +44,9 @@ static inline bool sim_timing_is_about_restarts(struct sim_timing timing)
 void sim_view_init(struct scenario *ret, const struct scenario *from);
 void sim_view_done(struct scenario *view);
 
+/* Returns the distribution that always gives this duration, cut to whole milliseconds. */
+struct scenario_dist sim_fixed_duration(sim_nsec duration);
+
 /* The longest restart, and the longest installation at speed 1, that do not time out. */
 sim_nsec sim_restart_limit(const struct scenario *s);
 sim_nsec sim_install_limit(const struct scenario *s);

@@ -63,10 +63,6 @@ void sim_judgement_put_json(struct json_writer *json, const struct sim_judgement
         json_put_string(json, "Command", judgement->command);
     }
     if (judgement->not_covered.count > 0) {
-        json_begin_array(json, "NotCovered");
-        for (uint32_t i = 0; i < judgement->not_covered.count; i++) {
-            json_put_string(json, NULL, judgement->not_covered.list[i]);
-        }
-        json_end(json);
+        json_put_strings(json, "NotCovered", &judgement->not_covered);
     }
 }

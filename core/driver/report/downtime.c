@@ -87,11 +87,7 @@ static int write_list(struct cau_sink *sink, cau_msec at, const char *key,
     struct json_writer json = {.out = &line, .layout = JSON_COMPACT};
     json_begin_object(&json, NULL);
     json_put_string(&json, "Timestamp", cau_word_time(at, time));
-    json_begin_array(&json, key);
-    for (uint32_t i = 0; i < messages->count; i++) {
-        json_put_string(&json, NULL, messages->list[i]);
-    }
-    json_end(&json);
+    json_put_strings(&json, key, messages);
     json_end(&json);
     cau_text_say(&line, "\n");
     return sink->write(sink, line.data, line.size);

@@ -320,13 +320,6 @@ static void put_role(struct json_writer *json, const char *key, const struct sna
     json_put_string(json, key, name);
 }
 
-static void put_if_set(struct json_writer *json, const char *key, bool value)
-{
-    if (value) {
-        json_put_bool(json, key, true);
-    }
-}
-
 void table_append_dependencies(struct cau_text *text, const struct table *table)
 {
     CAU_AT_END(dependencies_clear)
@@ -337,9 +330,9 @@ void table_append_dependencies(struct cau_text *text, const struct table *table)
         struct json_writer json = capture_begin_row(text);
         put_role(&json, "first", all.snapshot, all.order[i].first);
         put_role(&json, "then", all.snapshot, all.order[i].then);
-        put_if_set(&json, "restarts", all.order[i].restarts);
-        put_if_set(&json, "mandatory", all.order[i].mandatory);
-        put_if_set(&json, "interleave", all.order[i].interleave);
+        json_put_if_true(&json, "restarts", all.order[i].restarts);
+        json_put_if_true(&json, "mandatory", all.order[i].mandatory);
+        json_put_if_true(&json, "interleave", all.order[i].interleave);
         json_end(&json);
     }
     cau_text_say(text, all.colocation_count > 0 ? "],\n  \"colocations\": [" : "");
@@ -353,7 +346,7 @@ void table_append_dependencies(struct cau_text *text, const struct table *table)
     for (uint32_t i = 0; i < all.ignored_count; i++) {
         struct json_writer json = capture_begin_row(text);
         json_put_string(&json, "id", all.ignored[i].id);
-        capture_put_names(&json, "roles", &all.ignored[i].roles);
+        json_put_strings(&json, "roles", &all.ignored[i].roles);
         json_end(&json);
     }
     cau_text_say(text, "]");

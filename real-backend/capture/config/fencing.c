@@ -497,13 +497,6 @@ static bool is_serial(const struct capture_fencing *fencing)
 
 /* ---- the scenario's keys ---- */
 
-static void put_unless_zero(struct json_writer *json, const char *key, cau_msec ms)
-{
-    if (ms > 0) {
-        capture_put_duration(json, key, ms);
-    }
-}
-
 /* Pacemaker treats any other value as "stop". */
 static void put_no_quorum_policy(struct json_writer *json, const struct cib *cib)
 {
@@ -523,12 +516,13 @@ void capture_fencing_put_cluster(struct json_writer *json, const struct capture_
     }
     json_begin_object(json, "fencing");
     json_put_bool(json, "enabled", fencing->enabled);
-    put_unless_zero(json, "decide_after", fencing->enabled ? CONTROLLER_PAUSES_MS : 0);
-    put_unless_zero(json, "delay", fencing->delay);
-    put_unless_zero(json, "unknown", fencing->unknown > fencing->delay ? fencing->unknown : 0);
-    put_unless_zero(json, "priority_delay",
-                    cib_duration(cib_option(fencing->cib, "priority-fencing-delay")));
-    put_unless_zero(json, "watchdog", fencing->watchdog);
+    capture_put_nonzero_duration(json, "decide_after", fencing->enabled ? CONTROLLER_PAUSES_MS : 0);
+    capture_put_nonzero_duration(json, "delay", fencing->delay);
+    capture_put_nonzero_duration(json, "unknown",
+                                 fencing->unknown > fencing->delay ? fencing->unknown : 0);
+    capture_put_nonzero_duration(json, "priority_delay",
+                                 cib_duration(cib_option(fencing->cib, "priority-fencing-delay")));
+    capture_put_nonzero_duration(json, "watchdog", fencing->watchdog);
     if (fencing->enabled && is_serial(fencing)) {
         json_put_bool(json, "serial", true);
     }
@@ -550,8 +544,8 @@ static void put_fallback(struct json_writer *json, const struct capture_fencing 
     cau_msec site_power = fallback_time(fencing, node, FENCE_NEEDS_SITE_POWER);
     if (node_power > 0 || site_power > 0) {
         json_begin_object(json, "fence_fallback");
-        put_unless_zero(json, "node_power", node_power);
-        put_unless_zero(json, "site_power", site_power);
+        capture_put_nonzero_duration(json, "node_power", node_power);
+        capture_put_nonzero_duration(json, "site_power", site_power);
         json_end(json);
     }
 }
@@ -567,5 +561,5 @@ void capture_fencing_put_node(struct json_writer *json, const struct capture_fen
                      given != FENCE_NEEDS_UNSTATED ? given : capture_fencing_needs(fencing, node)));
         put_fallback(json, fencing, node);
     }
-    put_unless_zero(json, "fencing_delay", node_delay(fencing, node));
+    capture_put_nonzero_duration(json, "fencing_delay", node_delay(fencing, node));
 }

@@ -209,21 +209,14 @@ static void put_names(struct json_writer *json, const char *key, const struct st
     }
 }
 
-static void put_flag(struct json_writer *json, const char *key, bool value)
-{
-    if (value) {
-        json_put_bool(json, key, true);
-    }
-}
-
 static void put_cause(struct json_writer *json, const struct marks *marks,
                       const struct cau_cause *cause)
 {
     json_put_string(json, "reason", cau_word_reason(cause->why));
     json_put_string(json, "service", marks_service_name(marks, cause->service));
     json_put_uint(json, "checks", cause->checks);
-    put_flag(json, "promotion", cause->promotion);
-    put_flag(json, "by_monitor", cause->by_monitor);
+    json_put_if_true(json, "promotion", cause->promotion);
+    json_put_if_true(json, "by_monitor", cause->by_monitor);
 }
 
 static void put_incident(struct json_writer *json, const struct marks *marks,
@@ -235,9 +228,9 @@ static void put_incident(struct json_writer *json, const struct marks *marks,
     json_put_string(json, "run", cau_word_guid(incident->run, run));
     json_put_int(json, "since", incident->blamed_at);
     json_put_uint(json, "failures", incident->failures);
-    put_flag(json, "doubtful", incident->doubtful);
-    put_flag(json, "narrowed", incident->narrowed);
-    put_flag(json, "ruled_out", incident->ruled_out);
+    json_put_if_true(json, "doubtful", incident->doubtful);
+    json_put_if_true(json, "narrowed", incident->narrowed);
+    json_put_if_true(json, "ruled_out", incident->ruled_out);
     json_end(json);
 }
 
@@ -254,10 +247,10 @@ static void put_mark(struct json_writer *json, const struct marks *marks, const 
     put_cause(json, marks, &mark_row(mark)->cause);
     json_put_string(json, "run", mark->run);
     json_put_int(json, "since", mark_row(mark)->since);
-    put_flag(json, "has_fix", mark_row(mark)->has_fix);
-    put_flag(json, "undo_begun", mark_row(mark)->undo_begun);
-    put_flag(json, "undo_automatic", mark_row(mark)->undo_automatic);
-    put_flag(json, "unknown", mark_row(mark)->unknown);
+    json_put_if_true(json, "has_fix", mark_row(mark)->has_fix);
+    json_put_if_true(json, "undo_begun", mark_row(mark)->undo_begun);
+    json_put_if_true(json, "undo_automatic", mark_row(mark)->undo_automatic);
+    json_put_if_true(json, "unknown", mark_row(mark)->unknown);
     json_put_string(json, "baseline", mark->baseline);
     json_put_string(json, "states", states.data);
     put_names(json, "also_failed", &mark->also_failed);
@@ -275,7 +268,7 @@ static void put_update(struct json_writer *json, const struct suspect *update,
     json_put_string(json, "name", update->name);
     json_put_string(json, "version", update->version);
     json_put_uint(json, "incident", suspect->incident - 1u);
-    put_flag(json, "used", suspect->used);
+    json_put_if_true(json, "used", suspect->used);
     json_put_bool(json, "rejected", suspect->rejected);
     json_end(json);
 }

@@ -44,14 +44,6 @@ struct flags {
     uint32_t secrets; /* so far, dropped ones included: each has one number in all commands */
 };
 
-static void append_flag(struct cau_text *text, const char *flag, const char *value)
-{
-    if (value != NULL) {
-        cau_text_printf(text, " %s ", flag);
-        cau_text_word(text, value);
-    }
-}
-
 /* A backquote or a control character would not survive in a line of advice. */
 static bool must_hide(const struct run_setting *setting)
 {
@@ -75,7 +67,7 @@ static void append_setting(struct flags *flags, const struct cau_option *option,
         cau_text_printf(flags->text, " %s \"${" CAU_SECRET_VARIABLE "%u:?}\"", flag,
                         flags->secrets);
     } else if (!cau_option_is_switch(option)) {
-        append_flag(flags->text, flag, value);
+        cau_text_flag(flags->text, flag, value);
     } else if (streq(value, "true")) {
         cau_text_printf(flags->text, " %s", flag);
     } else {
@@ -159,13 +151,13 @@ static char *format_options(const struct run_request *request, enum use use)
     if (is_piped) {
         append_role_options(&flags, &request->options);
     } else if (!has_plan || use != FOR_TAKE_OVER) {
-        append_flag(&text, "--profile", request->profile);
+        cau_text_flag(&text, "--profile", request->profile);
     }
-    append_flag(&text, "--approved", has_plan || use == FOR_ROLLBACK ? NULL : request->approved);
+    cau_text_flag(&text, "--approved", has_plan || use == FOR_ROLLBACK ? NULL : request->approved);
     for (size_t i = 0; !is_piped && i < request->setting_count; i++) {
         append_setting(&flags, request->settings[i].option, request->settings[i].text);
     }
-    append_flag(&text, "--skip", request->command->which == RUN_RUN ? request->skip : NULL);
+    cau_text_flag(&text, "--skip", request->command->which == RUN_RUN ? request->skip : NULL);
     cau_text_say(&text, request->no_wait ? " --no-wait" : "");
     return cau_text_take(&text);
 }
@@ -212,8 +204,8 @@ char *run_take_over_options(const struct run_request *request)
 
 static void append_login(struct cau_text *text, const struct run_request *request)
 {
-    append_flag(text, "--credential", request->options.credential);
-    append_flag(text, CAU_PASSWORD_FLAG, cau_password_later_source());
+    cau_text_flag(text, "--credential", request->options.credential);
+    cau_text_flag(text, CAU_PASSWORD_FLAG, cau_password_later_source());
 }
 
 char *run_cluster_argument(const struct run_request *request)
@@ -239,8 +231,8 @@ char *run_repeat_command(const struct run_request *request)
         cau_text_say(&command, options);
     } else if (request->plan.dir != NULL) {
         cau_text_say(&command, "caucus run");
-        append_flag(&command, "--plan", request->plan.dir);
-        append_flag(&command, "--digest", request->plan.digest);
+        cau_text_flag(&command, "--plan", request->plan.dir);
+        cau_text_flag(&command, "--digest", request->plan.digest);
         append_login(&command, request);
     } else {
         JSON_OWNED *options = run_advice_options(request);
@@ -267,7 +259,7 @@ char *run_rollback_command(const char *cluster, const cJSON *options,
         cau_text_say(&command, " ");
         cau_text_word(&command, prefix);
     }
-    append_flag(&command, "--nodes", scope.nodes);
+    cau_text_flag(&command, "--nodes", scope.nodes);
     cau_text_say(&command, " --partial"); /* only the nodes know whether they can undo everything */
     cau_text_say(&command, json_get_string(options, "Rollback", ""));
     cau_text_say(&arguments, json_get_string(options, "RollbackArguments", ""));
@@ -275,8 +267,8 @@ char *run_rollback_command(const char *cluster, const cJSON *options,
         cau_text_item(&arguments, ";", "Query=%s", scope.query);
     }
     if (arguments.size > 0) { /* a profile may have another plug-in in the first place */
-        append_flag(&command, "--cau-plugin-name", scope.plugin);
-        append_flag(&command, "--cau-plugin-arguments", arguments.data);
+        cau_text_flag(&command, "--cau-plugin-name", scope.plugin);
+        cau_text_flag(&command, "--cau-plugin-arguments", arguments.data);
     }
     return cau_text_take(&command);
 }

@@ -144,23 +144,14 @@ void copies_clear(struct copy_groups *groups)
     free(groups->list);
 }
 
-static void put_strings(struct json_writer *json, const char *key, const struct strv *strings)
-{
-    json_begin_array(json, key);
-    for (uint32_t i = 0; i < strings->count; i++) {
-        json_put_string(json, NULL, strings->list[i]);
-    }
-    json_end(json);
-}
-
 void copies_put(struct json_writer *json, const cJSON *past, const struct marks *marks)
 {
     COPY_GROUPS groups = copies_group(past, marks);
     json_begin_array(json, "SuspectsElsewhere");
     for (size_t i = 0; i < groups.count; i++) {
         json_begin_object(json, NULL);
-        put_strings(json, "Nodes", &groups.list[i].nodes);
-        put_strings(json, "Suspects", &groups.list[i].updates);
+        json_put_strings(json, "Nodes", &groups.list[i].nodes);
+        json_put_strings(json, "Suspects", &groups.list[i].updates);
         json_put_string(json, "RunId", groups.list[i].run);
         json_end(json);
     }

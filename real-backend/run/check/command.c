@@ -114,8 +114,8 @@ char *check_render_json(const struct check *check)
     }
     json_end(&json);
     if (check->cluster == NULL) {
-        capture_put_names(&json, "PartlyApplied", &check->partly_applied);
-        capture_put_names(&json, "NotApplied", &check->not_applied);
+        json_put_strings(&json, "PartlyApplied", &check->partly_applied);
+        json_put_strings(&json, "NotApplied", &check->not_applied);
     }
     json_end(&json);
     return cau_text_take(&text);

@@ -38,11 +38,7 @@ static uint32_t put_ids(struct json_writer *json, const char *key, const struct 
             strv_split(&ids, wire_text(strchr(notes->list[i].value, ' ')), ", ");
         }
     }
-    json_begin_array(json, key);
-    for (uint32_t i = 0; i < ids.count; i++) {
-        json_put_string(json, NULL, ids.list[i]);
-    }
-    json_end(json);
+    json_put_strings(json, key, &ids);
     return ids.count;
 }
 

@@ -58,11 +58,6 @@ bool tune_find_placement(struct verify_space *space, uint64_t number, uint64_t s
 
 /* ---- the parts ---- */
 
-static uint64_t count_timed(const struct verify_space *space)
-{
-    return space->catalog.count - space->catalog.timeless;
-}
-
 /* Lists a part for each target, with all its moments. Returns the estimated number of runs. */
 static uint64_t list_targets(const struct tune_sweep *sweep, uint32_t pass, struct part **list,
                              uint32_t *count)
@@ -90,7 +85,7 @@ static uint64_t list_targets(const struct tune_sweep *sweep, uint32_t pass, stru
 /* Divides the moments of a target into parts of about `size` runs. */
 static void add_target(struct state *state, struct part target, uint64_t size)
 {
-    uint64_t timed = count_timed(&state->sweep->passes[target.pass].space);
+    uint64_t timed = verify_space_timed_count(&state->sweep->passes[target.pass].space);
     uint64_t runs = (uint64_t)target.width * target.moments / target.stride;
     uint64_t pieces = MIN(MAX((runs + size / 2) / size, 1), target.moments);
     for (uint64_t i = 0; i < pieces; i++) {
@@ -157,7 +152,7 @@ static bool try_part(void *ctx, uint32_t cell, uint64_t index, void *row)
 {
     struct state *state = ctx;
     const struct part *part = &state->parts[index];
-    uint64_t timed = count_timed(&state->sweep->passes[part->pass].space);
+    uint64_t timed = verify_space_timed_count(&state->sweep->passes[part->pass].space);
     bool more = true;
     (void)cell;
     if (part->pass != state->pass) {

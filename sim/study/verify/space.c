@@ -6,7 +6,7 @@
 
 #include <stdlib.h>
 
-static uint32_t timed_count(const struct verify_space *space)
+uint32_t verify_space_timed_count(const struct verify_space *space)
 {
     return space->catalog.count - space->catalog.timeless;
 }
@@ -32,7 +32,7 @@ static uint64_t size_of(const struct verify_space *space, const struct verify_pl
                         uint32_t moments)
 {
     return space->catalog.timeless - first_timeless(space, placement) +
-           (uint64_t)moments * timed_count(space);
+           (uint64_t)moments * verify_space_timed_count(space);
 }
 
 static void begin(const struct verify_space *space, const struct verify_variant *variant,
@@ -161,8 +161,8 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
         ret->plain.size = size_of(ret, &none, ret->plain.moments.count);
     }
     if (options->singles_max > 0 && ret->plain.size > options->singles_max &&
-        !(options->complete >> options->timing.kind & 1) && timed_count(ret) > 0) {
-        uint64_t most = options->singles_max / timed_count(ret);
+        !(options->complete >> options->timing.kind & 1) && verify_space_timed_count(ret) > 0) {
+        uint64_t most = options->singles_max / verify_space_timed_count(ret);
         thin_out(&ret->plain.moments, most > 0 ? most : 1);
         ret->plain.size = size_of(ret, &none, ret->plain.moments.count);
     }
@@ -223,12 +223,12 @@ static void split(const struct verify_space *space, const struct verify_course *
         *ret_moment = UINT32_MAX;
         return;
     }
-    uint64_t place = (number - timeless) % timed_count(space);
+    uint64_t place = (number - timeless) % verify_space_timed_count(space);
     if (course->placement.count > 0) { /* so that one draw has faults of many kinds */
-        place = shuffle(place, timed_count(space), 0);
+        place = shuffle(place, verify_space_timed_count(space), 0);
     }
     *ret_fault = space->catalog.timeless + (uint32_t)place;
-    *ret_moment = (uint32_t)((number - timeless) / timed_count(space));
+    *ret_moment = (uint32_t)((number - timeless) / verify_space_timed_count(space));
 }
 
 void verify_space_split(const struct verify_space *space, uint64_t number, uint32_t *ret_fault,
@@ -243,7 +243,7 @@ uint64_t verify_space_idle_size(const struct verify_space *space)
     for (uint32_t i = 0; i < space->plain.moments.count; i++) {
         moments += space->plain.moments.list[i].rank == VERIFY_IDLE_MOMENT;
     }
-    return moments * timed_count(space);
+    return moments * verify_space_timed_count(space);
 }
 
 static bool has_same_target(const struct verify_fault *a, const struct verify_fault *b)
@@ -276,8 +276,8 @@ uint64_t verify_space_order(const struct verify_space *space, uint64_t place)
         first--;
     }
     place -= first * moments;
-    return space->catalog.timeless + place / (end - first) * timed_count(space) + first +
-           place % (end - first);
+    return space->catalog.timeless + place / (end - first) * verify_space_timed_count(space) +
+           first + place % (end - first);
 }
 
 /* Is a coordinator dead at that time, and its successor still to come? */

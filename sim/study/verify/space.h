@@ -70,6 +70,9 @@ bool verify_space_init(struct verify_space *ret, const struct scenario *scenario
                        const struct verify_space_options *options, char **reterr_why);
 void verify_space_done(struct verify_space *space);
 
+/* Returns the number of faults that are tried at each moment. */
+uint32_t verify_space_timed_count(const struct verify_space *space);
+
 /* Finds a placement; this runs all of its faults but the last, and the last too if it is degraded
  * storage. False: the number has none. */
 bool verify_space_find(struct verify_space *space, struct verify_id id,
