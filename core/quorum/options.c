@@ -4,12 +4,6 @@
 
 #include <assert.h>
 
-void cau_quorum_options_init(struct cau_quorum_options *ret)
-{
-    *ret = (struct cau_quorum_options){.last_man_standing_window_ms = 10000,
-                                       .device_votes = CAU_QUORUM_NONE};
-}
-
 static uint32_t sum_of_votes(const struct cau_quorum_node *nodes, size_t n)
 {
     uint32_t sum = 0;

@@ -60,9 +60,9 @@ enum cau_quorum_tie {
 };
 
 /* How quorum is configured, the same on every node: the quorum section of corosync.conf, or the
- * properties of a Windows cluster. What belongs to the other family stays as
- * cau_quorum_options_init() leaves it. All zero is the default configuration of Corosync, except:
- * device_votes and last_man_standing_window_ms have no zero that means "default". */
+ * properties of a Windows cluster. What belongs to the other family keeps its default. All zero is
+ * the default configuration of Corosync, except: device_votes and last_man_standing_window_ms have
+ * no zero that means "default". */
 struct cau_quorum_options {
     enum cau_quorum_family family;
     bool dynamic_quorum;     /* Windows: a majority gives the votes anew after each change */
@@ -167,9 +167,6 @@ struct cau_quorum_node {
     struct cau_quorum_said group_said;
     struct cau_quorum_said later_said; /* by the members of our group that come later */
 };
-
-/* The defaults of votequorum(5): everything off, window 10,000 ms, device's votes not given. */
-void cau_quorum_options_init(struct cau_quorum_options *ret);
 
 /* Why the cluster would not start with these options on `n` nodes with these votes: one sentence
  * without full stop, or NULL if it starts. For Corosync only what 3.1.7 really refuses. */

@@ -274,9 +274,10 @@ static bool counts_votes(const char *quorum)
     return provider == NULL || starts_with(provider, "corosync_votequorum");
 }
 
-static int read_cluster(struct snapshot *ret, const struct wire_cluster *cluster)
+int snapshot_read(struct snapshot *ret, const struct wire_cluster *cluster)
 {
     const char *quorum = wire_text(cluster->quorum);
+    *ret = (struct snapshot){.observer.node = CAU_NO_NODE, .tie_breaker = CAU_NO_NODE};
     if (cluster->too_large) {
         ret->refusal =
             xasprintf("the CIB with its status exceeds the limit of %u MiB", NODE_OUTPUT_MAX >> 20);
@@ -344,12 +345,6 @@ static int read_store(struct snapshot *ret, const struct wire_node *self,
 
 /* ---- life ---- */
 
-int snapshot_read(struct snapshot *ret, const struct wire_cluster *cluster)
-{
-    *ret = (struct snapshot){.observer.node = CAU_NO_NODE, .tie_breaker = CAU_NO_NODE};
-    return read_cluster(ret, cluster);
-}
-
 int snapshot_read_file(struct snapshot *ret, const struct wire_cluster *cluster)
 {
     const char *nodelist = wire_text(cluster->nodelist);
@@ -379,5 +374,5 @@ int snapshot_read_look(struct snapshot *ret, const struct wire_look *look, bool 
         return -EAGAIN;
     }
     return clusterless ? read_store(ret, &look->node, &look->cluster)
-                       : read_cluster(ret, &look->cluster);
+                       : snapshot_read(ret, &look->cluster);
 }

@@ -11,8 +11,8 @@ static struct sim_engine *make_heap(const struct scenario *scenario, const char 
 }
 
 static const struct sim_engine_kind kinds[] = {
-    [ENGINE_HEAP] = {make_heap, sim_heap_run, sim_heap_free, true, sim_heap_copy},
-    [ENGINE_SIMGRID] = {sim_simgrid_new, sim_simgrid_run, sim_simgrid_free, false, NULL},
+    [ENGINE_HEAP] = {make_heap, sim_heap_run, sim_heap_free, sim_heap_copy},
+    [ENGINE_SIMGRID] = {sim_simgrid_new, sim_simgrid_run, sim_simgrid_free, NULL},
 };
 
 const struct sim_engine_kind *sim_engine_kind(enum engine_id engine)

@@ -11,7 +11,6 @@ struct sim_engine_kind {
                                char **reterr_why);
     void (*run)(struct sim_engine *engine, const struct sim_loop *loop);
     void (*free)(struct sim_engine *engine);
-    bool pauses;                                                 /* its run obeys SIM_STOP */
     struct sim_engine *(*copy)(const struct sim_engine *engine); /* NULL: it cannot be copied */
 };
 

@@ -61,12 +61,6 @@ static inline bool sim_set_has(const uint64_t *set, uint32_t member)
     return word >> member % 64 & 1;
 }
 
-/* The 64 members from `first`, which is a multiple of 64, as bits. */
-static inline uint64_t sim_set_bits(const uint64_t *set, uint32_t first)
-{
-    return sim_set_group(set, first)[1 + sim_set_word(first)];
-}
-
 /* The bits from `first` on. */
 static inline uint64_t sim_set_from(uint64_t bits, uint32_t first)
 {

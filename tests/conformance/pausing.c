@@ -82,9 +82,9 @@ static struct sim_engine *make_heap(const struct scenario *scenario, const char 
 const struct sim_engine_kind *sim_engine_kind(enum engine_id engine)
 {
     static const struct sim_engine_kind kinds[] = {
-        [ENGINE_HEAP] = {make_heap, sim_heap_run, sim_heap_free, true, sim_heap_copy},
+        [ENGINE_HEAP] = {make_heap, sim_heap_run, sim_heap_free, sim_heap_copy},
 #if CAUCUS_WITH_SIMGRID
-        [ENGINE_SIMGRID] = {sim_simgrid_new, run_simgrid, sim_simgrid_free, true, NULL},
+        [ENGINE_SIMGRID] = {sim_simgrid_new, run_simgrid, sim_simgrid_free, NULL},
 #endif
     };
 

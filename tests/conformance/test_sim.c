@@ -1,7 +1,7 @@
 /* The simulated backend under the conformance suite: both engines, in good weather and in bad; and
  * the suite itself under backends that each break a rule. */
-#include "sim/run/backend.h"
 #include "tests/conformance/broken.h"
+#include "tests/lib/standalone_backend.h"
 #include "tests/lib/unit.h"
 
 #include <stdio.h>
@@ -106,12 +106,12 @@ static void deliver(void *ctx, uint32_t coordinator, const struct cau_event *eve
 
 static void listen_sim(struct cau_backend *backend, void (*delivered)(void *ctx), void *ctx)
 {
-    struct sim_backend *b = (struct sim_backend *)backend;
+    struct standalone_backend *b = (struct standalone_backend *)backend;
 
     ear.delivered = delivered;
     ear.ctx = ctx;
-    ear.deliver = b->stage->ports.deliver;
-    b->stage->ports.deliver = deliver;
+    ear.deliver = b->stage.ports.deliver;
+    b->stage.ports.deliver = deliver;
 }
 
 /* --- Running ---------------------------------------------------------------------------------- */
@@ -130,11 +130,11 @@ static void run_suite(const struct weather *weather, uint64_t seed, enum engine_
                                     .soup = kind == NULL ? 600 : 48,
                                     .seed = seed,
                                     .listen = listen_sim};
-    struct sim_backend backend;
+    struct standalone_backend backend;
     struct broken broken;
     char *why = NULL;
 
-    if (sim_backend_open(&backend, &setup, 0, engine, &why) < 0) {
+    if (standalone_backend_open(&backend, &setup, engine, &why) < 0) {
         fprintf(stderr, "%s\n", why);
         exit(2);
     }
@@ -146,10 +146,10 @@ static void run_suite(const struct weather *weather, uint64_t seed, enum engine_
     }
     suite_run(&subject, ret);
     for (uint32_t f = 0; f < s->fault_count; f++) { /* bad weather is bad */
-        CU_ASSERT(sim_world_fault_count(backend.world, f) > 3);
+        CU_ASSERT(sim_world_fault_count(backend.stage.world, f) > 3);
     }
     if (engine == ENGINE_HEAP) { /* the other engine goes with its process */
-        sim_backend_close(&backend);
+        standalone_backend_close(&backend);
         scenario_free(s);
     }
 }

@@ -1,4 +1,5 @@
 #include "tests/lib/puppet.h"
+#include "tests/lib/quorum_defaults.h"
 
 #include <assert.h>
 #include <ctype.h>
@@ -36,7 +37,7 @@ void puppet_default(struct puppet *puppet, uint32_t n)
         .suspend_retries_per_node = 3,
         .max_parallel_nodes = 1,
     };
-    cau_quorum_options_init(&plan->quorum);
+    plan->quorum = QUORUM_DEFAULTS;
     plan->node_count = n;
     plan->votes_configured = n;
     plan->plugin_count = 1;

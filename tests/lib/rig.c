@@ -1,5 +1,6 @@
 /* See rig.h. */
 #include "tests/lib/rig.h"
+#include "tests/lib/quorum_defaults.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -56,7 +57,7 @@ void rig_init(struct rig *rig, uint32_t nodes)
                            .node_count = nodes,
                            .plugin_count = 1,
                            .coordinator_count = 1};
-    cau_quorum_options_init(&s->quorum);
+    s->quorum = QUORUM_DEFAULTS;
     rig->owner = (struct cau_guid){7, 7};
     rig->next_id = 1;
 }

@@ -18,6 +18,7 @@
 #include <string.h>
 
 #include "core/quorum/quorum.h"
+#include "tests/lib/quorum_defaults.h"
 
 enum { MAX_NODES = 64, LINE = 1024, TOO_CLOSE_MS = 120 };
 
@@ -353,7 +354,7 @@ int main(void)
 {
     char line[LINE];
 
-    cau_quorum_options_init(&options);
+    options = QUORUM_DEFAULTS;
     while (fgets(line, sizeof(line), stdin)) {
         line[strcspn(line, "\n")] = '\0';
         command(line);

@@ -166,11 +166,6 @@ static void print_report(FILE *file, const struct cau_report *report, const cJSO
     cau_downtime_print(file, &report->downtime, service_at_risk && has_touched_a_node(report));
 }
 
-int cau_summary_print(FILE *file, const char *text)
-{
-    return cau_summary_print_within(file, text, NULL, NULL, UINT32_MAX);
-}
-
 int cau_summary_print_within(FILE *file, const char *text, const char *rollback,
                              const cJSON *context, uint32_t columns)
 {

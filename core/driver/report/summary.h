@@ -10,11 +10,9 @@
 /* The status, in text, of a node that a dry run records as Canceled with the reason WhatIf. */
 #define CAU_WOULD_BE_UPDATED "would be updated"
 
-/* Prints a report.json as text. Returns 0, or -EINVAL when it is none. */
-int cau_summary_print(FILE *file, const char *text);
-
-/* The same with the report of the automatic rollback and a context, which may be NULL, for a
- * terminal with that many columns instead of 80. UINT32_MAX: no terminal. */
+/* Prints a report.json as text, for a terminal with that many columns, or UINT32_MAX for none. The
+ * report of the automatic rollback and the context may be NULL. Returns 0, or -EINVAL if `text` is
+ * no report. */
 int cau_summary_print_within(FILE *file, const char *text, const char *rollback,
                              const cJSON *context, uint32_t columns);
 

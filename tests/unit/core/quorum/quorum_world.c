@@ -1,6 +1,7 @@
 /* The cluster of the quorum tests: see quorum_world.h. */
 #include "tests/unit/core/quorum/quorum_world.h"
 
+#include "tests/lib/quorum_defaults.h"
 #include "tests/lib/unit.h"
 
 #include <string.h>
@@ -10,7 +11,7 @@ struct qw_world qw;
 void qw_lay_out(size_t n)
 {
     memset(&qw, 0, sizeof(qw));
-    cau_quorum_options_init(&qw.options);
+    qw.options = QUORUM_DEFAULTS;
     qw.n = n;
     for (size_t i = 0; i < n; i++) {
         qw.nodes[i].votes = 1;

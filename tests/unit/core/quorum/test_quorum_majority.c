@@ -1,5 +1,6 @@
 /* The shortcut of core/quorum/majority.c against the replay of all messages, on random clusters. */
 #include "core/quorum/family.h"
+#include "tests/lib/quorum_defaults.h"
 #include "tests/lib/unit.h"
 #include "tests/unit/core/quorum/quorum_world.h"
 
@@ -20,7 +21,7 @@ static bool draw_cluster(void)
 {
     struct cau_quorum_options options;
 
-    cau_quorum_options_init(&options);
+    options = QUORUM_DEFAULTS;
     size = 1 + qw_pick(NODES);
     bool equal = qw_pick(3) > 0;
     for (uint32_t i = 0; i < size; i++) {

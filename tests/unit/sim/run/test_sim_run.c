@@ -2,8 +2,8 @@
  */
 #include "core/driver/exit.h"
 #include "sim/checker/checker.h"
-#include "sim/run/backend.h"
 #include "sim/run/run.h"
+#include "tests/lib/standalone_backend.h"
 #include "tests/lib/unit.h"
 
 #include <stdio.h>
@@ -256,12 +256,12 @@ static void test_backend_waits(void)
     struct sim_setup setup = {.scenario = s, .seed = 1, .progress_max = 64};
     struct cau_action scan = {
         .kind = CAU_ACT_SCAN, .id = 5, .deadline = s->start_ms + 60000, .node = 1};
-    struct sim_backend backend;
+    struct standalone_backend backend;
     struct cau_event event;
     char *why = NULL;
     int results = 0, rc;
 
-    CU_ASSERT_EQUAL_FATAL(sim_backend_open(&backend, &setup, 0, ENGINE_HEAP, &why), 0);
+    CU_ASSERT_EQUAL_FATAL(standalone_backend_open(&backend, &setup, ENGINE_HEAP, &why), 0);
     backend.base.ops->submit(&backend.base, &scan);
     rc = backend.base.ops->wait(&backend.base, s->start_ms + 1000, &event);
     CU_ASSERT_EQUAL(rc, 1);
@@ -280,7 +280,7 @@ static void test_backend_waits(void)
     CU_ASSERT_EQUAL(event.kind, CAU_EV_TICK);
     CU_ASSERT_EQUAL(event.at, s->start_ms + 120000);
     CU_ASSERT_EQUAL(results, 1);
-    sim_backend_close(&backend);
+    standalone_backend_close(&backend);
     scenario_free(s);
 }
 

@@ -151,7 +151,7 @@ static void test_lost_site(void)
     CAU_OWNED char *report = fold(&failed, NULL), *summary = NULL;
     size_t size;
     FILE *file = open_memstream(&summary, &size);
-    CU_ASSERT_EQUAL(cau_summary_print(file, report), 0);
+    CU_ASSERT_EQUAL(cau_summary_print_within(file, report, NULL, NULL, UINT32_MAX), 0);
     fclose(file);
     CU_ASSERT_PTR_NOT_NULL(strstr(summary, "\nBecause   MaxFailedNodesExceeded: "));
     CU_ASSERT_PTR_NULL(strstr(summary, "repair"));

@@ -36,7 +36,7 @@ static char *format_long(const char *result)
     char *text;
     size_t size;
     FILE *file = open_memstream(&text, &size);
-    CU_ASSERT_EQUAL(cau_summary_print(file, report), 0);
+    CU_ASSERT_EQUAL(cau_summary_print_within(file, report, NULL, NULL, UINT32_MAX), 0);
     fclose(file);
     return text;
 }

@@ -83,7 +83,7 @@ static void print_updates(FILE *to, const void *run)
 
 static void print_summary(FILE *to, const void *report)
 {
-    cau_summary_print(to, report);
+    cau_summary_print_within(to, report, NULL, NULL, UINT32_MAX);
 }
 
 static void expect(char *text, const char *part)

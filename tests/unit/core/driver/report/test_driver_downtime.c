@@ -306,7 +306,7 @@ static void summary_stays_short(void)
     }
     CAU_OWNED char *report = fold();
     FILE *file = open_memstream(&text, &size);
-    CU_ASSERT_EQUAL(cau_summary_print(file, report), 0);
+    CU_ASSERT_EQUAL(cau_summary_print_within(file, report, NULL, NULL, UINT32_MAX), 0);
     fclose(file);
     for (size_t i = 0; i < size; i++) {
         lines += text[i] == '\n';
