@@ -299,9 +299,11 @@ void scn_assume(struct scn_reader *reader, const struct scn_at *at)
     add_rates(scenario, rates, &added);
     if (added.size > 0) {
         CAU_OWNED char *earlier = scenario->assumed;
+        CAU_OWNED char *summary = xasprintf("%s%s%s rates, not measured on this cluster", earlier,
+                                            *earlier ? "; " : "", rates->name);
 
-        scenario->assumed = xasprintf("%s%s%s rates, not measured on this cluster:%s", earlier,
-                                      *earlier ? "; " : "", rates->name, added.data + 1);
+        scenario->assumed = xasprintf("%s:%s", summary, added.data + 1);
+        scenario->assumed_summary_size = strlen(summary);
     } else if (reader->over.command) {
         cau_say(reader->over.command,
                 "note: --assume %s changes nothing: the scenario already has all these rates",

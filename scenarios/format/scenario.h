@@ -86,7 +86,8 @@ enum scenario_no_quorum {
 
 struct scenario {
     char *name, *note, *cluster;
-    char *assumed; /* see scenario_assumptions; NULL or "": nothing */
+    char *assumed;               /* see scenario_assumptions; NULL or "": nothing */
+    size_t assumed_summary_size; /* of its part before the rates that --assume has listed, or 0 */
     char *check;   /* JSON: what `caucus capture` found by the rules of `caucus check`; or NULL */
     bool captured; /* `measured` is there */
     struct scenario_measured measured;

@@ -162,22 +162,16 @@ static bool is_minor(const char *label)
     return false;
 }
 
-/* Returns the size of a text without the list of example rates that may end it. */
-static size_t size_without_rates(const char *text)
+void screen_add_fields(struct output *out, const struct strv *fields,
+                       const struct scenario *scenario, struct screen_limits limits)
 {
-    const char *colon = strrchr(text, ':');
-    CAU_OWNED char *head = xstrndup(text, colon != NULL ? (size_t)(colon - text) : 0);
-    return strlen(ends_with(head, "not measured on this cluster") ? head : text);
-}
-
-void screen_add_fields(struct output *out, const struct strv *fields, struct screen_limits limits)
-{
+    CAU_OWNED char *rates = scenario_assumptions(scenario);
     for (uint32_t i = 0; i + 1 < fields->count; i += 2) {
         const char *label = fields->list[i], *text = fields->list[i + 1];
         if (streq(label, "Flags") || streq(label, "Safer")) {
             output_command(out, label, text);
-        } else if (streq(label, "Assumed") && !limits.minor) {
-            output_field(out, label, "%.*s", (int)size_without_rates(text), text);
+        } else if (!limits.minor && scenario->assumed_summary_size > 0 && streq(text, rates)) {
+            output_field(out, label, "%.*s", (int)scenario->assumed_summary_size, text);
         } else if (limits.minor || !is_minor(label)) {
             output_field(out, label, "%s", text);
         }

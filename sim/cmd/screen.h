@@ -36,7 +36,9 @@ void screen_print(const char *text, const char *whole);
 void screen_add_verdicts(struct output *out, const struct sim_requirements *required,
                          const struct sim_assessment *assessment, struct screen_limits limits);
 
-/* Adds fields that output_record has collected. */
-void screen_add_fields(struct output *out, const struct strv *fields, struct screen_limits limits);
+/* Adds fields that output_record has collected. The list of the scenario's example rates counts
+ * as a minor field. */
+void screen_add_fields(struct output *out, const struct strv *fields,
+                       const struct scenario *scenario, struct screen_limits limits);
 
 #endif

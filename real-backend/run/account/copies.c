@@ -55,19 +55,16 @@ static void add_installs(cJSON *copies, const struct cau_report *report,
     }
 }
 
-/* Adds the former suspects that the node's scan has left out. The list of runs has them only in
- * the messages. */
+/* Adds the former suspects that the node's last scan has withheld. */
 static void add_former(struct strv *ids, const struct cau_node_result *node,
                        const struct marks *marks)
 {
-    STRV words = {0};
-    JSON_FOR_EACH (omission, json_get_array(node->json, "LeftOut")) {
-        if (streq(get(omission, "Kind"), "suspect")) {
-            strv_split(&words, get(omission, "Message"), ", ");
-        }
+    STRV withheld = {0};
+    JSON_FOR_EACH (update, json_get_array(node->json, "Withheld")) {
+        strv_add(&withheld, get(update, "UpdateId"));
     }
     for (uint32_t i = 0; i < marks->update_count; i++) {
-        if (marks->store->suspects[i].former && strv_contains(&words, marks->updates[i].id)) {
+        if (marks->store->suspects[i].former && strv_contains(&withheld, marks->updates[i].id)) {
             strv_add_once(ids, marks->updates[i].id);
         }
     }

@@ -94,6 +94,10 @@ static bool needs_details(const cJSON *past, const struct history *history, uint
 {
     const struct cau_report *report = &history->runs[index].result;
     bool has_suspects = index >= suspect_runs.first && index < suspect_runs.end;
+    /* If the last run has stored only its records, the list also lacks what it has withheld. */
+    if (index + 1 == history->count && report->left_out.nodes_by_kind[CAU_OMISSION_SUSPECT] > 0) {
+        return true;
+    }
     for (size_t i = 0; i < report->node_count; i++) {
         const struct cau_node_result *node = &report->nodes[i];
         if ((node->succeeded > 0 && (has_suspects || copies_are_on(past, node->name))) ||

@@ -181,7 +181,7 @@ static void render_screen(struct output *out, const void *data, struct screen_li
 {
     const struct screen_parts *parts = data;
     tune_output_lead(out, parts->tune, parts->flags, parts->safer_flags, &limits);
-    screen_add_fields(out, parts->fields, limits);
+    screen_add_fields(out, parts->fields, parts->tune->space->base, limits);
     if (limits.items == 0) {
         strv_add(omitted, "the figures");
     }

@@ -98,7 +98,7 @@ static void add_fields(struct output *out, const struct vary_table *table,
         strv_add(&replaced, "Strength");
     }
     output_omit(out, &replaced);
-    screen_add_fields(out, &table->fields, limits);
+    screen_add_fields(out, &table->fields, table->question->scenario, limits);
     output_omit(out, NULL);
 }
 
