@@ -385,9 +385,10 @@ static void append_replica(struct writer *writer, const struct role *role)
 {
     const struct service *service = role->parts[0];
     const struct service_instance *instance = instance_on(service, role->role->node);
+    const bool *is_promoted = writer->placement->is_promoted_somewhere;
     int32_t score = score_as_replica(service, instance);
-    if (score >= 0 && !role->role->promoted && !service->elects_late &&
-        !writer->placement->is_promoted_somewhere[role->index] &&
+    if (score >= 0 && !role->role->promoted && !service->elects_late && is_promoted != NULL &&
+        !is_promoted[role->index] &&
         capture_is_barred_from_promotion(writer->placement->scores, service->name,
                                          role->role->node)) {
         score = -CIB_INFINITY;
