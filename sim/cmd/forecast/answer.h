@@ -60,6 +60,16 @@ void forecast_append_rejoin_obstacle(struct cau_text *text, const struct forecas
 /* The caveat about lost writes, in one line. */
 void forecast_output_data_risk(struct output *out, const struct forecast_answer *answer);
 
+/* headline.c: "takes about 9m", and "interrupts db (30s) and 2 more services", which names the
+ * service with the longest outage. */
+void forecast_append_duration(struct cau_text *text, const struct forecast_answer *answer);
+void forecast_append_interruptions(struct cau_text *text, const struct forecast_answer *answer);
+
+/* timeline.c: draws the typical run in its first window, or else in the later ones. The answer must
+ * have its timeline. If gnuplot fails, the page says so, and so does a note of `command`. */
+void forecast_output_timeline(struct output *out, const struct forecast_answer *answer,
+                              const char *command, bool first);
+
 /* json.c: the members that follow those of answer_begin_json. */
 void forecast_json(struct json_writer *json, const struct forecast_answer *answer);
 

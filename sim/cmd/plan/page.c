@@ -20,49 +20,6 @@ static bool comes_first(const struct scenario_service *a, sim_nsec time_a,
     return comparable && a->promotable != b->promotable ? a->promotable : time_a > time_b;
 }
 
-/* Names the service with the longest outage. */
-static void append_interruptions(struct cau_text *text, const struct plan *plan)
-{
-    const struct scenario *scenario = plan->question.scenario;
-    const struct forecast_service *services = plan->answer.forecast.services;
-    uint32_t count = 0, first = 0;
-    bool guessed = false;
-    char span[CAU_UNIT_MAX];
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        count += services[i].down > 0;
-        guessed |= services[i].at_most > services[i].down;
-        first = services[i].down > services[first].down ? i : first;
-    }
-    if (count == 0) {
-        cau_text_say(text, guessed ? "downtime unknown" : "interrupts no service");
-        return;
-    }
-    cau_text_printf(text, "interrupts %s (%s)", scenario->services[first].name,
-                    services[first].down == SIM_NEVER ? "still down at the end"
-                    : guessed                         ? "not yet timed"
-                                                      : forecast_span(services[first].down, span));
-    if (count > 1) {
-        cau_text_printf(text, " and %u more service%s", count - 1, plan_plural(count - 1));
-    }
-}
-
-/* Gives the run's upper bound too if that of a downtime would contradict the median alone. */
-static void append_duration(struct cau_text *text, const struct plan *plan, sim_nsec median)
-{
-    const struct forecast *forecast = &plan->answer.forecast;
-    bool exceeded = false;
-    char span[CAU_UNIT_MAX];
-    for (uint32_t i = 0; i < plan->question.scenario->service_count; i++) {
-        exceeded |= forecast->services[i].at_most > MAX(median, forecast->services[i].down);
-    }
-    cau_text_printf(text, "takes about %s", forecast_span(median, span));
-    if (exceeded && forecast->slower > 0) {
-        cau_text_printf(text, ", or %s if untimed operations use their whole timeouts",
-                        forecast_span(median + forecast->slower, span));
-    }
-    cau_text_say(text, "; ");
-}
-
 /* Prints a rule's first finding; the table of findings has the others. */
 static void output_first_finding(struct output *out, const struct plan *plan, const char *rule,
                                  const char *label, bool with_node)
@@ -83,19 +40,15 @@ static void output_decision(struct output *out, const struct plan *plan)
     sim_nsec median = sim_estimate_length(&forecast->estimate, 0.5);
     bool ready = json_get_bool(plan->json, "Ready");
     CAU_TEXT(text);
-    if (median == SIM_NEVER) {
-        cau_text_say(&text, "the run would not finish; ");
-    } else if (ready && forecast->order_count == 0 && json_count(plan->updates) == 0) {
-        cau_text_say(&text, "nothing to install; ");
-    } else if (forecast->begun > 0 && forecast->overruns >= forecast->estimate.runs / 2 &&
-               forecast->windows_most > 1) {
-        cau_text_printf(&text, "takes %s%u windows; ",
-                        forecast->windows_least < forecast->windows_most ? "up to " : "",
-                        forecast->windows_most);
+    if (median != SIM_NEVER && ready && forecast->order_count == 0 &&
+        json_count(plan->updates) == 0) {
+        cau_text_say(&text, "nothing to install");
     } else {
-        append_duration(&text, plan, median);
+        cau_text_say(&text, median == SIM_NEVER ? "the run " : "");
+        forecast_append_duration(&text, &plan->answer);
     }
-    append_interruptions(&text, plan);
+    cau_text_say(&text, "; ");
+    forecast_append_interruptions(&text, &plan->answer);
     output_lead(out, ready ? OUTPUT_GOOD : OUTPUT_BAD, "%s: %s", ready ? "Ready" : "Not ready",
                 text.data);
     for (uint32_t i = 0; i < MIN(plan->obstacles.count, OBSTACLES_MAX); i++) {
@@ -394,7 +347,7 @@ static void output_details(struct output *out, const struct plan *plan, const st
              "cluster works only while it has quorum: a majority of the nodes' votes.");
     plan_output_routine(out, plan, fields);
     output_field(out, "Version", "Caucus " CAUCUS_VERSION);
-    plan_output_timeline(out, plan, false);
+    forecast_output_timeline(out, &plan->answer, PLAN_COMMAND, false);
     if (plan->question.scenario->service_count > 0) {
         output_heading(out, "Downtime of each service");
         forecast_output_services(out, &plan->answer, plan->worst_down);

@@ -94,9 +94,6 @@ void plan_measure_failback(struct plan *plan);
 void plan_output_failback(struct output *out, const struct plan *plan);
 cJSON *plan_failback_to_json(const struct plan *plan);
 
-/* timeline.c: draws the typical run in its first window, or else in the later ones. */
-void plan_output_timeline(struct output *out, const struct plan *plan, bool first);
-
 /* services.c: when each service is interrupted, and where promoted roles end up. */
 void plan_output_outages(struct output *out, const struct plan *plan);
 void plan_output_primaries(struct output *out, const struct plan *plan);

@@ -1,8 +1,8 @@
-/* The typical run of a plan, drawn against the clock: one chart for each window that it uses. */
+/* The typical run, drawn against the clock: one chart for each window that it uses. */
 #include "analysis/chart.h"
 #include "core/cli/calendar.h"
 #include "core/util/file.h"
-#include "sim/cmd/plan/plan.h"
+#include "sim/cmd/forecast/answer.h"
 #include "sim/study/typical.h"
 
 #include <sys/param.h>
@@ -174,7 +174,8 @@ static void draw_part(struct part *part, const struct forecast_stretch *turns, u
     draw_services(part);
 }
 
-static bool output_chart(struct output *out, struct part *part, const char *dir, uint32_t number)
+static bool output_chart(struct output *out, struct part *part, const char *command,
+                         const char *dir, uint32_t number)
 {
     char opens[CAU_MOMENT_MAX], closes[CAU_MOMENT_MAX];
     CAU_OWNED char *why = NULL, *name = xasprintf("timeline%u", number);
@@ -200,16 +201,17 @@ static bool output_chart(struct output *out, struct part *part, const char *dir,
         why = rc != 0 ? xstrdup(strerror(-rc)) : NULL;
     }
     if (why != NULL) {
-        cau_say(PLAN_COMMAND, "note: the page has no timeline: %s", why);
+        cau_say(command, "note: the page has no timeline: %s", why);
         output_paragraph(out, "The timeline could not be drawn: %s.", why);
     }
     return why == NULL;
 }
 
-void plan_output_timeline(struct output *out, const struct plan *plan, bool first)
+void forecast_output_timeline(struct output *out, const struct forecast_answer *answer,
+                              const char *command, bool first)
 {
-    const struct scenario *scenario = plan->question.scenario;
-    const struct forecast_timeline *timeline = &plan->answer.forecast.timeline;
+    const struct scenario *scenario = answer->scenario;
+    const struct forecast_timeline *timeline = &answer->forecast.timeline;
     struct cau_window windows[WINDOWS_MAX];
     uint32_t count =
         scenario->options.window_count == 0
@@ -217,7 +219,7 @@ void plan_output_timeline(struct output *out, const struct plan *plan, bool firs
             : cau_calendar_windows(scenario->options.windows, scenario->options.window_count,
                                    scenario->start_ms, windows, WINDOWS_MAX);
     const char *tmp = getenv("TMPDIR");
-    CAU_OWNED char *dir = xasprintf("%s/caucus-plan-XXXXXX", tmp != NULL ? tmp : "/tmp");
+    CAU_OWNED char *dir = xasprintf("%s/caucus-timeline-XXXXXX", tmp != NULL ? tmp : "/tmp");
     bool made = mkdtemp(dir) != NULL, ok = true; /* otherwise drawing fails with a message */
     for (uint32_t i = 0, drawn = 0; ok && i < MAX(count, 1); i++) {
         struct part part = {.timeline = timeline,
@@ -244,7 +246,7 @@ void plan_output_timeline(struct output *out, const struct plan *plan, bool firs
             break;
         }
         draw_part(&part, turns, turn_count);
-        ok = output_chart(out, &part, dir, ++drawn);
+        ok = output_chart(out, &part, command, dir, ++drawn);
     }
     if (made) {
         cau_remove_tree(dir, false);
