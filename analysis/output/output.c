@@ -179,11 +179,16 @@ void output_lead(struct output *out, enum output_tone tone, const char *format, 
     add_paragraph(out, PARAGRAPH, tag, sanitize(&text));
 }
 
-void output_banner(struct output *out, enum output_tone tone, const char *format, ...)
+const char *output_box_class(enum output_tone tone)
 {
     static const char *const classes[] = {"box good", "box caution", "box bad", "box neutral"};
+    return classes[tone];
+}
+
+void output_banner(struct output *out, enum output_tone tone, const char *format, ...)
+{
     FORMATTED(text, format);
-    output_begin_box(out, classes[tone], NULL);
+    output_begin_box(out, output_box_class(tone), NULL);
     output_lead(out, tone, "%s", text);
     output_end_box(out);
     out->banner_end = ftell(out->page);

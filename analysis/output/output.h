@@ -60,6 +60,9 @@ void output_fold(struct output *out, const char *summary);
 void output_begin_box(struct output *out, const char *class, const char *heading);
 void output_end_box(struct output *out);
 
+/* Returns the class of a box whose border has the color of the tone. */
+const char *output_box_class(enum output_tone tone);
+
 /* Only on the page: an empty line to write on, with its label. */
 void output_blank(struct output *out, const char *label);
 

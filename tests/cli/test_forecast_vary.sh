@@ -83,7 +83,7 @@ jq '.roles[0].service = "<i>db" | del(.expect)' "$scenarios/cases/which-site-fir
 ends 0 forecast names.json --vary site_aware_updating_order=all --runs 10 --out names
 ends 0 forecast names.json --runs 10 --out single
 want "no markup from the scenario" [ "$(cat names/index.html single/index.html | grep -c '<i>')" = 0 ]
-expect_match single/index.html '<dt>Downtime *</dt><dd>&lt;i&gt;db '
+expect_match single/index.html '^<p>&lt;i&gt;db '
 want "a bar only where the rows differ" [ "$(grep -o 'class="bar"' names/index.html | wc -l)" = 3 ]
 ends 65 forecast names.json --out .
 

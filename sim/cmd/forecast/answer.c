@@ -36,7 +36,7 @@ int forecast_answer_make(struct forecast_answer *ret, const struct question *que
                          const struct sim_requirements *required, uint32_t runs)
 {
     char *why = NULL;
-    int code = forecast_answer_sample(ret, question, required, runs, false);
+    int code = forecast_answer_sample(ret, question, required, runs, question->out != NULL);
     if (code != 0) {
         return code;
     }

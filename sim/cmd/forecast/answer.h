@@ -23,7 +23,8 @@ struct forecast_answer {
 int forecast_answer_sample(struct forecast_answer *ret, const struct question *question,
                            const struct sim_requirements *required, uint32_t runs,
                            bool with_timeline);
-/* Also searches for the worst case, and judges the other requirements. */
+/* Also searches for the worst case, and judges the other requirements. With --out, the answer has
+ * its timeline. */
 int forecast_answer_make(struct forecast_answer *ret, const struct question *question,
                          const struct sim_requirements *required, uint32_t runs);
 void forecast_answer_clear(struct forecast_answer *answer);
@@ -69,6 +70,10 @@ void forecast_append_interruptions(struct cau_text *text, const struct forecast_
  * have its timeline. If gnuplot fails, the page says so, and so does a note of `command`. */
 void forecast_output_timeline(struct output *out, const struct forecast_answer *answer,
                               const char *command, bool first);
+
+/* page.c: the text of `caucus forecast`, and its page. Each selects its format in `out`. */
+void forecast_output_text(struct output *out, const struct forecast_answer *answer);
+void forecast_output_page(struct output *out, const struct forecast_answer *answer);
 
 /* json.c: the members that follow those of answer_begin_json. */
 void forecast_json(struct json_writer *json, const struct forecast_answer *answer);

@@ -49,24 +49,9 @@ static int forecast(const struct request *request)
         return code;
     }
     OUTPUT *out = answer_begin(question);
-    required_output(out, answer.required, &answer.assessment);
-    output_field(out, "Forecast", "from %" PRIu32 " simulated runs of cluster %s",
-                 answer.forecast.estimate.runs, answer.scenario->cluster);
-    forecast_output_run(out, &answer);
-    output_field(out, "Worst case", "%s", answer.worst.text != NULL ? answer.worst.text : "");
-    forecast_output_fencing(out, answer.options.scenario);
-    forecast_output_basis(out, &answer);
-    forecast_output_strata(out, &answer.forecast.estimate);
-    uint32_t failing = required_failing_run(answer.required, &answer.forecast.estimate);
-    CAU_OWNED char *replay =
-        failing != UINT32_MAX ? sim_estimate_replay(&answer.options, failing) : NULL;
-    if (replay != NULL) {
-        output_command(out, "Example", replay);
-    }
-    if (answer.scenario->service_count > 0) {
-        output_select(out, OUTPUT_PAGE);
-        output_heading(out, "Services");
-        forecast_output_services(out, &answer, NULL);
+    forecast_output_text(out, &answer);
+    if (question->out != NULL) {
+        forecast_output_page(out, &answer);
     }
     CAU_TEXT(text);
     struct json_writer json = {.out = &text};

@@ -158,6 +158,7 @@ static void output_not_on_canary(const struct answer *answer, enum output_target
         cau_text_printf(answer->text, " and %" PRIu32 " more", count - limit);
     }
     enum output_target previous = output_select(answer->out, target);
+    output_select(answer->out, previous & target);
     end_field(answer, "Untested");
     output_select(answer->out, previous);
 }
