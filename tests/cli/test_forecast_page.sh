@@ -48,6 +48,11 @@ page 0 bad 'All requirements pass. The run succeeds in no ' broken.json --runs 1
 sed '/<\/div>/q' page/index.html >verdict
 expect_match verdict '<dt>Fails</dt><dd>node2'
 
+echo "a node that crashes before its turn has a lane"
+jq '.cluster.quorum = {} | .nodes = 5 | .faults = [{kind: "crash", nodes: ["node1"], at: "1m"}]' pair.json >crash.json
+page 0 bad 'The run succeeds in no ' crash.json --runs 10
+! command -v gnuplot >/dev/null || expect_match page/index.html '>node1<'
+
 echo "each window has a picture"
 jq '.updates[0].install = "20m"' pair.json >slow.json
 page 0 neutral '.*takes 2 windows' slow.json --runs 10 --window 'Sat 22:00-22:40 UTC'

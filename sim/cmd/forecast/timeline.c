@@ -66,7 +66,8 @@ static bool begins_in(const struct part *part, cau_msec at)
     return at >= part->from && at < part->next;
 }
 
-/* Returns when the work on a node begins in this part, or CAU_NEVER; extends `*end` to its end. */
+/* Returns when the work on a node begins in this part, or CAU_NEVER; extends `*end` to its end. A
+ * node that goes down counts from then on, so that the outages it causes have a visible reason. */
 static cau_msec find_work(const struct part *part, const struct cau_lane *lane, cau_msec *end)
 {
     cau_msec begin = CAU_NEVER;
@@ -76,6 +77,8 @@ static cau_msec find_work(const struct part *part, const struct cau_lane *lane, 
         if (begins_in(part, span->from_ms) && step >= CAU_PART_DRAIN && step <= CAU_PART_AFTER) {
             begin = MIN(begin, span->from_ms);
             *end = MAX(*end, span->to_ms);
+        } else if (begins_in(part, span->from_ms) && span->phase == RUN_PHASE_DOWN) {
+            begin = MIN(begin, span->from_ms);
         }
     }
     return begin;
