@@ -47,6 +47,10 @@ night 1
 versions_are app '1 1'
 printed '^Next .*--retry-suspects. installs app=2$'
 ends 0 status root@n1
+printed '^Next .*--retry-suspects. installs app=2$'
+# The advice is the same if only the records of that run were stored.
+grep -rl --include=report.json '"Withheld"' "$paper"/n?/var/lib/caucus/runs | xargs rm
+ends 0 status root@n1
 followed RETRY_SUSPECTS "$tmp/out" 0
 versions_are app '2 2'
 
