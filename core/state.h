@@ -353,7 +353,7 @@ struct cau_lock_state {
     cau_msec at;           /* when to act next, or CAU_NEVER */
     cau_msec since;        /* when this effort began */
     cau_msec confirmed;    /* our last write that succeeded */
-    cau_msec tell_at;      /* a write is due then, unless another comes first; or CAU_NEVER */
+    cau_msec tell_at;      /* a write for `caucus status` is due then; or CAU_NEVER */
     uint64_t op;
     uint64_t epoch; /* ours, once claimed */
     uint8_t step;

@@ -110,7 +110,7 @@ void cau_service_wait(struct cau_core *core, struct cau_node *node, enum cau_rea
         if (why == CAU_WHY_SERVICE_RECOVERING) {
             cau_lock_write_later(core);
         } else {
-            core->lock.tell = true;
+            core->lock.tell_at = core->now;
         }
     }
     if (node->service != service && cau_why_names_service(node->why)) {

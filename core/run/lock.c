@@ -470,9 +470,12 @@ void cau_lock_release(struct cau_core *core)
     step(core, CAU_LOCKS_RELEASING, core->now);
 }
 
+/* A write aborts the cluster's transition, whose further actions then wait for the slowest one in
+ * progress. So a reason to wait is not written while a service is being recovered [SPEC 4.5]. */
 static cau_msec next_write_at(const struct cau_core *core)
 {
-    return cau_msec_min(core->lock.tell_at,
+    bool is_recovering = core->service_down && !core->idle;
+    return cau_msec_min(is_recovering ? CAU_NEVER : core->lock.tell_at,
                         cau_msec_add(core->lock.confirmed, core->plan.lock_heartbeat_ms));
 }
 
