@@ -147,4 +147,22 @@ for operation in promote demote; do
     verdict 1 'down:db<=10m' --nodes n1
     is '.Requirements[0].WorstSeconds | . >= 1800 and . < 1900' true
 done
+
+# A node that boots in 12 s rejoins before it is fenced, so its loss is detected twice.
+cluster 5 "$strip$(service web)" "$(prefers web n1)"
+capture
+jq '.nodes[].boot = "12s"' c.json >quick.json && mv quick.json c.json
+simulate '{kind: "crash", nodes: ["n1"], at: "1m", repair: "1s"}'
+expect_down web 32
+ends 1 verify ./c.json --faults 1 --jobs 1 --nodes n2 --fault-kinds crash --require 'down:web<=30s'
+
+# The run reports why it waits only after the recovery: its write would hold up web for the start of the database.
+cluster 3 "$strip$(clone db promotable=true)$(service fs)$(service web)" \
+    "$(prefers db-clone n1 && prefers fs n2 && with web fs && after web fs)"
+capture
+jq '.cluster.fencing.delay = "30s" | .nodes[].boot = "15s" | (.roles[] | select(.service == "db") | .start) = "50s"
+    | (.roles[] | select(.service == "fs") | .start) = "20s"' c.json >slow.json && mv slow.json c.json
+run '.coordinators = [{name: "run"}] + .coordinators |
+    .faults = [{kind: "crash", nodes: ["n2"], when: {node: "n3", state: "Restarting", after: "1s"}, repair: "never"}]' --nodes n3
+expect_down web 81
 finish "dependencies and configured waits hold after a fault"

@@ -32,4 +32,10 @@ struct scenario_dist {
     uint32_t count;
 };
 
+/* Returns the usual duration, or for a range or a list the first one. */
+static inline sim_nsec scenario_dist_usual(const struct scenario_dist *dist)
+{
+    return dist->law == LAW_EMPIRICAL || dist->law == LAW_SEQUENCE ? dist->values[0] : dist->a;
+}
+
 #endif

@@ -51,9 +51,7 @@ static bool can_occur(const struct scenario *scenario, enum scenario_fault_kind 
 static bool has_quick_boot(const struct scenario *scenario)
 {
     for (uint32_t i = 0; i < scenario->node_count; i++) {
-        const struct scenario_dist *boot = &scenario->nodes[i].boot;
-        bool is_listed = boot->law == LAW_EMPIRICAL || boot->law == LAW_SEQUENCE;
-        sim_nsec usual = is_listed ? boot->values[0] : boot->a; /* or the shortest */
+        sim_nsec usual = scenario_dist_usual(&scenario->nodes[i].boot);
         if (usual / 2 + scenario->start_delay / 2 < scenario->detection) {
             return true;
         }

@@ -7,6 +7,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #define MSEC   INT64_C(1000000)
 #define MINUTE (60 * VERIFY_SECOND)
@@ -133,11 +134,41 @@ static void add(const struct builder *builder, enum verify_kind kind, uint32_t t
     catalog->kinds |= 1u << kind;
 }
 
+/* Returns a loss of power after which the node rejoins before it is fenced, as after
+ * verify_rejoining_cut; or 0 if it boots too slowly for that. */
+static sim_nsec find_rejoining_outage(const struct scenario *scenario, uint32_t index)
+{
+    const struct scenario_node *node = &scenario->nodes[index];
+    /* In milliseconds, so that the sums cannot overflow. */
+    cau_msec boot =
+        (scenario_dist_usual(&node->boot) + scenario->start_delay) / MSEC + scenario->join / MSEC;
+    cau_msec fenced = (scenario->detection + scenario->decide_after) / MSEC +
+                      (scenario->fencing_delay + node->fencing_delay) / MSEC;
+    cau_msec outage = MAX(verify_rejoining_cut(scenario) / MSEC - boot, VERIFY_SECOND / MSEC);
+    return outage + boot < fenced ? outage * MSEC : 0;
+}
+
+/* Returns the duration of a fault whose victim rejoins before it is fenced, or 0. */
+static sim_nsec find_rejoining_duration(const struct scenario *scenario, enum verify_kind kind,
+                                        uint32_t target)
+{
+    if (kind == VERIFY_ISOLATE || kind == VERIFY_SITE_LINK) {
+        return verify_rejoining_cut(scenario);
+    }
+    sim_nsec longest = 0;
+    for (uint32_t node = 0; kind == VERIFY_SITE_POWER && node < scenario->node_count; node++) {
+        if (scenario->nodes[node].site == target) {
+            longest = MAX(longest, find_rejoining_outage(scenario, node));
+        }
+    }
+    return kind == VERIFY_CRASH ? find_rejoining_outage(scenario, target) : longest;
+}
+
 static void add_each_duration(const struct builder *builder, enum verify_kind kind, uint32_t target)
 {
-    if ((kind == VERIFY_ISOLATE || kind == VERIFY_SITE_LINK) && builder->scenario->fencing &&
-        builder->catalog->duration_count > 1) {
-        add(builder, kind, target, 1, verify_rejoining_cut(builder->scenario));
+    sim_nsec rejoining = find_rejoining_duration(builder->scenario, kind, target);
+    if (rejoining > 0 && builder->scenario->fencing && builder->catalog->duration_count > 1) {
+        add(builder, kind, target, 1, rejoining);
     }
     for (uint32_t i = 0; i < builder->catalog->duration_count; i++) {
         add(builder, kind, target, 0, builder->catalog->durations[i]);

@@ -12,6 +12,7 @@
 /* The `target` of a fault is a node, an update or a site, as its cause says. Its `detail` is:
  *
  *     ISOLATE, SITE_LINK   1 for verify_rejoining_cut
+ *     CRASH, SITE_POWER    likewise 1 if a node is back before it is fenced
  *     UPDATE_FAILS         how often it fails on each node, 0 for always
  *     UPDATE_BREAKS        a service
  *     FAILED_STOP, _START  a service; likewise _PROMOTION and _DEMOTION
