@@ -147,6 +147,7 @@ static void test_resumes_keep_their_order(void)
 static void test_one_what_if_at_a_time(void)
 {
     begin_locked(3);
+    observe();   /* a drain is only sent once every helper has connected and reported */
     fake_lock(); /* nobody answers meanwhile */
     uint64_t first = submit(on(CAU_ACT_SUSPEND, 0)), second = submit(on(CAU_ACT_SUSPEND, 1));
     CU_ASSERT_EQUAL(rig.backend->ops->step, OP_WHAT_IF);
