@@ -31,7 +31,7 @@ static const struct cau_flag flag_list[] = {
      "requirements need]",
      CAU_FLAG_NUMBER(request, runs, 10, SIM_RUNS_MAX)},
     {"--out", "DIR",
-     "also write the results to DIR, as index.html and as JSON; with --vary, also a chart",
+     "also write the results to DIR, as JSON and as the page index.html, with a chart",
      CAU_FLAG_TEXT, CAU_FLAG_AT(question, out)},
     QUESTION_DETAILS_FLAG("comparison"),
     QUESTION_FLAGS,
