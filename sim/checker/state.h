@@ -246,9 +246,8 @@ struct judged_node {
     struct judged_copy {
         sim_nsec caught_up_at; /* 0: it has never lagged */
         bool lags, promoted, lost_writes;
-        bool drained;       /* by the current run, and it has not caught up since */
-        bool outlasted_run; /* a run has ended since its drain, before it could be seen in sync */
-    } copy;                 /* its replica */
+        bool drained; /* by the current run, and it has not caught up since */
+    } copy;           /* its replica */
     struct judged_run {
         sim_nsec crashed_at;  /* first, after the run had changed and returned it; or SIM_NEVER */
         const char *skipped;  /* the check that it has succeeded without, or NULL */
@@ -292,12 +291,14 @@ struct judge_state {
     sim_nsec primary_left_at;     /* the latest demotion or loss of one */
     sim_nsec writes_lost_at;      /* by the first promotion of a drained copy that lagged; or 0 */
     bool promoted_unmeasured;     /* a copy was promoted that may not have been seen to catch up */
-    uint32_t failed_monitors;     /* in all runs */
-    uint32_t idle_windows;        /* since a node was last worked on or judged */
-    uint32_t takeovers;           /* in that time */
-    uint32_t holder;              /* the coordinator at locked_at */
-    bool idle_unsaved;            /* the last of idle_windows counts only once its rest is stored */
-    bool idle_window;             /* the current one counts for that */
+    bool left_unconfirmed;     /* the last run left a copy that the next must take for outdated */
+    bool promoted_unconfirmed; /* and the primary has changed since */
+    uint32_t failed_monitors;  /* in all runs */
+    uint32_t idle_windows;     /* since a node was last worked on or judged */
+    uint32_t takeovers;        /* in that time */
+    uint32_t holder;           /* the coordinator at locked_at */
+    bool idle_unsaved;         /* the last of idle_windows counts only once its rest is stored */
+    bool idle_window;          /* the current one counts for that */
     bool has_result, observed, freed_by_holder;
     bool left_work; /* the run was not stopped, but ran out of time or withheld updates */
     bool happened[SIM_EVENTS]; /* by kind of event */

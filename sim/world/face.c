@@ -124,6 +124,7 @@ void sim_world_role(const struct sim_world *w, uint32_t role, struct sim_role_tr
                                    .in_sync = r->in_sync,
                                    .outdated_at = r->outdated_at,
                                    .banned = cau_ban_is_in_force(r->ban),
+                                   .hold_unconfirmed = r->hold_unconfirmed,
                                    .promoted_lagging = r->promoted_lagging,
                                    .demotion = r->demotion};
 }

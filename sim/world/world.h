@@ -255,6 +255,7 @@ struct sim_role_truth {
     bool ready;            /* as counted in sim_service_truth */
     bool in_sync;          /* of a replica */
     bool banned;           /* by a run, as an outdated copy */
+    bool hold_unconfirmed; /* it has a hold, and no run has seen it catch up */
     bool promoted_lagging; /* at some time, while it was not in sync */
     uint8_t demotion;      /* enum sim_demotion, while it is being demoted */
 };

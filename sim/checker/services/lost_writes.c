@@ -9,11 +9,19 @@ static bool was_always_watched(const struct sim_checker *c)
            !c->judge.happened[SIM_COORDINATOR_DIED] && !c->judge.happened[SIM_QUORUM_LOST];
 }
 
-/* Returns whether a run has ended before it could see some copy in sync. */
+/* Returns whether the next run must take some copy for outdated without having seen it: its hold is
+ * unconfirmed, or it is left in a run's standby [SPEC 9.24, 9.25]. */
 static bool has_unconfirmed_copy(const struct sim_checker *c)
 {
-    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        if (c->judged[n].copy.outlasted_run) {
+    for (uint32_t i = 0; i < c->scenario->role_count; i++) {
+        struct sim_role_truth role;
+        struct sim_node_truth node;
+        if (!c->scenario->roles[i].promotable) {
+            continue;
+        }
+        sim_world_role(c->judge.world, i, &role);
+        sim_world_node(c->judge.world, c->scenario->roles[i].node, &node);
+        if (role.hold_unconfirmed || node.standby == CAU_STANDBY_OURS) {
             return true;
         }
     }
@@ -47,8 +55,7 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
             copy->caught_up_at != 0 &&
             (copy->caught_up_at >= c->judge.primary_left_at - checker_slack(c) ||
              c->has_impairments);
-        /* The next run knows only that a hold was left, and that the primary has changed. */
-        c->judge.promoted_unmeasured |= has_unconfirmed_copy(c);
+        c->judge.promoted_unconfirmed |= c->judge.left_unconfirmed;
         if (!copy->lost_writes && copy->drained && c->scenario->roles[index].probed &&
             role.promoted_lagging && c->judge.writes_lost_at == 0 &&
             c->judge.locked_at != SIM_NEVER) {
@@ -87,7 +94,6 @@ void lost_writes_event(struct sim_checker *c, const struct sim_event *event)
         }
     } else if (event->kind == SIM_SUSPENDED) {
         c->judged[event->node].copy.drained = true;
-        c->judged[event->node].copy.outlasted_run = false;
         if (was_always_watched(c) && violates(c, RULE_S94, is_loss_known(c, event->sent_at))) {
             checker_violation(c, event->at, "S94: %s is drained although writes were lost",
                               node_name(c, event->node));
@@ -98,8 +104,8 @@ void lost_writes_event(struct sim_checker *c, const struct sim_event *event)
 void lost_writes_check_result(struct sim_checker *c, const struct cau_record *result)
 {
     bool is_noted = (result->notes & CAU_NOTE_LAGGING_PROMOTED) != 0;
-    bool may_be_true =
-        sim_world_stale_promotion(c->judge.world) != CAU_NO_NODE || c->judge.promoted_unmeasured;
+    bool may_be_true = sim_world_stale_promotion(c->judge.world) != CAU_NO_NODE ||
+                       c->judge.promoted_unmeasured || c->judge.promoted_unconfirmed;
     enum sim_exemption unseen = exempt_if(!was_always_watched(c), EXEMPT_RECENT_FAULT);
     if (violates_unless(c, RULE_S74, is_noted && !may_be_true, unseen)) {
         checker_violation(c, c->now, "S74: LaggingPromoted is noted, but did not happen");
@@ -118,10 +124,9 @@ void lost_writes_check_result(struct sim_checker *c, const struct cau_record *re
         checker_violation(c, c->now, "S94: the run succeeds although writes may be lost");
     }
     c->judge.writes_lost_at = 0;
+    c->judge.left_unconfirmed = has_unconfirmed_copy(c);
+    c->judge.promoted_unconfirmed &= c->judge.left_unconfirmed;
     for (uint32_t n = 0; n < c->scenario->node_count; n++) {
-        struct judged_copy *copy = &c->judged[n].copy;
-        copy->outlasted_run = copy->lags || (copy->caught_up_at != 0 &&
-                                             copy->caught_up_at >= c->now - checker_slack(c));
-        copy->drained = false;
+        c->judged[n].copy.drained = false;
     }
 }
