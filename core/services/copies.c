@@ -51,11 +51,26 @@ static enum cau_copy_state infer_state(const struct cau_copy *copy,
     return copy->instance & CAU_INSTANCE_BEHIND ? CAU_COPY_OUTDATED : CAU_COPY_CURRENT;
 }
 
+/* A score can date from before the copy's stop until its monitor has run. A hold covers that time,
+ * but a ban of promotion stands in for a hold that would be outweighed. */
+static void update_score_age(struct cau_copy_record *record, const struct cau_copy *copy,
+                             const struct cau_service *service, cau_msec now)
+{
+    if (!service->score_proves_sync || copy->ban != CAU_BAN_PROMOTION ||
+        !(copy->instance & CAU_INSTANCE_RUNNING)) {
+        record->score_fresh_at = 0;
+    } else if (record->score_fresh_at == 0) {
+        record->score_fresh_at = now + service->monitor_ms;
+    }
+}
+
 /* A running copy does not become outdated by a measurement, because every replica looks
  * disconnected while its primary stops. */
 static void update_state(struct cau_copy_record *record, const struct cau_copy *copy,
-                         const struct cau_service *service, const struct primaries *primaries)
+                         const struct cau_service *service, const struct primaries *primaries,
+                         cau_msec now)
 {
+    update_score_age(record, copy, service, now);
     if (record->state == CAU_COPY_UNKNOWN) {
         record->state = (uint8_t)infer_state(copy, service, primaries);
     }
@@ -65,7 +80,8 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
                                      !service->score_proves_sync;
         record->state = CAU_COPY_CURRENT;
     } else if (copy->instance & CAU_INSTANCE_RUNNING) {
-        if (primaries->online > 0 && copy->online && !(copy->instance & CAU_INSTANCE_BEHIND)) {
+        if (primaries->online > 0 && copy->online && !(copy->instance & CAU_INSTANCE_BEHIND) &&
+            now >= record->score_fresh_at) {
             record->state = CAU_COPY_CURRENT;
         }
     } else if (copy->in_service && service->now.running >= service->configured) {
@@ -108,7 +124,7 @@ static enum cau_ban choose_ban(const struct cau_copy_record *record, const struc
 }
 
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
-                       uint32_t count, const struct cau_service *service)
+                       uint32_t count, const struct cau_service *service, cau_msec now)
 {
     if (!service->serves || service->configured < 2 || service->stateless) {
         memset(records, 0, count * sizeof *records);
@@ -119,7 +135,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
          hold_has_lapsed = false;
     for (uint32_t i = 0; i < count; i++) {
         bool was_current = records[i].state == CAU_COPY_CURRENT;
-        update_state(&records[i], &copies[i], service, &primaries);
+        update_state(&records[i], &copies[i], service, &primaries, now);
         records[i].dropped_out = (was_current || records[i].dropped_out) &&
                                  records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
         records[i].stopped_by_run =

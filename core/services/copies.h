@@ -53,10 +53,12 @@ enum cau_copy_state { CAU_COPY_UNKNOWN, CAU_COPY_CURRENT, CAU_COPY_OUTDATED };
 
 /* What a coordinator has concluded about one copy. It starts as all zero. */
 struct cau_copy_record {
-    uint8_t state;       /* enum cau_copy_state */
-    uint8_t ban;         /* enum cau_ban: what it needs. No standby may end while it has another. */
-    bool needs_hold;     /* before its present ban is eased to that */
-    bool awaits_primary; /* it is outdated, and has nothing to catch up with */
+    cau_msec
+        score_fresh_at; /* it runs under a ban of promotion, and its score counts from then; or 0 */
+    uint8_t state;      /* enum cau_copy_state */
+    uint8_t ban;        /* enum cau_ban: what it needs. No standby may end while it has another. */
+    bool needs_hold;    /* before its present ban is eased to that */
+    bool awaits_primary;    /* it is outdated, and has nothing to catch up with */
     bool promotion_waits;   /* it can catch up, and is banned from promotion until then */
     bool promoted_outdated; /* at some time */
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
@@ -72,7 +74,7 @@ struct cau_copy_record {
 
 /* Updates the records of all `count` copies of a service from a view that has quorum. */
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
-                       uint32_t count, const struct cau_service *service);
+                       uint32_t count, const struct cau_service *service, cau_msec now);
 
 /* Call this instead while the cluster cannot be seen, since a primary may come and go meanwhile. */
 void cau_copy_lose_sight(struct cau_copy_record *record);

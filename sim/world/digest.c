@@ -473,6 +473,10 @@ static void rewrite_coordinator(const struct reader *reader, uint32_t index)
     c->votes_of = c->votes_of == w->membership;
     sim_time_shift(&c->view.seen_at, reader->clock);
     sim_time_shift(&c->told.seen_at, reader->clock);
+    struct cau_copy_record *records = copy_records(copy) + (size_t)index * w->copy_count;
+    for (uint32_t i = 0; i < w->copy_count; i++) {
+        sim_time_shift(&records[i].score_fresh_at, reader->clock);
+    }
     rename_rings(w, &c->view);
     rename_rings(w, &c->told);
     for (uint32_t i = 0; i < TIMER_KINDS - TIMER_LOOK; i++) {

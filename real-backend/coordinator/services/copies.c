@@ -172,7 +172,7 @@ static void update_service(struct copy_tracker *tracker, const struct guard *gua
     for (uint32_t i = 0; i < count; i++) {
         copies[i] = describe_copy(guard, i, index);
     }
-    cau_copies_update(tracked->records, copies, count, &guard->rows[index]);
+    cau_copies_update(tracked->records, copies, count, &guard->rows[index], now);
     for (uint32_t i = 0; i < count; i++) {
         if (tracked->records[i].state == CAU_COPY_OUTDATED &&
             before[i].state != CAU_COPY_OUTDATED) {

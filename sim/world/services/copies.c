@@ -175,7 +175,8 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
         before[i] = records[i];
     }
     sim_baseline_describe(w, coordinator, service, &row);
-    cau_copies_update(records, copies(w), s->role_count, &row);
+    cau_copies_update(records, copies(w), s->role_count, &row,
+                      sim_world_clock(w, coordinator, w->now));
     for (uint32_t i = 0; i < s->role_count; i++) {
         if (may_write && records[i].is_confirmed) {
             roles(w)[s->roles[i]].hold_unconfirmed = roles(w)[s->roles[i]].hold_lapsed = false;

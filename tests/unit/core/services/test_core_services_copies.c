@@ -16,6 +16,7 @@ enum {
 #define DOWN    COPY(.online = false)
 
 static struct cau_service service;
+static cau_msec now = 1000;
 static struct cau_copy_record records[2]; /* the tests are about the first */
 
 static void start_coordinator(void)
@@ -30,7 +31,7 @@ static uint8_t see(struct cau_copy own, struct cau_copy peer)
 {
     service.now.running = (own.instance != 0) + (uint32_t)(peer.instance != 0);
     service.now.promoted = (own.instance == PRIMARY) + (uint32_t)(peer.instance == PRIMARY);
-    cau_copies_update(records, (struct cau_copy[]){own, peer}, 2, &service);
+    cau_copies_update(records, (struct cau_copy[]){own, peer}, 2, &service, now);
     return records[0].ban;
 }
 
@@ -51,6 +52,20 @@ static void ban_lasts_until_a_primary_stays(void)
     CU_ASSERT_EQUAL(see(banned, UP(PRIMARY, .strands_follower = true)), CAU_BAN_PROMOTION);
     CU_ASSERT_EQUAL(see(banned, UP(PRIMARY)), CAU_BAN_NONE);
     CU_ASSERT_TRUE(records[0].needs_hold);
+}
+
+static void old_score_lifts_no_ban(void)
+{
+    drain_replica();
+    service.score_proves_sync = true;
+    service.monitor_ms = 30000;
+    const struct cau_copy own = UP(REPLICA, .ban = CAU_BAN_PROMOTION),
+                          peer = UP(PRIMARY, .strands_follower = true);
+    CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_PROMOTION);
+    now += 29999;
+    CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_PROMOTION);
+    now++;
+    CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_NONE);
 }
 
 static void exceptions_have_no_ban(void)
@@ -204,6 +219,7 @@ static void intended_lack_of_a_primary_is_no_obstacle(void)
 
 static const struct unit_test tests[] = {
     {"a ban lasts until a primary stays", ban_lasts_until_a_primary_stays},
+    {"an old score lifts no ban", old_score_lifts_no_ban},
     {"exceptions have no ban", exceptions_have_no_ban},
     {"a drained primary is current while it is watched", drained_primary_is_current_while_watched},
     {"a successor uses the note", successor_uses_the_note},
