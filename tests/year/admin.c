@@ -264,7 +264,8 @@ static void take_step(struct admin *admin, struct sim_play *play, struct advice 
 
 /* ---- judging it ---- */
 
-/* Returns a text that changes with the nodes' packages and marks; malloc'd. */
+/* Returns a text that changes with the nodes' packages and marks, and when a run has reported a
+ * loss of writes that stops no further run; malloc'd. */
 static char *describe_progress(const struct sim_world *w)
 {
     const struct cau_incidents store = sim_incidents(w);
@@ -279,6 +280,9 @@ static char *describe_progress(const struct sim_world *w)
                             incident != NULL ? incident->failures : 0u,
                             incident != NULL ? incident->cause.service : 0u);
         }
+    }
+    for (uint32_t i = 0; i < w->scenario->role_count; i++) {
+        cau_text_printf(&text, "%d", roles(w)[i].hold_unconfirmed);
     }
     return cau_text_take(&text);
 }
