@@ -53,12 +53,12 @@ enum cau_copy_state { CAU_COPY_UNKNOWN, CAU_COPY_CURRENT, CAU_COPY_OUTDATED };
 
 /* What a coordinator has concluded about one copy. It starts as all zero. */
 struct cau_copy_record {
-    cau_msec
-        score_fresh_at; /* it runs under a ban of promotion, and its score counts from then; or 0 */
-    uint8_t state;      /* enum cau_copy_state */
-    uint8_t ban;        /* enum cau_ban: what it needs. No standby may end while it has another. */
-    bool needs_hold;    /* before its present ban is eased to that */
-    bool awaits_primary;    /* it is outdated, and has nothing to catch up with */
+    /* It runs under a ban of promotion, and its score counts from this time; or 0. */
+    cau_msec score_fresh_at;
+    uint8_t state;       /* enum cau_copy_state */
+    uint8_t ban;         /* enum cau_ban: what it needs. No standby may end while it has another. */
+    bool needs_hold;     /* before its present ban is eased to that */
+    bool awaits_primary; /* it is outdated, and has nothing to catch up with */
     bool promotion_waits;   /* it can catch up, and is banned from promotion until then */
     bool promoted_outdated; /* at some time */
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
@@ -70,6 +70,7 @@ struct cau_copy_record {
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
     bool lacks_hold;        /* that, and the run answers for the primary that it could displace */
     bool held_for_failure;  /* it has, or is about to get, that hold */
+    uint8_t zero;           /* in place of padding: records are compared as bytes */
 };
 
 /* Updates the records of all `count` copies of a service from a view that has quorum. */
