@@ -157,8 +157,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
                                   : CAU_BAN_NONE;
         records[i].awaits_primary =
             outdated && primaries.staying == 0 && !service->stopped && !service->demoted;
-        records[i].needs_hold =
-            outdated && primaries.staying > 0 && copies[i].online && copies[i].ban != CAU_BAN_NONE;
+        records[i].needs_hold = outdated && primaries.staying > 0 && copies[i].ban != CAU_BAN_NONE;
         records[i].promotion_waits =
             copies[i].ban == CAU_BAN_PROMOTION && copies[i].in_service && primaries.staying > 0;
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);

@@ -54,6 +54,13 @@ static void ban_lasts_until_a_primary_stays(void)
     CU_ASSERT_TRUE(records[0].needs_hold);
 }
 
+static void absent_copy_gets_a_hold_for_its_ban(void)
+{
+    drain_replica();
+    CU_ASSERT_EQUAL(see(COPY(.ban = CAU_BAN_INSTANCE), UP(PRIMARY)), CAU_BAN_NONE);
+    CU_ASSERT_TRUE(records[0].needs_hold);
+}
+
 static void old_score_lifts_no_ban(void)
 {
     drain_replica();
@@ -219,6 +226,7 @@ static void intended_lack_of_a_primary_is_no_obstacle(void)
 
 static const struct unit_test tests[] = {
     {"a ban lasts until a primary stays", ban_lasts_until_a_primary_stays},
+    {"an absent copy gets a hold for its ban", absent_copy_gets_a_hold_for_its_ban},
     {"an old score lifts no ban", old_score_lifts_no_ban},
     {"exceptions have no ban", exceptions_have_no_ban},
     {"a drained primary is current while it is watched", drained_primary_is_current_while_watched},
