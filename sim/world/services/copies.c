@@ -67,11 +67,10 @@ void sim_copy_set_ban(struct sim_world *w, uint32_t role, enum cau_ban ban)
 
 /* ---- records ---- */
 
-/* Is the primary down or out of reach, although the cluster has not missed it yet? */
-static bool is_primary_silent(const struct sim_world *w, uint32_t coordinator, uint32_t service)
+/* Is the copy down or out of reach, although the cluster has not missed it yet? */
+static bool is_silent(const struct sim_world *w, uint32_t coordinator, uint32_t role)
 {
-    uint32_t primary = sim_find_primary(w, &w->scenario->services[service]);
-    uint32_t node = primary != NONE ? roles(w)[primary].node : NONE;
+    uint32_t node = role != NONE ? roles(w)[role].node : NONE;
 
     return node != NONE && !(nodes(w)[node].running && sim_connected_place(w, coordinator, node));
 }
@@ -92,6 +91,8 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
                                      uint32_t role)
 {
     const struct role *r = &roles(w)[role];
+    const struct scenario_service *service =
+        &w->scenario->services[w->scenario->roles[role].service];
     uint32_t node = r->node != NONE ? r->node : w->scenario->roles[role].node;
     const struct node *n = &nodes(w)[node];
     bool online = sim_part(w, node) == sim_part(w, observer) && n->fence_state != FENCE_RUNNING &&
@@ -105,7 +106,8 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
         online = false;
     }
     if (w->scenario->roles[role].probed && r->counted != 0 && r->phase != REPLICA_PROMOTED &&
-        is_primary_silent(w, coordinator, w->scenario->roles[role].service)) {
+        (is_silent(w, coordinator, role) ||
+         is_silent(w, coordinator, sim_find_primary(w, service)))) {
         instance |= CAU_INSTANCE_BEHIND | CAU_INSTANCE_UNANSWERED;
     }
     return (struct cau_copy){
