@@ -96,13 +96,14 @@ static enum cau_reason service_loss(const struct cau_core *core, const struct ca
         return CAU_WHY_NONE;
     }
     enum cau_reason maintenance = cau_maintenance_reason(core, node);
-    if (maintenance != CAU_WHY_NONE) { /* it neither raises a doubt nor ends one */
+    enum cau_reason lacks = cau_node_lacks(core, node);
+    /* Maintenance neither raises a doubt nor ends one. Daemons are no resources of the cluster. */
+    if (maintenance != CAU_WHY_NONE && lacks != CAU_WHY_DAEMON_FAILED) {
         return node->stored.in_doubt ? maintenance : CAU_WHY_NONE;
     }
     /* Until an unclean node is fenced, the cluster starts nothing that may still run there. */
     bool lost =
         facts->instance_lost != 0 && core->unclean_count == 0 && facts->standby == CAU_STANDBY_NO;
-    enum cau_reason lacks = cau_node_lacks(core, node);
     if (lacks != CAU_WHY_NONE && (!lost || lacks != CAU_WHY_NODE_UNVERIFIED)) {
         return lacks;
     }
