@@ -646,6 +646,9 @@ void judge_record(struct sim_checker *c, const struct cau_record *record)
 {
     if (run_options(c)->what_if || run_options(c)->force_recovery) {
         c->judge.has_result = false;
+        if (record->type == CAU_REC_CLUSTER_RESULT && (record->notes & CAU_NOTE_LAGGING_PROMOTED)) {
+            c->judge.writes_lost_at = 0; /* the next run need not report it again */
+        }
         return;
     }
     if (record->transient || record->type == CAU_REC_NODE_RESULT) {

@@ -246,8 +246,9 @@ struct judged_node {
     struct judged_copy {
         sim_nsec caught_up_at; /* 0: it has never lagged */
         bool lags, promoted, lost_writes;
-        bool drained; /* by the current run, and it has not caught up since */
-    } copy;           /* its replica */
+        bool primary_was_unclean; /* when it caught up */
+        bool drained;             /* by the current run, and it has not caught up since */
+    } copy;                       /* its replica */
     struct judged_run {
         sim_nsec crashed_at;  /* first, after the run had changed and returned it; or SIM_NEVER */
         const char *skipped;  /* the check that it has succeeded without, or NULL */

@@ -44,6 +44,7 @@ void sim_world_node(const struct sim_world *w, uint32_t node, struct sim_node_tr
                                    .clean = (n->running || n->left_clean) &&
                                             !sim_node_is_unclean(w, node),
                                    .to_be_fenced = is_to_be_fenced(w, node),
+                                   .unclean = sim_node_is_unclean(w, node),
                                    .unfenced = n->fence_state == FENCE_FAILED,
                                    .blocked = sim_node_is_blocked(w, node),
                                    .shut_down = n->shut_down,

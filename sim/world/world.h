@@ -230,6 +230,7 @@ struct sim_node_truth {
     bool quorate;               /* in its own view, and true of its votequorum */
     bool clean;                 /* running, or off in an orderly way, or confirmed off */
     bool to_be_fenced;          /* it is not clean, and nothing starts before it is fenced */
+    bool unclean;               /* a failed operation has asked for its fencing */
     bool unfenced;              /* fencing has failed, and nobody has confirmed it */
     bool blocked;               /* a role has failed on it, and waits for a cleanup */
     bool shut_down, old_kernel; /* as in struct cau_node_facts */

@@ -41,6 +41,17 @@ static bool has_new_second_primary(const struct sim_checker *c, sim_nsec now)
     return false;
 }
 
+static bool has_unclean_primary(const struct sim_checker *c)
+{
+    for (uint32_t n = 0; n < c->scenario->node_count; n++) {
+        const struct sim_node_truth node = actual_node(c->judge.world, n);
+        if (node.roles_promoted > 0 && node.unclean) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_replica_changed(struct sim_checker *c, const struct sim_event *event, uint32_t index)
 {
     struct judged_copy *copy = &c->judged[event->node].copy;
@@ -50,11 +61,11 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
         return;
     }
     if (role.promoted && !copy->promoted) {
-        /* Replication can be measured only until the primary goes. */
+        /* Replication can be measured only until the primary goes, or its node is unclean. */
         c->judge.promoted_unmeasured |=
             copy->caught_up_at != 0 &&
             (copy->caught_up_at >= c->judge.primary_left_at - checker_slack(c) ||
-             c->has_impairments);
+             copy->primary_was_unclean || c->has_impairments);
         c->judge.promoted_unconfirmed |= c->judge.left_unconfirmed;
         if (!copy->lost_writes && copy->drained && c->scenario->roles[index].probed &&
             role.promoted_lagging && c->judge.writes_lost_at == 0 &&
@@ -72,6 +83,7 @@ static void on_replica_changed(struct sim_checker *c, const struct sim_event *ev
     bool lags_from_start = !c->scenario->roles[index].in_sync && copy->caught_up_at == 0;
     if ((copy->lags || lags_from_start) && role.in_sync) {
         copy->caught_up_at = event->at;
+        copy->primary_was_unclean = has_unclean_primary(c);
         copy->drained = false;
     }
     copy->lags = !role.in_sync;
