@@ -55,6 +55,8 @@ fault auto-updates node3 'touch /usr/bin/unattended-upgrade
 fault sources node1 'echo deb http://me:secret@mirror.invalid/secret0123456789/debian stable main >/etc/apt/sources.list.d/more.list' \
     'rm /etc/apt/sources.list.d/more.list'
 fault restart node2 'ln -s /dev/null /etc/systemd/system/reboot.target' 'rm /etc/systemd/system/reboot.target'
+fault boot-files node2 'sed -i.sound "/^quorum/,/^}/d" /etc/corosync/corosync.conf' \
+    'mv /etc/corosync/corosync.conf.sound /etc/corosync/corosync.conf'
 fault proxy node3 'echo "Acquire::http::Proxy \"http://me:secret/a?b@proxy.invalid:3128/\";" >/etc/apt/apt.conf.d/proxy' \
     'rm /etc/apt/apt.conf.d/proxy'
 fault undo-store node1 'mkdir -p /var/lib/caucus/undo; chmod 777 /var/lib/caucus/undo' 'chmod 700 /var/lib/caucus/undo'
