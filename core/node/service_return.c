@@ -256,7 +256,8 @@ static enum cau_failback failback_mode(const struct cau_core *core, const struct
 {
     enum cau_failback mode = (enum cau_failback)core->plan.policy.failback;
     bool away = node->facts.roles_away > 0;
-    if (!cau_failback_is_deferred(core, node) || !(away || node->step.failback_due)) {
+    /* What has deferred it may be gone by now, such as the hold of a node without a note. */
+    if (!node->step.failback_due && !(away && cau_failback_is_deferred(core, node))) {
         return CAU_FAILBACK_LATER;
     }
     if (cau_migration_forbids_failback(core)) {
