@@ -71,8 +71,9 @@ phase lint-shell shell
 phase lint-perl perl_scripts
 phase lint-python find real-backend tests -name '*.py' -exec pyflakes3 '{}' +
 phase lint-types mypy --strict --cache-dir "$logs/lint/mypy" tests/runner
+# With a cache, mypy 1.0 can take the "type: ignore" of an import for unused.
 phase lint-ansible-types env MYPYPATH=real-backend/dist/ansible mypy --strict --ignore-missing-imports \
-    --explicit-package-bases --cache-dir "$logs/lint/mypy" real-backend/dist/ansible/plugins
+    --explicit-package-bases --cache-dir /dev/null real-backend/dist/ansible/plugins
 phase lint-ansible ansible_collection
 phase lint-js javascript
 phase lint-c c_files
