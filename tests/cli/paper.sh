@@ -18,8 +18,9 @@ fi
 . tests/golden/rig.sh
 trap - EXIT
 hostname desk
-# crm_simulate takes an ordinary user in these namespaces for root, and writes its scratch files to root's directory.
-if [ -d /var/lib/pacemaker ] && [ ! -w /var/lib/pacemaker/cib ]; then
+# As root, crm_simulate works on /var/lib/pacemaker/cib/shadow.PID. An ordinary user cannot write there, and tests that
+# run side by side have the same process ids in their namespaces.
+if [ -d /var/lib/pacemaker ]; then
     mount -t tmpfs tmpfs /var/lib/pacemaker
     mkdir /var/lib/pacemaker/cib
 fi
