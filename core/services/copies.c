@@ -11,12 +11,17 @@ struct primaries {
     uint32_t stranding; /* any other copy that could be promoted would replace them */
 };
 
+static bool is_listed_as_primary(const struct cau_copy *copy)
+{
+    return (copy->instance & CAU_INSTANCE_PROMOTED) || copy->failed_as_primary;
+}
+
 static struct primaries count_primaries(const struct cau_copy *copies, uint32_t count)
 {
     struct primaries primaries = {0};
     for (uint32_t i = 0; i < count; i++) {
+        primaries.listed += is_listed_as_primary(&copies[i]);
         if (copies[i].instance & CAU_INSTANCE_PROMOTED) {
-            primaries.listed++;
             primaries.online += copies[i].online;
             bool stays = copies[i].online && !copies[i].drained && !copies[i].will_be_demoted;
             primaries.staying += stays;
@@ -74,7 +79,7 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
     if (record->state == CAU_COPY_UNKNOWN) {
         record->state = (uint8_t)infer_state(copy, service, primaries);
     }
-    if (copy->instance & CAU_INSTANCE_PROMOTED) {
+    if (is_listed_as_primary(copy)) {
         /* Beside another primary, as with Galera, the promotion is how a copy catches up. */
         record->promoted_outdated |= record->state == CAU_COPY_OUTDATED && primaries->listed == 1 &&
                                      !service->score_proves_sync;
@@ -91,6 +96,16 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
         bool misses_writes = (copy->suspended ? primaries->listed : primaries->online) > 0;
         record->state = misses_writes ? CAU_COPY_OUTDATED : record->state;
     }
+}
+
+/* Call this before update_state. A stopped copy whose past is unknown counts only once the run has
+ * intervened, so that one which was down or in standby before the run does not. */
+static bool has_just_stopped(const struct cau_copy_record *record, const struct cau_copy *copy,
+                             bool has_intervened)
+{
+    return !(copy->instance & CAU_INSTANCE_RUNNING) &&
+           (record->state == CAU_COPY_CURRENT ||
+            (record->state == CAU_COPY_UNKNOWN && has_intervened));
 }
 
 /* Returns the ban that an outdated copy needs. The run answers for a node that it returns, for any
@@ -131,12 +146,16 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         return;
     }
     const struct primaries primaries = count_primaries(copies, count);
-    bool in_switchover = false, answers_for_primary = false, is_loss_noted = false,
+    bool in_switchover = false, has_intervened = false, is_loss_noted = false,
          hold_has_lapsed = false;
     for (uint32_t i = 0; i < count; i++) {
-        bool was_current = records[i].state == CAU_COPY_CURRENT;
+        records[i].was_touched |= copies[i].drained || copies[i].has_hold;
+        has_intervened |= records[i].was_touched;
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        bool stops = has_just_stopped(&records[i], &copies[i], has_intervened);
         update_state(&records[i], &copies[i], service, &primaries, now);
-        records[i].dropped_out = (was_current || records[i].dropped_out) &&
+        records[i].dropped_out = (stops || records[i].dropped_out) &&
                                  records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
         records[i].stopped_by_run =
             copies[i].suspended ||
@@ -144,10 +163,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].lost_sight &= !(copies[i].instance & CAU_INSTANCE_RUNNING);
         is_loss_noted |= records[i].promoted_outdated;
         bool is_primary = (copies[i].instance & CAU_INSTANCE_PROMOTED) != 0;
-        records[i].returned_alone = (copies[i].drained || records[i].returned_alone) &&
-                                    (is_primary || primaries.online == 0);
         hold_has_lapsed |= is_primary && copies[i].left_while_held;
-        answers_for_primary |= copies[i].has_hold || (is_primary && records[i].returned_alone);
         in_switchover |= copies[i].drained && records[i].state == CAU_COPY_CURRENT;
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -163,7 +179,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
         /* A lapsed hold protects nothing, and would make the next run suspect a loss. */
         bool renews_hold = outdated && copies[i].unconfirmed && hold_has_lapsed && !is_loss_noted;
-        bool is_unheld = records[i].dropped_out && !copies[i].has_hold && answers_for_primary;
+        bool is_unheld = records[i].dropped_out && !copies[i].has_hold && has_intervened;
         records[i].lacks_hold = (is_unheld || renews_hold) && primaries.staying > 0;
         records[i].held_for_failure =
             records[i].lacks_hold ||

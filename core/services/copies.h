@@ -47,6 +47,9 @@ struct cau_copy {
     bool left_while_held;  /* its node has left the cluster since it was held for such a copy */
     bool will_be_demoted;  /* it is promoted, but the scheduler is about to end that */
     bool strands_follower; /* it is promoted, but a service that goes with it cannot run there */
+
+    /* It has failed after its promotion, and is not demoted yet. `instance` is 0. */
+    bool failed_as_primary;
 };
 
 enum cau_copy_state { CAU_COPY_UNKNOWN, CAU_COPY_CURRENT, CAU_COPY_OUTDATED };
@@ -66,9 +69,9 @@ struct cau_copy_record {
     bool stopped_by_run;    /* and it has not run since */
     bool lost_sight;        /* while it was outdated, and it has not run since */
     bool is_confirmed;      /* it has caught up, or a loss is noted: its hold must record that */
-    bool returned_alone;    /* the run has drained it, and no other has been the primary since */
+    bool was_touched;       /* the run has drained it, or the primary has been held for it */
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
-    bool lacks_hold;        /* that, and the run answers for the primary that it could displace */
+    bool lacks_hold;        /* that, and the run has touched a copy of the service */
     bool held_for_failure;  /* it has, or is about to get, that hold */
     uint8_t zero;           /* in place of padding: records are compared as bytes */
 };

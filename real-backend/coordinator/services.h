@@ -29,6 +29,7 @@ struct service_instance {
     int32_t score; /* promotion score, or SERVICE_NO_SCORE; a what-if has none */
     uint8_t role;  /* enum service_role */
     bool managed, blocked;
+    bool awaits_demotion; /* it has failed, and may still be promoted */
 };
 
 /* A failed start, promotion or monitor that a host has on record. */

@@ -72,6 +72,7 @@ void sim_role_set_state(struct sim_world *w, uint32_t role, enum sim_role_state 
     roles(w)[role].restart = roles(w)[role].stop_is_planned = false;
     roles(w)[role].hung &= state == SIM_ROLE_RUNNING || state == SIM_ROLE_MIGRATING;
     roles(w)[role].failed &= state == SIM_ROLE_STOPPING || state == SIM_ROLE_FAILED;
+    roles(w)[role].failed_as_primary &= roles(w)[role].failed;
     roles(w)[role].will_fail = false;
     services(w)[w->scenario->roles[role].service].replicas_current = false;
     sim_service_recount(w, role);
@@ -601,6 +602,7 @@ void sim_role_fail(struct sim_world *w, uint32_t role, enum scenario_recovery re
     struct role *r = &roles(w)[role];
 
     r->failed = true;
+    r->failed_as_primary |= r->phase == REPLICA_PROMOTED;
     r->stop_failed = r->state == SIM_ROLE_STOPPING;
     r->must_demote = r->phase == REPLICA_PROMOTED || r->phase == REPLICA_PROMOTING;
     r->recovery =

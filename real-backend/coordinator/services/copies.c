@@ -123,6 +123,10 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
                             .noted = guard->notes[node].services != NULL};
     copy.in_service = copy.online && host->facts.standby == CAU_STANDBY_NO;
     copy.drained = copy.suspended && !host->undrained;
+    /* Pacemaker also demotes an instance whose promotion has failed, which has taken no writes. */
+    const struct service_instance *own = service_instance_on(service, host->name);
+    copy.failed_as_primary = own != NULL && own->awaits_demotion &&
+                             !snapshot_has_word(service->promotion_failed_on, host->name);
     for (uint32_t i = 0; i < snapshot->holds.count; i++) {
         const struct hold *hold = &snapshot->holds.list[i];
         if (service_is_named(service, hold->service)) {

@@ -56,16 +56,30 @@ static bool describes_node(const char *agent)
     return false;
 }
 
+static bool has_failed(const xmlNode *resource)
+{
+    return is_true(resource, "failed") && !is_true(resource, "failure_ignored");
+}
+
+static bool is_promoted(const char *role)
+{
+    return strcmp(role, "Promoted") == 0 || strcmp(role, "Master") == 0;
+}
+
 /* crm_mon shows a pending operation in place of the role. */
 static enum service_role role_of(const xmlNode *resource)
 {
     const char *role = xml_text(resource, "role");
-    if ((is_true(resource, "failed") && !is_true(resource, "failure_ignored")) ||
-        strcmp(role, "Starting") == 0 || strcmp(role, "Stopping") == 0) {
+    if (has_failed(resource) || strcmp(role, "Starting") == 0 || strcmp(role, "Stopping") == 0) {
         return SERVICE_INACTIVE;
     }
-    return strcmp(role, "Promoted") == 0 || strcmp(role, "Master") == 0 ? SERVICE_PROMOTED
-                                                                        : SERVICE_UNPROMOTED;
+    return is_promoted(role) ? SERVICE_PROMOTED : SERVICE_UNPROMOTED;
+}
+
+static bool awaits_demotion(const xmlNode *resource)
+{
+    const char *role = xml_text(resource, "role");
+    return has_failed(resource) && (is_promoted(role) || strcmp(role, "Demoting") == 0);
 }
 
 /* ---- resources ---- */
@@ -130,7 +144,8 @@ static void add_instances(struct service *service, const xmlNode *resource)
                                       .score = SERVICE_NO_SCORE,
                                       .role = (uint8_t)role_of(resource),
                                       .managed = !xml_attribute_is(resource, "managed", "false"),
-                                      .blocked = is_true(resource, "blocked")};
+                                      .blocked = is_true(resource, "blocked"),
+                                      .awaits_demotion = awaits_demotion(resource)};
         service->promotable = service->promotable || instance->role == SERVICE_PROMOTED;
     }
 }

@@ -122,6 +122,7 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
         .unconfirmed = r->hold_unconfirmed,
         .left_while_held = has_left_while_held(w, role),
         .note = noted ? r->copy_note : CAU_COPY_LEFT_BEHIND,
+        .failed_as_primary = r->failed_as_primary,
         .will_be_demoted = r->phase == REPLICA_PROMOTED &&
                            sim_primary_node(w, w->scenario->roles[role].service, node) != node,
         .strands_follower =

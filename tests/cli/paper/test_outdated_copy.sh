@@ -113,7 +113,10 @@ expect_match "$tmp/out" 'db on n1 .* since 20'
 want "the advice must work" follow ACCEPT_LOSS "$tmp/out" 0
 run_exits 1
 expect_log_wording '^Cause'
-cib_lacks caucus-hold-
+cib_lacks 'ban\.[0-9]'
+keep_score n2 3600 # now the former primary is the outdated one
+primary_returns
+is_placed 'db*n1' db@n2
 
 echo "recover bans the copy before it says how to end the standby"
 pair Stateful
@@ -197,6 +200,39 @@ start --nodes n2
 run_exits 1
 is_placed 'db*n2'
 expect_no_match "$tmp/log" 'db on n2 is outdated'
+
+echo "a successor that is only seen as a failed primary outdates the drained one"
+pair Stateful
+# It is not demoted before the next view.
+cibadmin --create --scope configuration --xml-text "<op_defaults>$(pairs meta_attributes ops on-fail=block)</op_defaults>"
+cat >"$paper/agent" <<'END'
+case $1 in *' db*n1 '*)
+    crm_simulate --xml-file "$CIB_file" --op-inject db_monitor_10000@n1=9 --save-output "$CIB_file.new" >/dev/null 2>&1
+    sed '/<cib /s/ execution-date="[0-9]*"//' "$CIB_file.new" >"$CIB_file" ;;
+esac
+END
+touch "$tmp/go"
+start --nodes n2
+await recorded n2 NoPrimary
+kill_coordinator
+expect_match "$paper/cib" 'caucus-hold-ban'
+is_placed web@n2
+
+echo "a banned copy whose node is down gets a hold when the primary returns"
+pair Stateful
+install_on_replica
+dies n2
+touch "$tmp/go"
+await recorded n1 NoPrimary
+dies n1
+primary_returns
+await logged 'no longer banned'
+kill_coordinator
+keep_score n1 3600
+echo n1 >>"$paper/members"
+converge --node-up n1
+is_placed 'db*n2' db@n1
+never ' db\*n1'
 
 for exception in galera 'Stateful caucus-stateless=true'; do
     echo "no ban for $exception"

@@ -204,12 +204,45 @@ static void failed_copy_gets_a_hold_beside_a_returned_primary(void)
     CU_ASSERT_FALSE(records[0].lacks_hold || records[0].hold_is_stale);
     see(UP(REPLICA, .has_hold = true), UP(PRIMARY));
     CU_ASSERT_TRUE(records[0].hold_is_stale);
+}
 
-    start_coordinator(); /* an ordinary failover is not the run's doing */
-    see(UP(PRIMARY), DRAINED);
+static void copy_gets_a_hold_only_after_the_run_has_acted(void)
+{
+    start_coordinator();
     see(UP(PRIMARY), UP(REPLICA));
     see(UP(0), UP(PRIMARY));
     CU_ASSERT_FALSE(records[0].lacks_hold);
+
+    const struct cau_copy absent = COPY(.note = CAU_COPY_LEFT_BEHIND);
+    start_coordinator();
+    see(absent, UP(PRIMARY)); /* it was down before the run */
+    see(absent, UP(PRIMARY, .has_hold = true));
+    CU_ASSERT_FALSE(records[0].lacks_hold);
+
+    start_coordinator();
+    see(UP(REPLICA), UP(PRIMARY, .has_hold = true));
+    cau_copy_lose_sight(&records[0]);
+    see(absent, UP(PRIMARY)); /* the other hold has been released */
+    CU_ASSERT_TRUE(records[0].lacks_hold);
+}
+
+static void failed_primary_may_have_taken_writes(void)
+{
+    const struct cau_copy failed = UP(0, .failed_as_primary = true);
+    start_coordinator();
+    see(UP(PRIMARY), UP(REPLICA));
+    CU_ASSERT_EQUAL(see(DRAINED, failed), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(DRAINED, UP(0)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(records[1].ban, CAU_BAN_NONE);
+
+    start_coordinator(); /* it does not outdate itself */
+    see(UP(PRIMARY), UP(REPLICA));
+    CU_ASSERT_EQUAL(see(OUT(CAU_COPY_LEFT_BEHIND, .failed_as_primary = true), UP(REPLICA)),
+                    CAU_BAN_NONE);
+
+    drain_replica();
+    see(failed, DOWN);
+    CU_ASSERT_TRUE(records[0].promoted_outdated);
 }
 
 static void intended_lack_of_a_primary_is_no_obstacle(void)
@@ -240,6 +273,9 @@ static const struct unit_test tests[] = {
      outdated_copy_is_banned_after_a_loss_of_quorum},
     {"a failed copy gets a hold beside a returned primary",
      failed_copy_gets_a_hold_beside_a_returned_primary},
+    {"a copy gets a hold only after the run has acted",
+     copy_gets_a_hold_only_after_the_run_has_acted},
+    {"a failed primary may have taken writes", failed_primary_may_have_taken_writes},
     {"an intended lack of a primary is no obstacle", intended_lack_of_a_primary_is_no_obstacle},
 };
 
