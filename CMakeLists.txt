@@ -5,7 +5,7 @@
 #
 # The minimum versions are those of Debian 11, where `tests/cleanroom.sh --oldest` builds it.
 cmake_minimum_required(VERSION 3.18...3.25)
-project(caucus VERSION 0.6.0 LANGUAGES C
+project(caucus VERSION 0.7.0 LANGUAGES C
         DESCRIPTION "Cluster-Aware Updating for Linux clusters, simulated first")
 
 option(CAUCUS_WITH_SIMGRID "Build the SimGrid engine, when SimGrid is there" ON)
