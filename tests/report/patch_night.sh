@@ -10,7 +10,7 @@ prints() {
 
 echo "how many nodes may fail?"
 ends 0 forecast $clinic --assume typical --vary max_failed_nodes=0..3
-prints '^Flags  *--max-failed-nodes 1 ' # as many runs finish as with 2, and a bad update harms fewer nodes
+prints '^Flags  *--max-failed-nodes 1$' # as many runs finish as with 2, and a bad update harms fewer nodes
 
 echo "which site first?"
 ends 0 forecast $clinic --vary site_aware_updating_order=all
