@@ -93,7 +93,8 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
         record->state = CAU_COPY_UNKNOWN; /* a spare node, which has no copy to miss anything */
     } else if (record->state == CAU_COPY_CURRENT || copy->note != CAU_COPY_ABSENT) {
         /* After a drain, a successor may be promoted and lost between two views. */
-        bool misses_writes = (copy->suspended ? primaries->listed : primaries->online) > 0;
+        bool was_drained = copy->suspended || record->stopped_by_run;
+        bool misses_writes = (was_drained ? primaries->listed : primaries->online) > 0;
         record->state = misses_writes ? CAU_COPY_OUTDATED : record->state;
     }
 }
@@ -128,6 +129,9 @@ static enum cau_ban choose_ban(const struct cau_copy_record *record, const struc
     if (primaries->staying > 0) {
         return is_returning || copy->ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
+    if (record->outlived_quorum) {
+        return CAU_BAN_INSTANCE; /* this stops it, as no-quorum-policy=stop would have done */
+    }
     /* Until the primary's node is fenced, Pacemaker tells a starting copy that there is a primary.
      * The agent mariadb then does not wait for the other copies. */
     if (service->waits_for_copies && primaries->listed == primaries->online) {
@@ -157,10 +161,11 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         update_state(&records[i], &copies[i], service, &primaries, now);
         records[i].dropped_out = (stops || records[i].dropped_out) &&
                                  records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
+        bool is_running = (copies[i].instance & CAU_INSTANCE_RUNNING) != 0;
         records[i].stopped_by_run =
-            copies[i].suspended ||
-            (records[i].stopped_by_run && !(copies[i].instance & CAU_INSTANCE_RUNNING));
-        records[i].lost_sight &= !(copies[i].instance & CAU_INSTANCE_RUNNING);
+            copies[i].suspended || (records[i].stopped_by_run && !is_running);
+        records[i].lost_sight &= !is_running;
+        records[i].outlived_quorum &= is_running && primaries.online == 0;
         is_loss_noted |= records[i].promoted_outdated;
         bool is_primary = (copies[i].instance & CAU_INSTANCE_PROMOTED) != 0;
         hold_has_lapsed |= is_primary && copies[i].left_while_held;
@@ -193,7 +198,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
 
 void cau_copy_lose_sight(struct cau_copy_record *record)
 {
-    record->lost_sight = record->state == CAU_COPY_OUTDATED;
+    record->lost_sight = record->outlived_quorum = record->state == CAU_COPY_OUTDATED;
     if (record->state == CAU_COPY_CURRENT) {
         record->state = CAU_COPY_UNKNOWN;
     }

@@ -54,7 +54,8 @@ struct cau_copy {
 
 enum cau_copy_state { CAU_COPY_UNKNOWN, CAU_COPY_CURRENT, CAU_COPY_OUTDATED };
 
-/* What a coordinator has concluded about one copy. It starts as all zero. */
+/* What a coordinator has concluded about one copy. It starts as all zero. Records are compared as
+ * bytes, so it must have no padding. */
 struct cau_copy_record {
     /* It runs under a ban of promotion, and its score counts from this time; or 0. */
     cau_msec score_fresh_at;
@@ -68,12 +69,12 @@ struct cau_copy_record {
     bool hold_is_stale;     /* it has caught up, and no return of its node will release the hold */
     bool stopped_by_run;    /* and it has not run since */
     bool lost_sight;        /* while it was outdated, and it has not run since */
+    bool outlived_quorum;   /* likewise, but it has gone on running, and there is no primary */
     bool is_confirmed;      /* it has caught up, or a loss is noted: its hold must record that */
     bool was_touched;       /* the run has drained it, or the primary has been held for it */
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
     bool lacks_hold;        /* that, and the run has touched a copy of the service */
     bool held_for_failure;  /* it has, or is about to get, that hold */
-    uint8_t zero;           /* in place of padding: records are compared as bytes */
 };
 
 /* Updates the records of all `count` copies of a service from a view that has quorum. */

@@ -100,6 +100,11 @@ static void drained_primary_is_current_while_watched(void)
     start_coordinator();
     see(UP(PRIMARY), UP(REPLICA));
     CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
+
+    start_coordinator(); /* its standby has ended while the promotion was under way */
+    see(UP(PRIMARY), UP(REPLICA));
+    see(DRAINED, UP(REPLICA));
+    CU_ASSERT_EQUAL(see(UP(0), COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
 }
 
 static void successor_uses_the_note(void)
@@ -191,6 +196,26 @@ static void outdated_copy_is_banned_after_a_loss_of_quorum(void)
     cau_copy_lose_sight(&records[1]);
     CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_INSTANCE);
     CU_ASSERT_EQUAL(records[1].ban, CAU_BAN_NONE);
+
+    start_coordinator(); /* no-quorum-policy=demote has left it running */
+    see(UP(LAGGING), UP(PRIMARY));
+    cau_copy_lose_sight(&records[0]);
+    CU_ASSERT_EQUAL(see(UP(REPLICA), UP(0)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), UP(0)), CAU_BAN_INSTANCE);
+
+    start_coordinator(); /* after a new start, this agent compares all copies */
+    service.waits_for_copies = true;
+    see(UP(LAGGING), UP(PRIMARY));
+    cau_copy_lose_sight(&records[0]);
+    CU_ASSERT_EQUAL(see(UP(REPLICA), UP(0)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), UP(0)), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(UP(REPLICA), UP(REPLICA)), CAU_BAN_NONE);
+
+    start_coordinator();
+    see(UP(LAGGING), UP(PRIMARY));
+    cau_copy_lose_sight(&records[0]);
+    CU_ASSERT_EQUAL(see(UP(LAGGING), UP(PRIMARY)), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(UP(REPLICA), DOWN), CAU_BAN_NONE);
 }
 
 static void failed_copy_gets_a_hold_beside_a_returned_primary(void)
