@@ -109,9 +109,10 @@ static bool has_just_stopped(const struct cau_copy_record *record, const struct 
             (record->state == CAU_COPY_UNKNOWN && has_intervened));
 }
 
-/* Returns the ban that an outdated copy needs. The run answers for a node that it returns, for any
- * copy that starts while it has drained the latest one, and for one that starts after a loss of
- * quorum, to which the run's missing vote may have led. */
+/* Returns the ban that an outdated copy needs. Any copy that becomes outdated during a run may owe
+ * that to the run, whose writes delay the cluster's transitions. One that was outdated before is
+ * left alone, unless the run has drained the latest copy, or its missing vote may have cost quorum.
+ */
 static enum cau_ban choose_ban(const struct cau_copy_record *record, const struct cau_copy *copy,
                                const struct cau_service *service, const struct primaries *primaries,
                                bool in_switchover)
@@ -138,8 +139,8 @@ static enum cau_ban choose_ban(const struct cau_copy_record *record, const struc
         return copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     bool is_stopped = !(copy->instance & CAU_INSTANCE_RUNNING);
-    return is_stopped && (is_returning || in_switchover) ? CAU_BAN_INSTANCE
-                                                         : (enum cau_ban)copy->ban;
+    bool concerns_run = is_returning || record->dropped_out || in_switchover;
+    return is_stopped && concerns_run ? CAU_BAN_INSTANCE : (enum cau_ban)copy->ban;
 }
 
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,

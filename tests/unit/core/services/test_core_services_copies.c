@@ -116,13 +116,18 @@ static void successor_uses_the_note(void)
     CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
 }
 
-static void absent_copy_is_banned_only_in_a_switchover(void)
+static void absent_copy_is_banned_if_the_run_is_involved(void)
 {
     start_coordinator();
     see(UP(REPLICA), UP(PRIMARY));
     see(DOWN, UP(PRIMARY));
-    CU_ASSERT_EQUAL(see(DOWN, DOWN), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see(DOWN, DRAINED), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(DOWN, DOWN), CAU_BAN_INSTANCE);
+
+    const struct cau_copy absent = COPY(.note = CAU_COPY_LEFT_BEHIND);
+    start_coordinator();
+    see(absent, UP(PRIMARY)); /* it was down before the run */
+    CU_ASSERT_EQUAL(see(absent, DOWN), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(absent, DRAINED), CAU_BAN_INSTANCE);
 }
 
 static void promotion_counts_until_measured(void)
@@ -289,7 +294,8 @@ static const struct unit_test tests[] = {
     {"exceptions have no ban", exceptions_have_no_ban},
     {"a drained primary is current while it is watched", drained_primary_is_current_while_watched},
     {"a successor uses the note", successor_uses_the_note},
-    {"an absent copy is banned only in a switchover", absent_copy_is_banned_only_in_a_switchover},
+    {"an absent copy is banned if the run is involved",
+     absent_copy_is_banned_if_the_run_is_involved},
     {"a promotion counts until the copy is measured", promotion_counts_until_measured},
     {"a hold records whether the copy has caught up", hold_records_whether_the_copy_has_caught_up},
     {"a primary that has left unseen may have been replaced",
