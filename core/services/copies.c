@@ -91,22 +91,13 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
         }
     } else if (copy->in_service && service->now.running >= service->configured) {
         record->state = CAU_COPY_UNKNOWN; /* a spare node, which has no copy to miss anything */
+        record->has_run = false;
     } else if (record->state == CAU_COPY_CURRENT || copy->note != CAU_COPY_ABSENT) {
         /* After a drain, a successor may be promoted and lost between two views. */
         bool was_drained = copy->suspended || record->stopped_by_run;
         bool misses_writes = (was_drained ? primaries->listed : primaries->online) > 0;
         record->state = misses_writes ? CAU_COPY_OUTDATED : record->state;
     }
-}
-
-/* Call this before update_state. A stopped copy whose past is unknown counts only once the run has
- * intervened, so that one which was down or in standby before the run does not. */
-static bool has_just_stopped(const struct cau_copy_record *record, const struct cau_copy *copy,
-                             bool has_intervened)
-{
-    return !(copy->instance & CAU_INSTANCE_RUNNING) &&
-           (record->state == CAU_COPY_CURRENT ||
-            (record->state == CAU_COPY_UNKNOWN && has_intervened));
 }
 
 /* Returns the ban that an outdated copy needs. Any copy that becomes outdated during a run may owe
@@ -151,18 +142,15 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         return;
     }
     const struct primaries primaries = count_primaries(copies, count);
-    bool in_switchover = false, has_intervened = false, is_loss_noted = false,
-         hold_has_lapsed = false;
+    bool in_switchover = false, is_loss_noted = false, hold_has_lapsed = false;
     for (uint32_t i = 0; i < count; i++) {
-        records[i].was_touched |= copies[i].drained || copies[i].has_hold;
-        has_intervened |= records[i].was_touched;
-    }
-    for (uint32_t i = 0; i < count; i++) {
-        bool stops = has_just_stopped(&records[i], &copies[i], has_intervened);
-        update_state(&records[i], &copies[i], service, &primaries, now);
-        records[i].dropped_out = (stops || records[i].dropped_out) &&
-                                 records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
         bool is_running = (copies[i].instance & CAU_INSTANCE_RUNNING) != 0;
+        bool has_stopped =
+            records[i].has_run && !is_running && records[i].state != CAU_COPY_OUTDATED;
+        records[i].has_run |= is_running;
+        update_state(&records[i], &copies[i], service, &primaries, now);
+        records[i].dropped_out = (has_stopped || records[i].dropped_out) &&
+                                 records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
         records[i].stopped_by_run =
             copies[i].suspended || (records[i].stopped_by_run && !is_running);
         records[i].lost_sight &= !is_running;
@@ -185,21 +173,25 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
         records[i].is_held = copies[i].has_hold || (outdated && copies[i].suspended);
         /* A lapsed hold protects nothing, and would make the next run suspect a loss. */
         bool renews_hold = outdated && copies[i].unconfirmed && hold_has_lapsed && !is_loss_noted;
-        bool is_unheld = records[i].dropped_out && !copies[i].has_hold && has_intervened;
+        bool is_unheld = records[i].dropped_out && !copies[i].has_hold;
         records[i].lacks_hold = (is_unheld || renews_hold) && primaries.staying > 0;
         records[i].held_for_failure =
             records[i].lacks_hold ||
             (records[i].held_for_failure && copies[i].has_hold && !copies[i].suspended);
-        records[i].is_confirmed = records[i].state == CAU_COPY_CURRENT || is_loss_noted;
+        /* A later run cannot tell whether a copy has caught up before its promotion. It must not
+         * suspect a loss from one that no run has stopped. */
+        records[i].is_confirmed = records[i].state == CAU_COPY_CURRENT || is_loss_noted ||
+                                  (records[i].dropped_out && !records[i].stopped_by_run);
         records[i].hold_is_stale =
             copies[i].has_hold && records[i].state == CAU_COPY_CURRENT &&
             (records[i].held_for_failure || (in_switchover && primaries.staying == 0));
     }
 }
 
-void cau_copy_lose_sight(struct cau_copy_record *record)
+void cau_copy_lose_sight(struct cau_copy_record *record, bool lacks_quorum)
 {
-    record->lost_sight = record->outlived_quorum = record->state == CAU_COPY_OUTDATED;
+    record->lost_sight = record->state == CAU_COPY_OUTDATED;
+    record->outlived_quorum |= record->lost_sight && lacks_quorum;
     if (record->state == CAU_COPY_CURRENT) {
         record->state = CAU_COPY_UNKNOWN;
     }

@@ -48,7 +48,7 @@ struct cau_copy {
     bool will_be_demoted;  /* it is promoted, but the scheduler is about to end that */
     bool strands_follower; /* it is promoted, but a service that goes with it cannot run there */
 
-    /* It has failed after its promotion, and is not demoted yet. `instance` is 0. */
+    /* Its monitor has failed after its promotion, and it is not demoted yet. `instance` is 0. */
     bool failed_as_primary;
 };
 
@@ -69,11 +69,11 @@ struct cau_copy_record {
     bool hold_is_stale;     /* it has caught up, and no return of its node will release the hold */
     bool stopped_by_run;    /* and it has not run since */
     bool lost_sight;        /* while it was outdated, and it has not run since */
-    bool outlived_quorum;   /* likewise, but it has gone on running, and there is no primary */
-    bool is_confirmed;      /* it has caught up, or a loss is noted: its hold must record that */
-    bool was_touched;       /* the run has drained it, or the primary has been held for it */
+    bool outlived_quorum;   /* it was outdated at a loss of quorum, and runs without a primary */
+    bool is_confirmed;      /* its hold must record that no loss is left to report */
+    bool has_run;           /* this coordinator has seen it run */
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
-    bool lacks_hold;        /* that, and the run has touched a copy of the service */
+    bool lacks_hold;        /* that, and there is a primary that it could displace */
     bool held_for_failure;  /* it has, or is about to get, that hold */
 };
 
@@ -81,8 +81,9 @@ struct cau_copy_record {
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
                        uint32_t count, const struct cau_service *service, cau_msec now);
 
-/* Call this instead while the cluster cannot be seen, since a primary may come and go meanwhile. */
-void cau_copy_lose_sight(struct cau_copy_record *record);
+/* Call this instead while the cluster cannot be seen, since a primary may come and go meanwhile.
+ * `lacks_quorum` is true if a member has answered, but without quorum. */
+void cau_copy_lose_sight(struct cau_copy_record *record, bool lacks_quorum);
 
 /* Returns what a drain records of the copy on its node. */
 enum cau_copy_note cau_copy_note_of(const struct cau_copy_record *record,

@@ -249,7 +249,7 @@ struct role {
     bool hold_lapsed;       /* that, and the node of the held primary has been lost */
     uint8_t copy_note;      /* enum cau_copy_note, of its latest drain */
     bool lost_as_primary;   /* in SIM_ROLE_LOST */
-    bool failed_as_primary; /* only while `failed` is set */
+    bool failed_as_primary; /* until it has stopped, since that action includes the demotion */
     bool started_alone;     /* its agent waits for the other copies, since there is no primary */
     uint8_t ban;            /* enum cau_ban, on the node where it began */
     bool outranks;          /* it has started with a higher score than the primary */

@@ -123,10 +123,11 @@ static struct cau_copy describe_copy(const struct guard *guard, uint32_t node, u
                             .noted = guard->notes[node].services != NULL};
     copy.in_service = copy.online && host->facts.standby == CAU_STANDBY_NO;
     copy.drained = copy.suspended && !host->undrained;
-    /* Pacemaker also demotes an instance whose promotion has failed, which has taken no writes. */
+    /* Pacemaker also lists an instance as promoted if its promotion has failed, or if a probe has
+     * found the remains of a crashed primary, as that of PAF does. Neither has taken writes. */
     const struct service_instance *own = service_instance_on(service, host->name);
-    copy.failed_as_primary = own != NULL && own->awaits_demotion &&
-                             !snapshot_has_word(service->promotion_failed_on, host->name);
+    copy.failed_as_primary =
+        own != NULL && own->awaits_demotion && snapshot_has_word(service->crashed_on, host->name);
     for (uint32_t i = 0; i < snapshot->holds.count; i++) {
         const struct hold *hold = &snapshot->holds.list[i];
         if (service_is_named(service, hold->service)) {
@@ -194,7 +195,7 @@ static void lose_sight(struct copy_tracker *tracker)
 {
     for (uint32_t i = 0; i < tracker->count; i++) {
         for (uint32_t node = 0; node < tracker->list[i].node_count; node++) {
-            cau_copy_lose_sight(&tracker->list[i].records[node]);
+            cau_copy_lose_sight(&tracker->list[i].records[node], tracker->lacked_quorum);
         }
     }
 }
@@ -205,6 +206,7 @@ void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard
     tracker->bans_differ = false;
     if (snapshot == NULL || !snapshot->observer.quorate) {
         tracker->blind_since = tracker->blind_since != 0 ? tracker->blind_since : now;
+        tracker->lacked_quorum |= snapshot != NULL;
         return;
     }
     if (tracker->blind_since != 0 && now - tracker->blind_since > BRIEF_GAP_MS) {
@@ -221,6 +223,7 @@ void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard
     }
     tracker->seen_at = now;
     tracker->blind_since = 0;
+    tracker->lacked_quorum = false;
     for (uint32_t i = 0; i < snapshot->services.count; i++) {
         if (guard->rows[i].promotable) {
             update_service(tracker, guard, i, now);

@@ -213,7 +213,7 @@ void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t obser
     }
     if (observer == NONE || !sim_quorate(w, observer)) {
         for (uint32_t i = 0; i < w->copy_count; i++) {
-            cau_copy_lose_sight(&records[i]);
+            cau_copy_lose_sight(&records[i], observer != NONE);
         }
         return;
     }

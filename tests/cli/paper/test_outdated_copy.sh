@@ -218,6 +218,19 @@ kill_coordinator
 expect_match "$paper/cib" 'caucus-hold-ban'
 is_placed web@n2
 
+echo "a probe that finds a crashed primary does not lift the copy's ban"
+pair Stateful
+cibadmin --create --scope configuration --xml-text "<op_defaults>$(pairs meta_attributes ops on-fail=block)</op_defaults>"
+install_on_replica
+dies n2
+touch "$tmp/go"
+await recorded n1 NoPrimary
+converge --op-inject db_monitor_0@n1=9
+await recorded n1 NodeBlocked
+kill_coordinator
+expect_match "$paper/cib" 'caucus-hold-ban'
+expect_no_match "$tmp/runs"/*/trace.txt LaggingPromoted
+
 echo "a banned copy whose node is down gets a hold when the primary returns"
 pair Stateful
 install_on_replica

@@ -94,7 +94,7 @@ static void drained_primary_is_current_while_watched(void)
     start_coordinator();
     see(UP(PRIMARY), UP(REPLICA));
     CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
-    cau_copy_lose_sight(&records[0]);
+    cau_copy_lose_sight(&records[0], false);
     CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
 
     start_coordinator();
@@ -197,29 +197,34 @@ static void outdated_copy_is_banned_after_a_loss_of_quorum(void)
 {
     start_coordinator();
     see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0]);
-    cau_copy_lose_sight(&records[1]);
+    cau_copy_lose_sight(&records[0], true);
+    cau_copy_lose_sight(&records[1], true);
     CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_INSTANCE);
     CU_ASSERT_EQUAL(records[1].ban, CAU_BAN_NONE);
 
     start_coordinator(); /* no-quorum-policy=demote has left it running */
     see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0]);
+    cau_copy_lose_sight(&records[0], true);
     CU_ASSERT_EQUAL(see(UP(REPLICA), UP(0)), CAU_BAN_INSTANCE);
     CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), UP(0)), CAU_BAN_INSTANCE);
 
     start_coordinator(); /* after a new start, this agent compares all copies */
     service.waits_for_copies = true;
     see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0]);
+    cau_copy_lose_sight(&records[0], true);
     CU_ASSERT_EQUAL(see(UP(REPLICA), UP(0)), CAU_BAN_INSTANCE);
     CU_ASSERT_EQUAL(see(UP(0, .ban = CAU_BAN_INSTANCE), UP(0)), CAU_BAN_NONE);
     CU_ASSERT_EQUAL(see(UP(REPLICA), UP(REPLICA)), CAU_BAN_NONE);
 
     start_coordinator();
     see(UP(LAGGING), UP(PRIMARY));
-    cau_copy_lose_sight(&records[0]);
+    cau_copy_lose_sight(&records[0], true);
     CU_ASSERT_EQUAL(see(UP(LAGGING), UP(PRIMARY)), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(UP(REPLICA), DOWN), CAU_BAN_NONE);
+
+    start_coordinator(); /* it may have caught up while only the coordinator was cut off */
+    see(UP(LAGGING), UP(PRIMARY));
+    cau_copy_lose_sight(&records[0], false);
     CU_ASSERT_EQUAL(see(UP(REPLICA), DOWN), CAU_BAN_NONE);
 }
 
@@ -236,24 +241,28 @@ static void failed_copy_gets_a_hold_beside_a_returned_primary(void)
     CU_ASSERT_TRUE(records[0].hold_is_stale);
 }
 
-static void copy_gets_a_hold_only_after_the_run_has_acted(void)
+static void copy_that_stops_during_the_run_gets_a_hold(void)
 {
-    start_coordinator();
-    see(UP(PRIMARY), UP(REPLICA));
-    see(UP(0), UP(PRIMARY));
-    CU_ASSERT_FALSE(records[0].lacks_hold);
-
     const struct cau_copy absent = COPY(.note = CAU_COPY_LEFT_BEHIND);
     start_coordinator();
     see(absent, UP(PRIMARY)); /* it was down before the run */
-    see(absent, UP(PRIMARY, .has_hold = true));
     CU_ASSERT_FALSE(records[0].lacks_hold);
 
     start_coordinator();
-    see(UP(REPLICA), UP(PRIMARY, .has_hold = true));
-    cau_copy_lose_sight(&records[0]);
-    see(absent, UP(PRIMARY)); /* the other hold has been released */
+    see(UP(REPLICA), UP(PRIMARY));
+    cau_copy_lose_sight(&records[0], false);
+    see(absent, UP(PRIMARY));
     CU_ASSERT_TRUE(records[0].lacks_hold);
+    see(COPY(.has_hold = true, .unconfirmed = true), UP(PRIMARY));
+    CU_ASSERT_TRUE(records[0].is_confirmed);
+    CU_ASSERT_EQUAL(see(COPY(.has_hold = true), DOWN), CAU_BAN_INSTANCE);
+
+    start_coordinator(); /* it has become a spare node */
+    see(UP(REPLICA), UP(PRIMARY));
+    service.now.running = 2;
+    cau_copies_update(records, (struct cau_copy[]){UP(0), UP(PRIMARY)}, 2, &service, now);
+    see(absent, UP(PRIMARY));
+    CU_ASSERT_FALSE(records[0].lacks_hold);
 }
 
 static void failed_primary_may_have_taken_writes(void)
@@ -304,8 +313,7 @@ static const struct unit_test tests[] = {
      outdated_copy_is_banned_after_a_loss_of_quorum},
     {"a failed copy gets a hold beside a returned primary",
      failed_copy_gets_a_hold_beside_a_returned_primary},
-    {"a copy gets a hold only after the run has acted",
-     copy_gets_a_hold_only_after_the_run_has_acted},
+    {"a copy that stops during the run gets a hold", copy_that_stops_during_the_run_gets_a_hold},
     {"a failed primary may have taken writes", failed_primary_may_have_taken_writes},
     {"an intended lack of a primary is no obstacle", intended_lack_of_a_primary_is_no_obstacle},
 };
