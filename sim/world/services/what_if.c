@@ -212,6 +212,14 @@ static void add_dependents(struct sim_world *w, uint32_t node)
     }
 }
 
+/* Does the supposed placement give the role another node, or another primary to follow? */
+static bool is_placed_differently(const struct sim_world *w, uint32_t role)
+{
+    return supposed(w)[role] != wishes(w)[role] ||
+           (w->scenario->roles[role].with_promoted &&
+            sim_placement_leader(w, w->supposed_place, role) != roles(w)[role].leader);
+}
+
 void sim_what_if_affected(struct sim_world *w, uint32_t node)
 {
     const struct scenario *s = w->scenario;
@@ -227,7 +235,7 @@ void sim_what_if_affected(struct sim_world *w, uint32_t node)
         uint32_t target = roles(w)[i].target;
         bool may_come = target == node || (target != NONE && !sim_eligible(w, target));
 
-        if (may_come || (s->place_count > 0 && supposed(w)[i] != wishes(w)[i])) {
+        if (may_come || (s->place_count > 0 && is_placed_differently(w, i))) {
             add_service_of(w, i);
         }
     }
