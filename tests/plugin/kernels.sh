@@ -183,6 +183,7 @@ build_kernel() { # NUMBER FAULT
 kernels() { find "$root/boot" -maxdepth 1 -name 'vmlinuz-*' | sed 's/.*vmlinuz-//' | sort -V; }
 # shellcheck disable=SC2059
 is_fit() { [ -s "$root/boot/$(printf "$initrd" "$1")" ] && grep -qs drbd "$root/lib/modules/$1/modules.dep"; }
+reported_removals() { grep 'note: .*: removed: ' "$said" | grep -o 'linux-image-[^=]*' | sed 's/^linux-image-//' | sort -u; }
 count_packages() { if [ "$family" = oracle ]; then inside rpm -qa 'kernel-uek-modules*' | wc -l; else echo 0; fi; }
 
 boot() {
@@ -219,8 +220,11 @@ judge() {
     require "the running kernel stays" is_fit "$running"
     if [ "$verb" = run ]; then
         lost=$(echo "$had" | grep -cvxF "$(kernels)" || true)
-        [ "$manager" = dnf ] && [ "$(kernels | tail -n 1)" != "$(echo "$had" | tail -n 1)" ] && lost=$((lost - 1))
-        require "a run erases no kernel, except that dnf makes room for a new one" [ "$lost" -le 0 ]
+        if [ "$(kernels | tail -n 1)" != "$(echo "$had" | tail -n 1)" ]; then
+            [ "$manager" != dnf ] || lost=$((lost - 1))
+            [ "$manager" != apt ] || lost=$((lost - $(reported_removals | grep -cvxF "$had_default" || true)))
+        fi
+        require "a run erases no kernel, except to make room for a new one" [ "$lost" -le 0 ]
         require "nor its other packages" [ "$(count_packages)" -ge "$had_packages" ]
     fi
     if is_fit "$default"; then
