@@ -112,14 +112,15 @@ static void judge_disturbance(struct small_model *model, const struct small_clus
 }
 
 static void judge_node_result(struct small_model *model, const struct small_cluster *cluster,
-                              const struct small_node *node, bool observed)
+                              const struct small_node *node, bool observed, bool withheld)
 {
     if (node->status == CAU_STATUS_CANCELED) {
         small_judge(model, SMALL_RULE_CANCELED, node->installed_in != cluster->run);
     }
     if (node->status == CAU_STATUS_SUCCEEDED) {
         small_judge(model, SMALL_RULE_UPDATED,
-                    node->installed_in != 0 && !node->restart_needed && !node->standby);
+                    (node->installed_in != 0 || withheld) && !node->restart_needed &&
+                        !node->standby);
     }
     if (node->status == CAU_STATUS_SUCCEEDED && node->changed) {
         small_judge(model, SMALL_RULE_CHECKED, node->check == SMALL_CHECK_PASSED);
@@ -140,10 +141,12 @@ static void judge_report(struct small_model *model, const struct small_cluster *
     /* Only a cluster without any member cannot be observed in this model. */
     bool observed = (result->notes & CAU_NOTE_NOT_OBSERVED) == 0;
     small_judge(model, SMALL_RULE_NAMED, observed || small_members(model, cluster) == 0);
+    /* Leaving out a suspect fails the run, not the node [SPEC 10.2]. */
+    bool withheld = result->status == CAU_STATUS_FAILED && result->why == CAU_WHY_SUSPECT_UPDATE;
     uint32_t succeeded = 0, failed = 0;
     for (uint32_t i = 0; i < model->setup.nodes; i++) {
         const struct small_node *node = &cluster->nodes[i];
-        judge_node_result(model, cluster, node, observed);
+        judge_node_result(model, cluster, node, observed, withheld);
         succeeded += node->status == CAU_STATUS_SUCCEEDED;
         failed += has_failed(node);
     }
