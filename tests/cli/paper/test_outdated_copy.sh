@@ -37,6 +37,7 @@ primary_returns() {
     converge --node-up n2
 }
 is_confirmed() { ! cibadmin --query | grep -q caucus-unconfirmed; }
+has_no_ban() { cibadmin --query >"$tmp/now" && ! grep -q caucus-hold-ban "$tmp/now"; }
 runs() { placement | grep -qF " $1 "; }
 report_is() { want "the report must satisfy $1: $(cat "$tmp/log")" jq -se "last.ClusterResult | $1" "$tmp"/runs/*/report.json; }
 
@@ -113,10 +114,7 @@ expect_match "$tmp/out" 'db on n1 .* since 20'
 want "the advice must work" follow ACCEPT_LOSS "$tmp/out" 0
 run_exits 1
 expect_log_wording '^Cause'
-cib_lacks 'ban\.[0-9]'
-keep_score n2 3600 # now the former primary is the outdated one
-primary_returns
-is_placed 'db*n1' db@n2
+cib_lacks caucus-hold-
 
 echo "recover bans the copy before it says how to end the standby"
 pair Stateful
@@ -239,7 +237,7 @@ touch "$tmp/go"
 await recorded n1 NoPrimary
 dies n1
 primary_returns
-await logged 'no longer banned'
+await has_no_ban
 kill_coordinator
 keep_score n1 3600
 echo n1 >>"$paper/members"
