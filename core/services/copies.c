@@ -100,6 +100,24 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
     }
 }
 
+/* Notes whether something other than its drain has outdated the copy. Call it after update_state.
+ */
+static void update_drop_out(struct cau_copy_record *record, const struct cau_copy *copy,
+                            const struct primaries *primaries)
+{
+    bool is_running = (copy->instance & CAU_INSTANCE_RUNNING) != 0;
+    if (record->state != CAU_COPY_OUTDATED) {
+        record->has_run |= is_running;
+        record->dropped_out = false;
+    } else if (copy->suspended) {
+        record->has_run = record->dropped_out = false;
+    } else {
+        /* When a dependency restarts a whole service, its replicas stop just before the primary. */
+        bool restarts_with_primary = copy->in_service && primaries->staying == 0;
+        record->dropped_out |= record->has_run && !is_running && !restarts_with_primary;
+    }
+}
+
 /* Returns the ban that an outdated copy needs. Any copy that becomes outdated during a run may owe
  * that to the run, whose writes delay the cluster's transitions. One that was outdated before is
  * left alone, unless the run has drained the latest copy, or its missing vote may have cost quorum.
@@ -145,12 +163,8 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
     bool in_switchover = false, is_loss_noted = false, hold_has_lapsed = false;
     for (uint32_t i = 0; i < count; i++) {
         bool is_running = (copies[i].instance & CAU_INSTANCE_RUNNING) != 0;
-        bool has_stopped =
-            records[i].has_run && !is_running && records[i].state != CAU_COPY_OUTDATED;
-        records[i].has_run |= is_running;
         update_state(&records[i], &copies[i], service, &primaries, now);
-        records[i].dropped_out = (has_stopped || records[i].dropped_out) &&
-                                 records[i].state == CAU_COPY_OUTDATED && !copies[i].suspended;
+        update_drop_out(&records[i], &copies[i], &primaries);
         records[i].stopped_by_run =
             copies[i].suspended || (records[i].stopped_by_run && !is_running);
         records[i].lost_sight &= !is_running;

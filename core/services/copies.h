@@ -71,7 +71,7 @@ struct cau_copy_record {
     bool lost_sight;        /* while it was outdated, and it has not run since */
     bool outlived_quorum;   /* it was outdated at a loss of quorum, and runs without a primary */
     bool is_confirmed;      /* its hold must record that no loss is left to report */
-    bool has_run;           /* this coordinator has seen it run */
+    bool has_run;           /* it was seen to run, and no drain has outdated it since */
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
     bool lacks_hold;        /* that, and there is a primary that it could displace */
     bool held_for_failure;  /* it has, or is about to get, that hold */

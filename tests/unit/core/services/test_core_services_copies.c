@@ -257,6 +257,11 @@ static void copy_that_stops_during_the_run_gets_a_hold(void)
     CU_ASSERT_TRUE(records[0].is_confirmed);
     CU_ASSERT_EQUAL(see(COPY(.has_hold = true), DOWN), CAU_BAN_INSTANCE);
 
+    start_coordinator(); /* the whole service restarts */
+    see(UP(REPLICA), UP(PRIMARY));
+    CU_ASSERT_EQUAL(see(UP(0), UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_NONE);
+    CU_ASSERT_EQUAL(see(DOWN, UP(0)), CAU_BAN_INSTANCE);
+
     start_coordinator(); /* it has become a spare node */
     see(UP(REPLICA), UP(PRIMARY));
     service.now.running = 2;
