@@ -51,6 +51,11 @@ struct question {
     uint32_t from, out[CAPTURE_OUT_MAX], out_count;
 };
 
+/* Lists the members and asks where everything is at home, which becomes place 0. Returns false if
+ * there is no answer. table_done is due in any case. */
+bool table_begin(struct table *table, const char *cib);
+void table_done(struct table *table);
+
 /* The answer to a question that was asked; NULL: there is none. */
 const struct move *table_find(const struct table *table, const struct question *question);
 
@@ -60,8 +65,19 @@ void table_ask(struct table *table, const struct question *questions, uint32_t c
 /* A member leaves a place. */
 struct question table_leaves(const struct table *table, uint32_t place, uint32_t member);
 
+/* It returns after that. */
+struct question table_returns(const struct table *table, uint32_t place, uint32_t member);
+
 /* Each member leaves, and then if `back` returns. */
 void table_ask_each(struct table *table, uint32_t place, bool back);
+
+/* Draws roles to their home as the default failback does, and then leaves them alone. Returns the
+ * place that comes of it; NOWHERE: there is no answer. */
+uint32_t table_fail_back(struct table *table, uint32_t from, const char *cib, uint32_t node,
+                         const char *roles);
+
+/* Returns the malloc'd answer about capture_cib_untied, with its scores; or NULL. */
+char *table_ask_locations(struct table *table, const char *cib);
 
 enum table_pairs {
     PAIRS_SHARING, /* those that share a role which the scores let run on no other member */
