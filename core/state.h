@@ -173,7 +173,8 @@ struct cau_node_local {
     bool was_canary;
     bool installed_unseen; /* an installation was begun whose result never came */
     bool booted;           /* it has booted since it was first worked on */
-    bool fix_offered;      /* a scan has listed an update that may repair it */
+    bool fix_offered;      /* a scan has listed a later version of a likely culprit */
+    bool can_complete;     /* a scan has offered to complete an unfinished package */
     bool had_further_turn; /* for updates that were withheld in its first one */
     uint8_t retry;         /* enum cau_retry_phase */
     uint8_t allowed;       /* enum cau_allowed_suspects: the mode of its latest scan */

@@ -286,7 +286,8 @@ bool cau_take_scan(struct cau_core *core, struct cau_node *node, uint8_t plugin,
         row->stack = update->cluster_stack;
         row->kinds = (uint8_t)(kinds_of(node, update, row->withheld) |
                                (update->unfinished ? CAU_ROW_UNFINISHED : 0));
-        node->local.fix_offered |= (update->replaces_suspect || update->unfinished) && row->offered;
+        node->local.fix_offered |= update->replaces_suspect && row->offered;
+        node->local.can_complete |= update->unfinished && row->offered;
         core->feature_offered |= update->feature_set && row->offered;
     }
     node->stored.withholds = has_withheld_row(core, node);

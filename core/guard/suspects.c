@@ -77,10 +77,13 @@ bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *no
 
 bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node)
 {
+    /* Only a rollback completes a downgrade [SPEC 10.6]. */
+    bool has_fix = node->local.fix_offered ||
+                   (node->local.can_complete && node->facts.suspects != CAU_SUSPECTS_UNDOING);
     /* If the cause may lie outside the installed suspects, any update may be its fix. */
     return node->local.on_trial && cau_marks_enforced(core) && !node->stored.begun &&
            cau_has_suspect_installed(node) && cau_mark_names_cause(cau_mark_of(node).why) &&
-           !node->facts.mark_doubtful && !node->facts.fix_installed && !node->local.fix_offered &&
+           !node->facts.mark_doubtful && !node->facts.fix_installed && !has_fix &&
            cau_trial_evidence(core, node) == CAU_EVIDENCE_FAILED;
 }
 

@@ -315,9 +315,11 @@ void marks_on_result(struct real_backend *backend, const struct op *op, enum cau
     for (uint32_t i = 0; i < op->update_count; i++) {
         bool is_unpacked = install && !rollback && op->updates[i].unfinished;
         if (op->updates[i].outcome == CAU_UPDATE_SUCCEEDED || is_unpacked) {
+            /* Only the node's own description has the previous version. */
+            const struct wire_update *update =
+                real_texts_get_for_node(options->texts, op->action.node, op->updates[i].id);
             marks_on_install(real_view_marks(backend->view), mark,
-                             options->plugin_programs[op->action.plugin],
-                             real_texts_get(options->texts, op->updates[i].id), rollback);
+                             options->plugin_programs[op->action.plugin], update, rollback);
         }
         backend->dirty = true;
     }
