@@ -74,7 +74,6 @@ static bool share(const struct table *table, uint32_t a, uint32_t b)
 /* With one out another one leaves as well; then the first one may return. */
 static void ask_pairs(struct table *table, struct question *questions, enum table_pairs pairs)
 {
-    bool returns = pairs == PAIRS_AND_RETURNS;
     uint32_t all = table->up_count, count = 0;
     for (uint32_t i = 0; i < all * all; i++) {
         uint32_t a = i / all, b = i % all;
@@ -83,14 +82,7 @@ static void ask_pairs(struct table *table, struct question *questions, enum tabl
             questions[count++] = (struct question){move->rest, move->to, {a, b}, 2};
         }
     }
-    table_ask(table, questions, count);
-    for (uint32_t i = 0; returns && i < count; i++) {
-        const struct move *move = table_find(table, &questions[i]);
-        uint32_t b = questions[i].out[1];
-        questions[i] = move == NULL ? (struct question){.from = NOWHERE}
-                                    : (struct question){move->rest, move->to, {b, b}, 1};
-    }
-    table_ask(table, questions, returns ? count : 0);
+    table_ask(table, questions, count, pairs == PAIRS_AND_RETURNS);
 }
 
 static bool is_barred(const struct table *table, uint32_t a, uint32_t b)
@@ -155,7 +147,7 @@ static bool ask_larger_sets(struct table *table, uint32_t size)
         }
     }
     capture_progress(table->scheduler, "%u sets of %u nodes", count, size);
-    table_ask(table, questions, count);
+    table_ask(table, questions, count, false);
     return true;
 }
 

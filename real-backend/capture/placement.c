@@ -6,6 +6,7 @@
 #include "real-backend/capture/placement.h"
 
 #include "core/util/owned.h"
+#include "real-backend/capture/cib.h"
 #include "real-backend/capture/placement_table.h"
 #include "real-backend/coordinator/services/enqueue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
@@ -23,14 +24,33 @@
 
 /* ---- other orders ---- */
 
+/* Returns the first place from `first` on that has a CIB, and that not each member has left yet; or
+ * NOWHERE. */
+static uint32_t find_open_place(const struct table *table, uint32_t first)
+{
+    for (uint32_t i = first; i < table->place_count; i++) {
+        if (table->places[i].cib != NULL && !table->places[i].done) {
+            return i;
+        }
+    }
+    return NOWHERE;
+}
+
 /* On from all places that have a CIB, until `tries_max` questions were asked. */
 static void ask_on(struct table *table, uint64_t tries_max)
 {
-    for (uint32_t i = 0; i < table->place_count && table->why == NULL && !table->failed; i++) {
-        bool few = table->tries + 2 * table->up_count <= tries_max;
-        if (table->places[i].cib != NULL && !table->places[i].done && few) {
-            table_ask_each(table, i, true);
+    uint64_t per_place = 2 * (uint64_t)table->up_count;
+    uint32_t place = find_open_place(table, 0);
+    while (place != NOWHERE && table->why == NULL && !table->failed &&
+           table->tries + per_place <= tries_max) {
+        uint32_t next = find_open_place(table, place + 1);
+        bool is_next_paid = next != NOWHERE && table->tries + 2 * per_place <= tries_max;
+        for (uint32_t i = 0; is_next_paid && i < table->up_count; i++) {
+            const struct question leave = table_leaves(table, next, i);
+            table_ask_in_advance(table, &leave);
         }
+        table_ask_each(table, place, true);
+        place = next;
     }
 }
 
@@ -64,15 +84,32 @@ static char *to_bring(const struct table *table, uint32_t place, uint32_t now, u
     return snapshot_not_promoted(snapshot, away);
 }
 
+/* Each question about the default order needs the answer before it, which leaves processors idle.
+ * They can begin with the pairs in which a member leaves first. */
+static void ask_pairs_in_advance(struct table *table, uint32_t place, uint32_t member)
+{
+    const struct question leave = table_leaves(table, place, member);
+    const struct move *move = table_find(table, &leave);
+    for (uint32_t other = 0; move != NULL && other < table->up_count; other++) {
+        if (other != member) {
+            table_ask_in_advance(table,
+                                 &(struct question){move->rest, move->to, {member, other}, 2});
+        }
+    }
+}
+
 /* One member leaves and returns, and its roles are drawn home. The place that comes of it, to be
  * gone on from; NOWHERE: there is no answer. */
-static uint32_t take_turn(struct table *table, uint32_t place, uint32_t member)
+static uint32_t take_turn(struct table *table, uint32_t place, uint32_t member, bool all_pairs)
 {
     const struct question leave = table_leaves(table, place, member);
     uint32_t node = snapshot_find_node(table->snapshot, table->up[member])->facts.node;
-    table_ask(table, &leave, 1);
-    const struct question back = table_returns(table, place, member);
-    table_ask(table, &back, 1);
+    table_ask(table, &leave, 1, false);
+    if (all_pairs) {
+        ask_pairs_in_advance(table, place, member);
+    }
+    const struct question back = table_returns(table, &leave);
+    table_ask(table, &back, 1, false);
     const struct move *move = table_find(table, &back);
     CAU_OWNED char *roles = move == NULL ? NULL : to_bring(table, place, move->to, node);
     if (roles == NULL) {
@@ -106,7 +143,7 @@ static int by_activity(const void *a, const void *b)
                                 : strcmp(x->name, y->name);
 }
 
-static void follow_run(struct table *table)
+static void follow_run(struct table *table, bool all_pairs)
 {
     CAU_OWNED struct activity *order = xcalloc(table->up_count, sizeof *order);
     for (uint32_t i = 0; i < table->up_count; i++) {
@@ -122,7 +159,7 @@ static void follow_run(struct table *table)
         }
         capture_progress(table->scheduler, "node %u of %u, %s", i + 1, table->up_count,
                          order[i].name);
-        place = take_turn(table, place, order[i].member);
+        place = take_turn(table, place, order[i].member, all_pairs);
         place = place != NOWHERE && table->places[place].cib == NULL ? NOWHERE : place;
     }
 }
@@ -157,7 +194,7 @@ static void ask_pairs_from_home(struct table *table, uint64_t tries_max)
         }
     }
     if (table->tries + count <= tries_max) {
-        table_ask(table, questions, count);
+        table_ask(table, questions, count, false);
     }
 }
 
@@ -170,17 +207,20 @@ static uint32_t *ask_within_budget(struct table *table, struct cau_text *notes)
                       : all > FEW                  ? 0
                                                    : WORK / (table->snapshot->role_count + 1);
     bool each_pair = budget >= singles + pairs;
+    enum table_pairs asked = each_pair                ? PAIRS_AND_RETURNS
+                             : needs_all_pairs(table) ? PAIRS_ALL
+                                                      : PAIRS_SHARING;
     if (budget >= singles) {
         capture_progress(table->scheduler, "each node as the first to be drained");
         table_ask_each(table, 0, true);
     }
+    for (uint32_t i = 0; each_pair && i < all; i++) {
+        ask_pairs_in_advance(table, 0, i);
+    }
     uint32_t before_run = table->tries;
-    follow_run(table);
+    follow_run(table, asked != PAIRS_SHARING);
     uint32_t for_run = table->tries - before_run;
     capture_progress(table->scheduler, "nodes that are out of service together");
-    enum table_pairs asked = each_pair                ? PAIRS_AND_RETURNS
-                             : needs_all_pairs(table) ? PAIRS_ALL
-                                                      : PAIRS_SHARING;
     uint32_t *conflicts = table_apart(table, asked, notes);
     if (each_pair) {
         uint64_t tries_max = 1 + for_run + budget; /* the first question was about home */
@@ -208,14 +248,21 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
         .is_promoted_somewhere = xcalloc(snapshot->role_count + 1, sizeof(bool))};
     struct table table = {
         .snapshot = snapshot, .scheduler = scheduler, .stops_to_move = ret->stops_to_move};
+    CAU_OWNED char *untied = capture_cib_untied(cib);
+    struct capture_task locations = {.result = {.cib = untied, .scores = true}, .in_advance = true};
+    capture_queue_add(&table.queue, &locations);
     if (table_begin(&table, cib)) {
         table.limits = capture_find_limits(&snapshot->cib);
         ret->conflicts = ask_within_budget(&table, notes);
     }
     if (table.why == NULL && !table.failed && table.place_count > 0) {
         ret->json = table_json(&table, ret->is_promoted_somewhere);
-        ret->scores = table_ask_locations(&table, cib);
+        capture_progress(scheduler, "where each role may run");
+        capture_queue_wait(&table.queue, &locations);
+        ret->scores = locations.result.answer;
+        locations.result.answer = NULL;
     }
+    capture_queue_cancel(&table.queue, &locations);
     table_done(&table);
     *reterr_why = table.why != NULL || table.up_count > 0
                       ? table.why

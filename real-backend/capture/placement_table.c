@@ -4,7 +4,6 @@
 #include "core/util/strv.h"
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/roles.h"
-#include "real-backend/capture/transition.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 
 #include <stdlib.h>
@@ -176,32 +175,33 @@ static void take_answer(struct table *table, const struct question *question,
     add_move(table, move);
 }
 
-static bool is_new(const struct table *table, const struct question *questions, uint32_t index)
+/* Asks about a CIB that is no question of the table. */
+static void settle(struct table *table, struct node_settle *one, bool releases)
 {
-    const struct question *q = &questions[index];
-    bool is = q->cib != NULL && table_find(table, q) == NULL;
-    for (uint32_t i = 0; is && i < index; i++) {
-        is = questions[i].cib == NULL ||
-             !same(q, questions[i].from, questions[i].out, questions[i].out_count);
-    }
-    return is;
+    struct capture_task task = {.result = {.cib = one->cib, .scores = one->scores},
+                                .releases = releases};
+    capture_queue_add(&table->queue, &task);
+    capture_queue_wait(&table->queue, &task);
+    *one = task.result;
 }
 
-/* Asks on copies of the CIBs, which it takes, one for each of the tries. */
-static void settle(struct table *table, struct node_settle *tries, uint32_t count)
-{
-    capture_settle(table->scheduler, tries, count);
-    for (uint32_t i = 0; i < count; i++) {
-        table->tries += tries[i].cib != NULL;
-        free((char *)(uintptr_t)tries[i].cib);
-        tries[i].cib = NULL;
-    }
-}
+/* ---- questions ---- */
+
+/* A question that is in the queue, or whose answer is not yet in the table. */
+struct pending {
+    struct capture_task task; /* first, so that it converts to this */
+    const struct table *table;
+    struct question question;
+    struct pending *next;
+};
 
 /* Returns the malloc'd CIB with the question's nodes in standby. Where a primary leaves, the scores
  * are those that its successor is chosen by: an agent that elects late sets them only then. */
-static char *cib_for_question(const struct table *table, const struct question *question)
+static char *make_question_cib(const struct capture_task *task)
 {
+    const struct pending *pending = (const struct pending *)task;
+    const struct table *table = pending->table;
+    const struct question *question = &pending->question;
     const struct snapshot *snapshot = table->snapshot;
     STRV names = {0};
     for (uint32_t i = 0; i < question->out_count; i++) {
@@ -224,48 +224,102 @@ static char *cib_for_question(const struct table *table, const struct question *
     return cib;
 }
 
-void table_ask(struct table *table, const struct question *questions, uint32_t count)
+/* Returns the link to the pending question, or else the end of the list. Equal places can have
+ * different CIBs. A question in advance must have the same one, so that the table does not depend
+ * on which questions were asked early. */
+static struct pending **find_pending(struct table *table, const struct question *question,
+                                     bool in_advance)
 {
-    CAU_OWNED struct node_settle *tries = xcalloc(count, sizeof *tries);
-    for (uint32_t i = 0; i < count; i++) {
-        tries[i].cib = is_new(table, questions, i) ? cib_for_question(table, &questions[i]) : NULL;
-    }
-    settle(table, tries, count);
-    for (uint32_t i = 0; i < count; i++) {
-        if (tries[i].rest != NULL || tries[i].why != NULL) {
-            take_answer(table, &questions[i], &tries[i]);
+    struct pending **link = &table->pending;
+    for (; *link != NULL; link = &(*link)->next) {
+        const struct question *other = &(*link)->question;
+        if ((*link)->task.in_advance == in_advance &&
+            same(question, other->from, other->out, other->out_count) &&
+            (!in_advance || other->cib == question->cib)) {
+            break;
         }
-        node_settle_done(&tries[i]);
     }
+    return link;
 }
 
-/* ---- one at a time ---- */
+static void submit(struct table *table, const struct question *question, bool in_advance)
+{
+    if (question->cib == NULL || table_find(table, question) != NULL ||
+        *find_pending(table, question, false) != NULL) {
+        return;
+    }
+    struct pending **link = find_pending(table, question, true);
+    if (*link == NULL) {
+        *link = xmalloc(sizeof **link);
+        **link = (struct pending){
+            .task = {.make_cib = make_question_cib}, .table = table, .question = *question};
+        capture_queue_add(&table->queue, &(*link)->task);
+    }
+    (*link)->task.in_advance = in_advance;
+}
+
+/* Waits for a submitted question, and enters its answer. */
+static void collect(struct table *table, const struct question *question)
+{
+    struct pending **link = find_pending(table, question, false);
+    CAU_OWNED struct pending *pending = *link;
+    if (pending == NULL) {
+        return;
+    }
+    *link = pending->next;
+    capture_queue_wait(&table->queue, &pending->task);
+    table->tries++;
+    take_answer(table, question, &pending->task.result);
+    node_settle_done(&pending->task.result);
+}
 
 struct question table_leaves(const struct table *table, uint32_t place, uint32_t member)
 {
     return (struct question){table->places[place].cib, place, {member, member}, 1};
 }
 
-struct question table_returns(const struct table *table, uint32_t place, uint32_t member)
+struct question table_returns(const struct table *table, const struct question *question)
 {
-    const struct question leave = table_leaves(table, place, member);
-    const struct move *move = table_find(table, &leave);
-    return move == NULL ? (struct question){.from = NOWHERE}
-                        : (struct question){.cib = move->rest, .from = move->to};
+    const struct move *move = table_find(table, question);
+    uint32_t stays = question->out[1];
+    return move == NULL
+               ? (struct question){.from = NOWHERE}
+               : (struct question){move->rest, move->to, {stays, stays}, question->out_count - 1};
+}
+
+void table_ask(struct table *table, const struct question *questions, uint32_t count, bool back)
+{
+    CAU_OWNED struct question *returns = xcalloc(count, sizeof *returns);
+    for (uint32_t i = 0; i < count; i++) {
+        submit(table, &questions[i], false);
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        collect(table, &questions[i]);
+        if (back) {
+            returns[i] = table_returns(table, &questions[i]);
+            submit(table, &returns[i], false);
+        }
+    }
+    for (uint32_t i = 0; back && i < count; i++) {
+        collect(table, &returns[i]);
+    }
+}
+
+void table_ask_in_advance(struct table *table, const struct question *question)
+{
+    if (table->scheduler->asks_in_advance) {
+        submit(table, question, true);
+    }
 }
 
 void table_ask_each(struct table *table, uint32_t place, bool back)
 {
-    uint32_t all = table->up_count;
-    CAU_OWNED struct question *questions = xcalloc(all, sizeof *questions);
+    CAU_OWNED struct question *questions = xcalloc(table->up_count, sizeof *questions);
     table->places[place].done = true;
-    for (int step = 0; step < (back ? 2 : 1); step++) {
-        for (uint32_t i = 0; i < all; i++) {
-            questions[i] =
-                step == 0 ? table_leaves(table, place, i) : table_returns(table, place, i);
-        }
-        table_ask(table, questions, all);
+    for (uint32_t i = 0; i < table->up_count; i++) {
+        questions[i] = table_leaves(table, place, i);
     }
+    table_ask(table, questions, table->up_count, back);
 }
 
 /* ---- failback ---- */
@@ -291,11 +345,12 @@ static uint32_t *try_plain_failback(struct table *table, uint32_t from, struct n
                                     uint32_t node, const char *roles)
 {
     const char *cib = drawn->cib;
-    bool here = table->scheduler->cluster == NULL && cib != NULL;
-    uint32_t *at = here && capture_settle_released(drawn) ? where(table, drawn) : NULL;
+    if (table->scheduler->cluster != NULL) {
+        return NULL;
+    }
+    settle(table, drawn, true);
+    uint32_t *at = where(table, drawn);
     if (at != NULL && is_plain_failback(table, table->places[from].at, at, node, roles)) {
-        table->tries++;
-        free((char *)(uintptr_t)cib);
         return at;
     }
     free(at);
@@ -313,13 +368,15 @@ uint32_t table_fail_back(struct table *table, uint32_t from, const char *cib, ui
             return table->moves[i].to;
         }
     }
-    struct node_settle drawn = {
-        .cib = capture_cib_drawn(cib, &snapshot->services, roles, snapshot->nodes[node].name)};
+    CAU_OWNED char *drawn_cib =
+        capture_cib_drawn(cib, &snapshot->services, roles, snapshot->nodes[node].name);
+    struct node_settle drawn = {.cib = drawn_cib};
+    table->tries++;
     struct move move = {.from = from, .to = NOWHERE, .failback = node};
     uint32_t *at = try_plain_failback(table, from, &drawn, node, roles);
     bool stays = at != NULL;
     if (!stays) {
-        settle(table, &drawn, 1);
+        settle(table, &drawn, false);
         at = where(table, &drawn);
     }
     if (at != NULL) {
@@ -341,7 +398,7 @@ uint32_t table_fail_back(struct table *table, uint32_t from, const char *cib, ui
                                       .failback = NOWHERE,
                                       .rest = xstrdup(move.rest)});
     }
-    table_ask(table, &alone, 1);
+    table_ask(table, &alone, 1, false);
     const struct move *after = table_find(table, &alone);
     if (after != NULL && table->places[after->to].cib == NULL) {
         table->places[after->to].cib = xstrdup(after->rest);
@@ -367,7 +424,7 @@ static void list_up(struct table *table)
 static bool ask_home(struct table *table, const char *cib)
 {
     struct node_settle home = {.cib = cib, .scores = true};
-    capture_settle(table->scheduler, &home, 1);
+    settle(table, &home, false);
     if (table->scheduler->may_leave_home) {
         uint32_t *at = xcalloc(table->snapshot->role_count, sizeof *at);
         locate(table->snapshot, table->snapshot, at);
@@ -385,6 +442,11 @@ static bool ask_home(struct table *table, const char *cib)
 
 void table_done(struct table *table)
 {
+    while (table->pending != NULL) {
+        CAU_OWNED struct pending *unused = table->pending;
+        table->pending = unused->next;
+        capture_queue_cancel(&table->queue, &unused->task);
+    }
     for (uint32_t i = 0; i < table->place_count; i++) {
         free(table->places[i].at);
         free(table->places[i].cib);
@@ -403,17 +465,7 @@ void table_done(struct table *table)
 
 bool table_begin(struct table *table, const char *cib)
 {
+    table->queue.scheduler = table->scheduler;
     list_up(table);
     return table->up_count > 0 && ask_home(table, cib);
-}
-
-char *table_ask_locations(struct table *table, const char *cib)
-{
-    struct node_settle untied = {.cib = capture_cib_untied(cib), .scores = true};
-    capture_progress(table->scheduler, "where each role may run");
-    settle(table, &untied, 1);
-    char *scores = untied.answer;
-    untied.answer = NULL;
-    node_settle_done(&untied);
-    return scores;
 }

@@ -8,7 +8,7 @@
 #define CAPTURE_PLACEMENT_TABLE_H
 
 #include "core/util/text.h"
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/queue.h"
 #include "real-backend/coordinator/snapshot.h"
 #include "scenarios/format/scenario.h"
 
@@ -31,6 +31,8 @@ struct move {
 struct table {
     const struct snapshot *snapshot;
     const struct capture_scheduler *scheduler;
+    struct capture_queue queue;
+    struct pending *pending; /* a list of the questions whose answers are not yet moves */
     struct place *places;
     struct move *moves;
     struct scenario_order *order; /* of roles of the snapshot */
@@ -59,14 +61,18 @@ void table_done(struct table *table);
 /* The answer to a question that was asked; NULL: there is none. */
 const struct move *table_find(const struct table *table, const struct question *question);
 
-/* Asks what was not asked before. */
-void table_ask(struct table *table, const struct question *questions, uint32_t count);
+/* Asks what was not asked before. With `back`, which takes questions about one or two members, also
+ * asks for the table_returns of each. */
+void table_ask(struct table *table, const struct question *questions, uint32_t count, bool back);
+
+/* Lets idle processors work on a question. Its answer is entered only if table_ask asks for it. */
+void table_ask_in_advance(struct table *table, const struct question *question);
 
 /* A member leaves a place. */
 struct question table_leaves(const struct table *table, uint32_t place, uint32_t member);
 
-/* It returns after that. */
-struct question table_returns(const struct table *table, uint32_t place, uint32_t member);
+/* After the answer to a question about one or two members, the first one returns. */
+struct question table_returns(const struct table *table, const struct question *question);
 
 /* Each member leaves, and then if `back` returns. */
 void table_ask_each(struct table *table, uint32_t place, bool back);
@@ -75,9 +81,6 @@ void table_ask_each(struct table *table, uint32_t place, bool back);
  * place that comes of it; NOWHERE: there is no answer. */
 uint32_t table_fail_back(struct table *table, uint32_t from, const char *cib, uint32_t node,
                          const char *roles);
-
-/* Returns the malloc'd answer about capture_cib_untied, with its scores; or NULL. */
-char *table_ask_locations(struct table *table, const char *cib);
 
 enum table_pairs {
     PAIRS_SHARING, /* those that share a role which the scores let run on no other member */

@@ -7,7 +7,6 @@
 #include "core/util/owned.h"
 #include "core/util/utf8.h"
 #include "real-backend/capture/cib.h"
-#include "real-backend/capture/transition.h"
 #include "real-backend/coordinator/ask_each.h"
 #include "real-backend/node/base/tool.h"
 
@@ -45,8 +44,8 @@ static void take(void *ctx, const struct wire_said *said)
     }
 }
 
-static void settle_there(const struct capture_scheduler *scheduler, struct node_settle *tries,
-                         size_t count)
+void capture_settle_there(const struct capture_scheduler *scheduler, struct node_settle *tries,
+                          size_t count)
 {
     CAU_OWNED struct wire_request *requests = xcalloc(count, sizeof *requests);
     struct asking asking = {.tries = xcalloc(count, sizeof(struct node_settle *))};
@@ -76,16 +75,6 @@ static void settle_there(const struct capture_scheduler *scheduler, struct node_
         }
     }
     free(asking.tries);
-}
-
-void capture_settle(const struct capture_scheduler *scheduler, struct node_settle *tries,
-                    size_t count)
-{
-    if (scheduler->cluster != NULL) {
-        settle_there(scheduler, tries, count);
-    } else {
-        capture_settle_here(tries, count);
-    }
 }
 
 void capture_progress(const struct capture_scheduler *scheduler, const char *format, ...)

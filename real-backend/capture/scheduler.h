@@ -17,7 +17,8 @@ struct capture_scheduler {
     bool has_budget;     /* unless the size of the cluster decides */
     uint32_t nodes_out;  /* every set of up to so many nodes is asked about, whatever the budget */
     bool shows_progress;
-    bool may_leave_home; /* the CIB has been edited, so roles may move without any drain */
+    bool asks_in_advance; /* idle processors get questions that are likely to come later */
+    bool may_leave_home;  /* the CIB has been edited, so roles may move without any drain */
     char **drains; /* by node: gets the malloc'd answer to its drain, if that is asked; or NULL */
 };
 
@@ -25,9 +26,9 @@ struct capture_scheduler {
 void capture_progress(const struct capture_scheduler *scheduler, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* Follows copies of a CIB until the cluster is at rest: see node_settle. */
-void capture_settle(const struct capture_scheduler *scheduler, struct node_settle *tries,
-                    size_t count);
+/* Has the node `contact` run node_settle for each try. */
+void capture_settle_there(const struct capture_scheduler *scheduler, struct node_settle *tries,
+                          size_t count);
 
 /* The feature set of the scheduler here, malloc'd; NULL with a sentence: there is none that can be
  * asked. */

@@ -1,9 +1,7 @@
 /* See transition.h. */
 #include "real-backend/capture/transition.h"
 
-#include "core/util/jobs.h"
 #include "core/util/owned.h"
-#include "real-backend/capture/cib.h"
 #include "real-backend/capture/tree.h"
 #include "real-backend/protocol/wire.h"
 
@@ -165,7 +163,7 @@ static char *apply(const char *cib, xmlDoc *graph)
     return xml_print(doc);
 }
 
-/* ---- the questions ---- */
+/* ---- the answer ---- */
 
 /* The answer about a cluster at rest, in the form of --simulate: its status is the revised one. */
 static char *as_revised(const char *answer)
@@ -177,9 +175,7 @@ static char *as_revised(const char *answer)
                                      (int)(close - open - 1), open + 1, close + 2);
 }
 
-/* Completes `one` if `plan` says that its CIB is at rest. Otherwise returns the CIB after the
- * planned transition, if that is the first one and can be recorded. */
-static char *handle_plan(struct node_settle *one, struct node_settle *plan)
+char *capture_transition_take(struct node_settle *one, struct node_settle *plan)
 {
     XML_OWNED *graph = xml_parse(plan->graph);
     enum effect effect = graph_effect(graph);
@@ -192,55 +188,4 @@ static char *handle_plan(struct node_settle *one, struct node_settle *plan)
         one->rest = xstrdup(plan->cib);
     }
     return next;
-}
-
-struct planning {
-    struct node_settle *tries, *asked;
-    char **applied; /* by try: the CIB after its planned transition, while that is confirmed */
-    bool releases;  /* it is confirmed without the constraints of capture_cib_drawn */
-};
-
-/* The first plan is applied, and the second confirms that. */
-static bool on_plan(void *ctx, size_t index)
-{
-    const struct planning *planning = ctx;
-    struct node_settle *one = &planning->tries[index], *plan = &planning->asked[index];
-    char *next = plan->graph == NULL ? NULL : handle_plan(one, plan);
-    if (next != NULL && planning->releases) {
-        cau_replace(&next, capture_cib_without(next, NULL, 0));
-    }
-    node_settle_done(plan);
-    cau_replace(&planning->applied[index], next);
-    *plan = (struct node_settle){.cib = next, .scores = one->scores};
-    return next != NULL;
-}
-
-void capture_settle_here(struct node_settle *tries, size_t count)
-{
-    CAU_OWNED struct node_settle *asked = xcalloc(count + 1, sizeof *asked);
-    CAU_OWNED char **applied = xcalloc(count + 1, sizeof *applied);
-    for (size_t i = 0; i < count; i++) {
-        tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
-        asked[i] = tries[i];
-    }
-    node_plan(asked, count, cau_jobs(), on_plan, &(struct planning){tries, asked, applied, false});
-    for (size_t i = 0; i < count; i++) {
-        asked[i] = (struct node_settle){.cib = tries[i].rest == NULL ? tries[i].cib : NULL,
-                                        .scores = tries[i].scores};
-    }
-    node_settle(asked, count, cau_jobs());
-    for (size_t i = 0; i < count; i++) {
-        if (asked[i].cib != NULL) {
-            node_settle_done(&tries[i]);
-            tries[i] = asked[i];
-        }
-    }
-}
-
-bool capture_settle_released(struct node_settle *one)
-{
-    struct node_settle plan = {.cib = one->cib};
-    char *applied = NULL;
-    node_plan(&plan, 1, 1, on_plan, &(struct planning){one, &plan, &applied, true});
-    return one->rest != NULL && !streq(one->rest, one->cib); /* else no transition was confirmed */
 }

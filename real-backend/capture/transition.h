@@ -1,19 +1,15 @@
-/* A fast replacement for node_settle on this machine.
+/* Records a planned transition in a CIB, in place of crm_simulate --simulate.
  *
- * crm_simulate --simulate copies the whole CIB for each action that it records, so its time grows
- * with the square of the cluster's size. Here the scheduler only plans the transition, we record
- * the result in the CIB ourselves, and the scheduler confirms that nothing is left to do. Whatever
- * it does not confirm, and any transition with unusual actions, is left to crm_simulate. */
+ * That copies the whole CIB for each action that it records, so its time grows with the square of
+ * the cluster's size. Transitions with unusual actions are still left to it. */
 #ifndef CAPTURE_TRANSITION_H
 #define CAPTURE_TRANSITION_H
 
 #include "real-backend/node/base/settle.h"
 
-void capture_settle_here(struct node_settle *tries, size_t count);
-
-/* Answers two questions about a CIB of capture_cib_drawn with one confirmation. Returns true, and
- * completes `one`, if the cluster is at rest after one transition and without the constraints that
- * drew the resources. */
-bool capture_settle_released(struct node_settle *one);
+/* Completes `one` if `plan` says that its CIB is at rest. Otherwise returns the malloc'd CIB after
+ * the planned transition, if that is the first one and can be recorded. The scheduler must then
+ * confirm that this CIB is at rest. */
+char *capture_transition_take(struct node_settle *one, struct node_settle *plan);
 
 #endif

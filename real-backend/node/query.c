@@ -134,7 +134,7 @@ void node_rest(struct node_job *job)
                               .scores = strcmp(wire_text(job->request->name), "scores") == 0};
     int turn = take_turn(job->request->n);
     setpriority(PRIO_PROCESS, 0, 10);
-    node_settle(&one, 1, 1);
+    node_settle(&one);
     if (one.rest != NULL) {
         node_say_note(job, "cib", one.rest);
         node_say_note(job, "simulate", one.answer);

@@ -90,6 +90,19 @@ want "with 18, each pair is out" [ "$(pairs 18.json)" = 6 ]
 want "the default order has the same forecast" diff -u 18.forecast 0.forecast
 ends 64 capture --cib "$shop" --questions many
 
+# Idle processors work on later questions. With a budget of 18, some of those are never needed.
+for budget in 18 100; do
+    for jobs in 1 2 5; do
+        : >calls
+        export CAUCUS_JOBS=$jobs
+        ends 0 capture --cib guests.xml --questions $budget --out $jobs.json
+        wc -l <calls >$jobs.calls
+        want "$jobs jobs give the same scenario as one" cmp 1.json $jobs.json
+    done
+done
+unset CAUCUS_JOBS
+want "if the budget covers them, they need no further call" cmp 1.calls 5.calls
+
 rm -f overlapped
 ends 0 plan guests.xml --jobs 1 --out plan
 want "--jobs also limits the scheduler's calls" [ ! -e overlapped ]

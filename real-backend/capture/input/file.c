@@ -82,7 +82,7 @@ static char *settle(struct capture_file *file, const char *path, const char *cib
     CAU_AT_END(node_settle_done) struct node_settle home = {.cib = cib};
     capture_progress(&(struct capture_scheduler){.shows_progress = capture_is_slow(cib)},
                      "where the resources run");
-    node_settle(&home, 1, 1);
+    node_settle(&home);
     cluster->cib = file->cib = home.rest;
     home.rest = NULL;
     cluster->mon = file->mon = file->cib != NULL ? capture_mon(file->cib) : NULL;

@@ -16,9 +16,7 @@
 #define WAVES_MAX 10 /* a cluster that finds no rest, restarting something for ever, is left so */
 #define LIMIT_MS  300000 /* of one answer: the first placement of a large backup takes a minute */
 
-/* ---- one answer ---- */
-
-struct wave {
+struct node_wave {
     struct node_settle *one;
     bool plan_only;
     int in, out, graph;
@@ -27,18 +25,19 @@ struct wave {
     struct node_tool tool;
 };
 
-static void wave_begin(struct wave *wave, struct node_settle *one, bool plan_only)
+struct node_wave *node_wave_begin(struct node_settle *one, bool plan_only)
 {
     /* so that it never falls back on a cluster that is here */
     static const char *const env[] = {"CIB_file=/proc/self/fd/none", SCHEDULER_TUNABLES, NULL};
     const char *cib = one->rest == NULL ? one->cib : one->rest;
-    *wave = (struct wave){.one = one,
-                          .plan_only = plan_only,
-                          .in = node_memory_file("cib", 0, cib),
-                          .out = memfd_create("cib-then", 0),
-                          .graph = memfd_create("graph", 0)};
+    struct node_wave *wave = xmalloc(sizeof *wave);
+    *wave = (struct node_wave){.one = one,
+                               .plan_only = plan_only,
+                               .in = node_memory_file("cib", 0, cib),
+                               .out = memfd_create("cib-then", 0),
+                               .graph = memfd_create("graph", 0)};
     if (wave->in < 0 || wave->out < 0 || wave->graph < 0) {
-        return;
+        return wave;
     }
     snprintf(wave->paths[0], sizeof wave->paths[0], "/proc/self/fd/%d", wave->in);
     snprintf(wave->paths[1], sizeof wave->paths[1], "/proc/self/fd/%d", wave->out);
@@ -54,6 +53,7 @@ static void wave_begin(struct wave *wave, struct node_settle *one, bool plan_onl
     wave->argv[count] = one->scores ? "--show-scores" : NULL;
     wave->tool = (struct node_tool){.argv = wave->argv, .env = env, .limit_ms = LIMIT_MS};
     node_tool_begin(&wave->tool);
+    return wave;
 }
 
 /* What an answer would do, up to its end, `*ret_size` long; NULL: nothing. */
@@ -91,8 +91,7 @@ static char *why_of(const struct node_tool *tool)
                      tool->errors + line);
 }
 
-/* Takes the answer of a wave. True: another one is due. */
-static bool wave_end(struct wave *wave)
+bool node_wave_end(struct node_wave *wave)
 {
     struct node_settle *one = wave->one;
     struct node_tool *tool = &wave->tool;
@@ -121,88 +120,14 @@ static bool wave_end(struct wave *wave)
     close(wave->in);
     close(wave->out);
     close(wave->graph);
-    return more;
+    free(wave);
+    return more && ++one->waves < WAVES_MAX;
 }
 
-/* ---- all of them ---- */
-
-/* Indexes of tries, in a ring. Each try is in it at most once. */
-struct queue {
-    size_t *list;
-    size_t capacity, first, count;
-};
-
-static void enqueue(struct queue *queue, size_t index)
+void node_settle(struct node_settle *one)
 {
-    queue->list[(queue->first + queue->count++) % queue->capacity] = index;
-}
-
-static size_t dequeue(struct queue *queue)
-{
-    size_t index = queue->list[queue->first];
-    queue->first = (queue->first + 1) % queue->capacity;
-    queue->count--;
-    return index;
-}
-
-struct pipeline {
-    struct node_settle *tries;
-    bool plan_only;
-    struct queue waiting;
-    struct wave *waves; /* a ring of those that run */
-    size_t width, oldest, running;
-};
-
-static void fill(struct pipeline *pipeline)
-{
-    while (pipeline->running < pipeline->width && pipeline->waiting.count > 0) {
-        size_t slot = (pipeline->oldest + pipeline->running++) % pipeline->width;
-        wave_begin(&pipeline->waves[slot], &pipeline->tries[dequeue(&pipeline->waiting)],
-                   pipeline->plan_only);
+    while (node_wave_end(node_wave_begin(one, false))) {
     }
-}
-
-/* Starts the next wave as soon as the oldest has ended. Without `on_plan`, it simulates. */
-static void run_all(struct node_settle *tries, size_t count, size_t width, node_on_plan *on_plan,
-                    void *ctx)
-{
-    CAU_OWNED size_t *waiting = xcalloc(count, sizeof *waiting);
-    CAU_OWNED int *answers = xcalloc(count, sizeof *answers);
-    CAU_OWNED struct wave *waves = xcalloc(width, sizeof *waves);
-    struct pipeline pipeline = {.tries = tries,
-                                .plan_only = on_plan != NULL,
-                                .waiting = {waiting, count},
-                                .waves = waves,
-                                .width = width};
-    for (size_t i = 0; i < count; i++) {
-        tries[i] = (struct node_settle){.cib = tries[i].cib, .scores = tries[i].scores};
-        if (tries[i].cib != NULL) {
-            enqueue(&pipeline.waiting, i);
-        }
-    }
-    for (fill(&pipeline); pipeline.running > 0; fill(&pipeline)) {
-        size_t index = (size_t)(waves[pipeline.oldest].one - tries);
-        bool again = wave_end(&waves[pipeline.oldest]) && ++answers[index] < WAVES_MAX;
-        pipeline.oldest = (pipeline.oldest + 1) % width;
-        pipeline.running--;
-        if (on_plan != NULL && width > 1) {
-            fill(&pipeline); /* so that no processor waits for the caller */
-        }
-        if (on_plan != NULL ? on_plan(ctx, index) : again) {
-            enqueue(&pipeline.waiting, index);
-        }
-    }
-}
-
-void node_settle(struct node_settle *tries, size_t count, size_t width)
-{
-    run_all(tries, count, width, NULL, NULL);
-}
-
-void node_plan(struct node_settle *tries, size_t count, size_t width, node_on_plan *on_plan,
-               void *ctx)
-{
-    run_all(tries, count, width, on_plan, ctx);
 }
 
 void node_settle_done(struct node_settle *one)

@@ -21,18 +21,19 @@ struct node_settle {
     char *why;       /* and said this */
     char *answer;    /* crm_simulate's last XML, whose revised status tells where everything is */
     char *graph;     /* of the first transition: its actions, and which waits for which */
+    int waves;       /* calls of --simulate that have asked for another one */
 };
 
-/* Follows each of them, `width` at once, which must be at least 1. */
-void node_settle(struct node_settle *tries, size_t count, size_t width);
+/* Follows it until the cluster is at rest. */
+void node_settle(struct node_settle *one);
 
-/* Handles the plan of one try. Returns true if it has reset that try to another CIB to plan. */
-typedef bool node_on_plan(void *ctx, size_t index);
+/* Starts one call of crm_simulate, so that several can run at once. `plan_only` plans the first
+ * transition, which is much cheaper: it sets only `graph` and `answer`, whose status is that before
+ * the transition. Both stay NULL if the scheduler gave no answer. */
+struct node_wave *node_wave_begin(struct node_settle *one, bool plan_only);
 
-/* Only plans the first transition of each, which is much cheaper. Sets `graph` and `answer`, whose
- * status is that before the transition; both stay NULL if the scheduler gave no answer. */
-void node_plan(struct node_settle *tries, size_t count, size_t width, node_on_plan *on_plan,
-               void *ctx);
+/* Waits for the call, and frees `wave`. Returns true if a simulation needs another one. */
+bool node_wave_end(struct node_wave *wave);
 
 void node_settle_done(struct node_settle *one);
 
