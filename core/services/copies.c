@@ -31,6 +31,13 @@ static struct primaries count_primaries(const struct cau_copy *copies, uint32_t 
     return primaries;
 }
 
+/* A spare node has no copy that could miss anything. */
+static bool is_spare(const struct cau_copy *copy, const struct cau_service *service)
+{
+    return !(copy->instance & CAU_INSTANCE_RUNNING) && !is_listed_as_primary(copy) &&
+           copy->in_service && service->now.running >= service->configured;
+}
+
 /* Returns the state of a copy whose past the coordinator has not seen. */
 static enum cau_copy_state infer_state(const struct cau_copy *copy,
                                        const struct cau_service *service,
@@ -89,8 +96,8 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
             now >= record->score_fresh_at) {
             record->state = CAU_COPY_CURRENT;
         }
-    } else if (copy->in_service && service->now.running >= service->configured) {
-        record->state = CAU_COPY_UNKNOWN; /* a spare node, which has no copy to miss anything */
+    } else if (is_spare(copy, service)) {
+        record->state = CAU_COPY_UNKNOWN;
         record->has_run = false;
     } else if (record->state == CAU_COPY_CURRENT || copy->note != CAU_COPY_ABSENT) {
         /* After a drain, a successor may be promoted and lost between two views. */
@@ -102,8 +109,7 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
 
 /* Notes whether something other than its drain has outdated the copy. Call it after update_state.
  */
-static void update_drop_out(struct cau_copy_record *record, const struct cau_copy *copy,
-                            const struct primaries *primaries)
+static void update_drop_out(struct cau_copy_record *record, const struct cau_copy *copy)
 {
     bool is_running = (copy->instance & CAU_INSTANCE_RUNNING) != 0;
     if (record->state != CAU_COPY_OUTDATED) {
@@ -112,9 +118,7 @@ static void update_drop_out(struct cau_copy_record *record, const struct cau_cop
     } else if (copy->suspended) {
         record->has_run = record->dropped_out = false;
     } else {
-        /* When a dependency restarts a whole service, its replicas stop just before the primary. */
-        bool restarts_with_primary = copy->in_service && primaries->staying == 0;
-        record->dropped_out |= record->has_run && !is_running && !restarts_with_primary;
+        record->dropped_out |= record->has_run && !is_running;
     }
 }
 
@@ -164,7 +168,7 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
     for (uint32_t i = 0; i < count; i++) {
         bool is_running = (copies[i].instance & CAU_INSTANCE_RUNNING) != 0;
         update_state(&records[i], &copies[i], service, &primaries, now);
-        update_drop_out(&records[i], &copies[i], &primaries);
+        update_drop_out(&records[i], &copies[i]);
         records[i].stopped_by_run =
             copies[i].suspended || (records[i].stopped_by_run && !is_running);
         records[i].lost_sight &= !is_running;
@@ -196,9 +200,11 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
          * suspect a loss from one that no run has stopped. */
         records[i].is_confirmed = records[i].state == CAU_COPY_CURRENT || is_loss_noted ||
                                   (records[i].dropped_out && !records[i].stopped_by_run);
+        bool is_current = records[i].state == CAU_COPY_CURRENT;
         records[i].hold_is_stale =
-            copies[i].has_hold && records[i].state == CAU_COPY_CURRENT &&
-            (records[i].held_for_failure || (in_switchover && primaries.staying == 0));
+            copies[i].has_hold &&
+            (records[i].held_for_failure ? is_current || is_spare(&copies[i], service)
+                                         : is_current && in_switchover && primaries.staying == 0);
     }
 }
 

@@ -66,12 +66,12 @@ struct cau_copy_record {
     bool promotion_waits;   /* it can catch up, and is banned from promotion until then */
     bool promoted_outdated; /* at some time */
     bool is_held;           /* the primary is held for it, or has to be when its standby ends */
-    bool hold_is_stale;     /* it has caught up, and no return of its node will release the hold */
+    bool hold_is_stale;     /* it is current or gone, and no resume will release its hold */
     bool stopped_by_run;    /* and it has not run since */
     bool lost_sight;        /* while it was outdated, and it has not run since */
     bool outlived_quorum;   /* it was outdated at a loss of quorum, and runs without a primary */
     bool is_confirmed;      /* its hold must record that no loss is left to report */
-    bool has_run;           /* it was seen to run, and no drain has outdated it since */
+    bool has_run;           /* seen running while not outdated, and not drained or spare since */
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
     bool lacks_hold;        /* that, and there is a primary that it could displace */
     bool held_for_failure;  /* it has, or is about to get, that hold */

@@ -333,6 +333,8 @@ bool sim_promotion_prefers(const struct sim_world *w, uint32_t place, uint32_t a
 bool sim_promotion_strands_follower(const struct sim_world *w, uint32_t role);
 /* No primary stays, and a replica can take over. */
 bool sim_promotion_is_due(struct sim_world *w, uint32_t service);
+/* When a whole service restarts, Pacemaker stops no instance before all demotions have ended. */
+bool sim_promotion_delays_restart(const struct sim_world *w, uint32_t role);
 /* Of a primary that stays: `preferred` if it has one, else the first; or NONE. */
 uint32_t sim_primary_node(struct sim_world *w, uint32_t service, uint32_t preferred);
 uint32_t sim_replica_rank(const struct sim_world *w, uint32_t node);

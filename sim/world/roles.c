@@ -399,7 +399,7 @@ static void run_running(struct sim_world *w, uint32_t role)
 
     r->stop_is_planned |= r->restart && !w->aborted;
     if (r->phase != REPLICA_UNPROMOTED || !sim_manages(w, from) || sim_part(w, from) == NONE ||
-        !may_act_on(w, role, from)) {
+        !may_act_on(w, role, from) || sim_promotion_delays_restart(w, role)) {
         return;
     }
     target = sim_role_wish(w, role, &stop);

@@ -12,7 +12,7 @@ struct copy_tracker {
     char *nodes;          /* the names by which the records are ordered */
     cau_msec seen_at;     /* the last update */
     cau_msec blind_since; /* 0: the cluster is in sight, and has quorum */
-    bool lacked_quorum;   /* a snapshot since then has shown that */
+    bool lacked_quorum;   /* a snapshot since then has shown a lack of quorum */
     bool bans_differ;     /* some copy had another ban or hold then than it needs */
 };
 

@@ -353,6 +353,20 @@ bool sim_promotion_is_due(struct sim_world *w, uint32_t service)
            (promoting || best_candidate(w, s) != NONE || awaits_moving_replica(w, s));
 }
 
+bool sim_promotion_delays_restart(const struct sim_world *w, uint32_t role)
+{
+    const struct scenario_service *s = service_at(w, w->scenario->roles[role].service);
+
+    for (uint32_t i = 0; roles(w)[role].restart && i < s->role_count; i++) {
+        const struct role *other = &roles(w)[s->roles[i]];
+
+        if (is_primary(other) && other->restart && sim_manages(w, other->node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Have all roles stopped that go with the primary there, or are ordered after the promotion? */
 static bool may_demote(struct sim_world *w, uint32_t role)
 {

@@ -257,10 +257,14 @@ static void copy_that_stops_during_the_run_gets_a_hold(void)
     CU_ASSERT_TRUE(records[0].is_confirmed);
     CU_ASSERT_EQUAL(see(COPY(.has_hold = true), DOWN), CAU_BAN_INSTANCE);
 
-    start_coordinator(); /* the whole service restarts */
+    start_coordinator(); /* the whole service restarts, which begins with the demotion */
+    see(UP(REPLICA), UP(PRIMARY, .will_be_demoted = true));
+    CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_NONE);
+
+    start_coordinator(); /* the replica crashes before that demotion */
     see(UP(REPLICA), UP(PRIMARY));
-    CU_ASSERT_EQUAL(see(UP(0), UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_NONE);
-    CU_ASSERT_EQUAL(see(DOWN, UP(0)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(UP(0), UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(UP(0), UP(0)), CAU_BAN_INSTANCE);
 
     start_coordinator(); /* it has become a spare node */
     see(UP(REPLICA), UP(PRIMARY));
@@ -268,6 +272,16 @@ static void copy_that_stops_during_the_run_gets_a_hold(void)
     cau_copies_update(records, (struct cau_copy[]){UP(0), UP(PRIMARY)}, 2, &service, now);
     see(absent, UP(PRIMARY));
     CU_ASSERT_FALSE(records[0].lacks_hold);
+
+    start_coordinator(); /* it has become one after it got its hold */
+    see(UP(REPLICA), UP(PRIMARY));
+    see(UP(0), UP(PRIMARY));
+    see(UP(0, .has_hold = true), UP(PRIMARY));
+    CU_ASSERT_FALSE(records[0].hold_is_stale);
+    service.now.running = 2;
+    cau_copies_update(records, (struct cau_copy[]){UP(0, .has_hold = true), UP(PRIMARY)}, 2,
+                      &service, now);
+    CU_ASSERT_TRUE(records[0].hold_is_stale);
 }
 
 static void failed_primary_may_have_taken_writes(void)
