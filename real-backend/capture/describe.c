@@ -162,7 +162,8 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
     CAU_OWNED char *cleared = capture_clear_marked_failures(subject->cib, &folded);
     const char *cib = cleared != NULL ? cleared : subject->cib;
     scheduler.may_leave_home = cleared != NULL;
-    scheduler.asks_in_advance = subject->cluster == NULL; /* else this may be one of the nodes */
+    /* The capture of a live cluster may run on one of its nodes, and must stay light. */
+    scheduler.asks_in_advance = subject->cluster == NULL;
     if (cib != NULL && !capture_placement(&placement, &folded, cib, &scheduler, notes, &why)) {
         move_by_load(notes, why);
     }

@@ -44,8 +44,8 @@ static void ask_on(struct table *table, uint64_t tries_max)
     while (place != NOWHERE && table->why == NULL && !table->failed &&
            table->tries + per_place <= tries_max) {
         uint32_t next = find_open_place(table, place + 1);
-        bool is_next_paid = next != NOWHERE && table->tries + 2 * per_place <= tries_max;
-        for (uint32_t i = 0; is_next_paid && i < table->up_count; i++) {
+        bool budget_covers_next = next != NOWHERE && table->tries + 2 * per_place <= tries_max;
+        for (uint32_t i = 0; budget_covers_next && i < table->up_count; i++) {
             const struct question leave = table_leaves(table, next, i);
             table_ask_in_advance(table, &leave);
         }
@@ -105,7 +105,7 @@ static uint32_t take_turn(struct table *table, uint32_t place, uint32_t member, 
     const struct question leave = table_leaves(table, place, member);
     uint32_t node = snapshot_find_node(table->snapshot, table->up[member])->facts.node;
     table_ask(table, &leave, 1, false);
-    if (all_pairs) {
+    if (all_pairs && table->left_from[member] == place) {
         ask_pairs_in_advance(table, place, member);
     }
     const struct question back = table_returns(table, &leave);
@@ -250,7 +250,9 @@ bool capture_placement(struct capture_placement *ret, const struct snapshot *sna
         .snapshot = snapshot, .scheduler = scheduler, .stops_to_move = ret->stops_to_move};
     CAU_OWNED char *untied = capture_cib_untied(cib);
     struct capture_task locations = {.result = {.cib = untied, .scores = true}, .in_advance = true};
-    capture_queue_add(&table.queue, &locations);
+    if (scheduler->asks_in_advance) {
+        capture_queue_add(&table.queue, &locations);
+    }
     if (table_begin(&table, cib)) {
         table.limits = capture_find_limits(&snapshot->cib);
         ret->conflicts = ask_within_budget(&table, notes);

@@ -176,11 +176,10 @@ static void take_answer(struct table *table, const struct question *question,
 }
 
 /* Asks about a CIB that is no question of the table. */
-static void settle(struct table *table, struct node_settle *one, bool releases)
+static void settle(struct table *table, struct node_settle *one, bool is_failback)
 {
     struct capture_task task = {.result = {.cib = one->cib, .scores = one->scores},
-                                .releases = releases};
-    capture_queue_add(&table->queue, &task);
+                                .is_failback = is_failback};
     capture_queue_wait(&table->queue, &task);
     *one = task.result;
 }
@@ -225,8 +224,8 @@ static char *make_question_cib(const struct capture_task *task)
 }
 
 /* Returns the link to the pending question, or else the end of the list. Equal places can have
- * different CIBs. A question in advance must have the same one, so that the table does not depend
- * on which questions were asked early. */
+ * different CIBs. A question in advance must therefore point to the same CIB, so that the table
+ * does not depend on which questions were asked early. */
 static struct pending **find_pending(struct table *table, const struct question *question,
                                      bool in_advance)
 {

@@ -16,16 +16,23 @@ static void prepare(struct capture_task *task)
         task->result.cib = task->made = task->make_cib(task);
     }
     task->plan = (struct node_settle){.cib = task->result.cib, .scores = task->result.scores};
-    task->stage = TASK_PLANS;
+    task->stage = TASK_PLANNING;
+}
+
+/* Returns the link to the task, or else the end of the queue. */
+static struct capture_task **find_link(struct capture_queue *queue, const struct capture_task *task)
+{
+    struct capture_task **link = &queue->first;
+    while (*link != NULL && *link != task) {
+        link = &(*link)->next;
+    }
+    return link;
 }
 
 static void finish(struct capture_queue *queue, struct capture_task *task)
 {
-    struct capture_task **link = &queue->first;
-    while (*link != task) {
-        link = &(*link)->next;
-    }
-    *link = task->next;
+    *find_link(queue, task) = task->next;
+    task->next = NULL;
     task->result.cib = task->made != NULL ? NULL : task->result.cib;
     cau_replace(&task->made, NULL);
     cau_replace(&task->applied, NULL);
@@ -37,26 +44,26 @@ static void finish(struct capture_queue *queue, struct capture_task *task)
 static bool advance(struct capture_task *task)
 {
     struct node_settle *result = &task->result;
-    bool confirms = task->stage == TASK_CONFIRMS;
+    bool confirms = task->stage == TASK_CONFIRMING;
     char *next = task->plan.graph == NULL ? NULL : capture_transition_take(result, &task->plan);
-    if (next != NULL && task->releases) {
+    if (next != NULL && task->is_failback) {
         cau_replace(&next, capture_cib_without(next, NULL, 0));
     }
     node_settle_done(&task->plan);
     cau_replace(&task->applied, next);
     if (next != NULL) {
         task->plan = (struct node_settle){.cib = next, .scores = result->scores};
-        task->stage = TASK_CONFIRMS;
+        task->stage = TASK_CONFIRMING;
         return true;
     }
-    if (result->rest != NULL && (confirms || !task->releases)) {
+    if (result->rest != NULL && (confirms || !task->is_failback)) {
         return false;
     }
     const struct node_settle anew = {.cib = result->cib, .scores = result->scores};
     node_settle_done(result);
     *result = anew;
-    task->stage = TASK_SIMULATES;
-    return !task->releases;
+    task->stage = TASK_SIMULATING;
+    return !task->is_failback;
 }
 
 /* ---- this machine's scheduler ---- */
@@ -70,7 +77,7 @@ static void start_wave(struct capture_queue *queue, struct capture_task *task)
         finish(queue, task);
         return;
     }
-    bool plans = task->stage != TASK_SIMULATES;
+    bool plans = task->stage != TASK_SIMULATING;
     task->wave = node_wave_begin(plans ? &task->plan : &task->result, plans);
     task->wave_number = queue->waves++;
     queue->running++;
@@ -134,7 +141,7 @@ static void work_here(struct capture_queue *queue)
     if (cau_jobs() > 1) {
         fill(queue, task); /* so that no processor waits while we evaluate the answer */
     }
-    if (!(task->stage == TASK_SIMULATES ? again : advance(task))) {
+    if (!(task->stage == TASK_SIMULATING ? again : advance(task))) {
         finish(queue, task);
     }
 }
@@ -160,16 +167,15 @@ static void work_there(struct capture_queue *queue)
 
 void capture_queue_add(struct capture_queue *queue, struct capture_task *task)
 {
-    struct capture_task **link = &queue->first;
-    while (*link != NULL) {
-        link = &(*link)->next;
+    if (task->stage != TASK_DONE) {
+        *find_link(queue, task) = task;
     }
-    *link = task;
 }
 
 void capture_queue_wait(struct capture_queue *queue, struct capture_task *task)
 {
     task->in_advance = false;
+    capture_queue_add(queue, task);
     while (task->stage != TASK_DONE) {
         (queue->scheduler->cluster != NULL ? work_there : work_here)(queue);
     }
@@ -180,9 +186,7 @@ void capture_queue_cancel(struct capture_queue *queue, struct capture_task *task
     if (task->wave != NULL) {
         end_wave(queue, task);
     }
-    if (task->stage != TASK_DONE) {
-        finish(queue, task);
-    }
+    finish(queue, task);
     node_settle_done(&task->result);
 }
 

@@ -8,8 +8,7 @@
 
 #include "real-backend/capture/scheduler.h"
 
-/* One question. It must stay at its address from capture_queue_add until it has been waited for or
- * cancelled. */
+/* One question. It must stay at its address while it is in a queue. */
 struct capture_task {
     /* The CIB is that of `result`. If that is NULL, make_cib returns it, malloc'd, when the task
      * starts. The caller frees the rest of `result`. */
@@ -18,11 +17,12 @@ struct capture_task {
     bool in_advance; /* it only gets a processor that no other task needs */
     /* For a CIB of capture_cib_drawn: the answer is that without the constraints which drew the
      * resources. There is none unless the cluster is at rest after exactly one transition. */
-    bool releases;
+    bool is_failback;
 
     /* The queue's own. */
-    enum { TASK_NEW, TASK_PLANS, TASK_CONFIRMS, TASK_SIMULATES, TASK_DONE } stage;
-    char *made, *applied;    /* its CIB if make_cib was used, and that after the transition */
+    enum { TASK_NEW, TASK_PLANNING, TASK_CONFIRMING, TASK_SIMULATING, TASK_DONE } stage;
+    char *made;    /* what make_cib has returned */
+    char *applied; /* the CIB with the planned transition recorded, while that is confirmed */
     struct node_settle plan; /* of the current call, unless it simulates */
     struct node_wave *wave;  /* that call, while it runs */
     uint64_t wave_number;
@@ -36,12 +36,13 @@ struct capture_queue {
     uint64_t waves; /* started so far */
 };
 
+/* Lets the task start when a processor is free. */
 void capture_queue_add(struct capture_queue *queue, struct capture_task *task);
 
-/* Completes the task's `result`, and works on the others meanwhile. */
+/* Adds the task if necessary, and works on the queue until its `result` is complete. */
 void capture_queue_wait(struct capture_queue *queue, struct capture_task *task);
 
-/* Removes a task whose answer is not needed, and frees its `result`. */
+/* Removes the task if it is still in the queue, and frees its `result`. */
 void capture_queue_cancel(struct capture_queue *queue, struct capture_task *task);
 
 /* Follows copies of a CIB until the cluster is at rest, as node_settle does for one. */
