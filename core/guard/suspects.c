@@ -77,7 +77,7 @@ bool cau_scan_is_outdated(const struct cau_core *core, const struct cau_node *no
 
 bool cau_trial_is_futile(const struct cau_core *core, const struct cau_node *node)
 {
-    /* Only a rollback completes a downgrade [SPEC 10.6]. */
+    /* The completion of a downgrade is no fix [SPEC 10.6]. */
     bool has_fix = node->local.fix_offered ||
                    (node->local.can_complete && node->facts.suspects != CAU_SUSPECTS_UNDOING);
     /* If the cause may lie outside the installed suspects, any update may be its fix. */

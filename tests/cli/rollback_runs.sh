@@ -57,4 +57,21 @@ night 1 --auto-rollback
 versions_are app '1 1'
 versions_are tls '2 2'
 
+echo "on a node that has not failed, the next run completes the downgrade, and the suspect stays out"
+cluster_with_apt 2
+echo "[ ! -e $tmp/obstacle ]" >>"$paper/n1/apt/dpkg/info/app.postinst"
+"$paper/n1/enter" apt-get clean
+release app 2
+night 0 --exclude n2
+touch "$tmp/obstacle"
+ends 1 rollback root@n1 --force --nodes n1 --max-retries-per-node 0
+rm "$tmp/obstacle"
+release tls 2
+night 0
+want "app must be configured" [ "$(app_status)" = installed ]
+ends 0 status root@n1 --format json
+is '.Marks[0].Undone' true
+night 1
+versions_are app '1 1'
+
 finish "$checks checks"
