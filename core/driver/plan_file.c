@@ -86,7 +86,7 @@ cJSON *plan_file_read(const char *dir, char **ret_key, char **reterr_why)
     CAU_OWNED char *why = NULL, *text = read_text(dir, name, &size, &why);
     cJSON *plan = text != NULL ? plan_file_parse(text, size, &why) : NULL;
     if (plan != NULL && json_get_string(plan, "ReachedBy", NULL) == NULL) {
-        why = xstrdup("was made from a scenario, and cannot be run; use `caucus plan CLUSTER`");
+        why = xstrdup("was made from a file, and cannot be run; use `caucus plan CLUSTER`");
     }
     for (size_t i = 0; why == NULL && i < ARRAY_SIZE(others); i++) {
         char digest[SHA256_HEX_SIZE];

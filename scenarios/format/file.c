@@ -135,7 +135,7 @@ bool scn_is_saved_configuration(const char *path)
     /* A comment is "//" or starts with "/" and a star; a tar file may start with any path. */
     const char *start = text + strspn(text, " \t\r\n");
     return *start != '\0' && *start != '{' && !starts_with(start, "//") &&
-           !starts_with(start, "/*");
+           !starts_with(start, "/*") && strstr(start, "<platform") == NULL;
 }
 
 /* Text from a pipe or from standard input has no directory of its own. */

@@ -256,7 +256,7 @@ int question_load(struct question *question)
         code = capture(command, question->subject, &question->over, &question->scenario);
     } else if ((question->scenario = scenario_read_file(question->subject, &settings, &why)) ==
                NULL) {
-        if (!question->file_only && scn_is_saved_configuration(question->subject)) {
+        if (scn_is_saved_configuration(question->subject)) {
             cau_replace(&why, xasprintf("%s; if this is a saved configuration, `caucus capture "
                                         "--cib %s --out FILE` makes a scenario of it",
                                         why, question->subject));

@@ -14,6 +14,10 @@ want "nothing is printed beside the file" [ ! -s out ]
 record_wording "what is assumed" <err
 want "five assumptions: $(cat err)" [ "$(cut -d : -f 3 err | xargs)" = 'status replicas updates resources fencing' ]
 expect_match err 'assumed: fencing: .* 5s.* --fencing-time'
+ends 2 simulate shop.json
+want "a simulation must call its downtime a guess" grep -q 'note: the downtime is a guess' err
+ends 2 simulate shop.json --fault failed_monitor:service=web,at=24h --out member
+want "a member must stand for its group" [ "$(jq -c '.faults[0].services' member/scenario.json)" = '["shop"]' ]
 ends 0 scenario check shop.json
 expect_wording out '^shop.json: '
 want "Pacemaker's answers are in it, so there is no note" [ "$(wc -l <out)" = 1 ]
@@ -163,6 +167,10 @@ wrong 65 'swapped.conf: .*--corosync-conf' --cib swapped.conf
 wrong 65 'nobody.xml: .*<configuration><nodes>' --cib nobody.xml
 wrong 65 'status.xml: .*<cib>.*<configuration>.*`cibadmin --query`' --cib status.xml
 wrong 65 'notes.txt: .*corosync.conf.* totem.* nodelist.* quorum' --cib "$cluster" --corosync-conf notes.txt
+sed 's/cluster_name: shop/cluster_name: other/' "$corosync" >renamed.conf
+ends 0 capture --cib "$cluster" --corosync-conf renamed.conf --questions 0
+sed -E 's/(name|ring0_addr): .*/&-2/' "$corosync" >foreign.conf
+wrong 65 'foreign.conf: .*"shop-2".*"shop"' --cib "$cluster" --corosync-conf foreign.conf
 
 echo "nodelists without ids"
 # write_pair ID ID ENTRY...: a CIB of anna and bert, and a corosync.conf whose last node has two votes.

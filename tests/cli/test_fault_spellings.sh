@@ -20,6 +20,7 @@ same() {
 same crash:node=east1,at=5m 'crash: node=east1, at=5m' ' Crash : Node = EAST1 , AT = 5 min, '
 same site_power:site=west,at=5m site-power:site=west,at=5m SitePower:Site=West,At=5m 'SITE POWER:site=west,at=5m'
 same crash:when=east2:Restarting 'crash: when = East2 : restarting'
+same crash:when=east2:Suspending crash:when=east2:Draining
 
 expect_refusal 64 'site-powr[^_]* site_power[^_]*$' simulate s.json --fault site-powr:site=west # only the nearest kind
 expect_refusal 64 crash:node=NAME simulate s.json --fault 'crash node=east1'

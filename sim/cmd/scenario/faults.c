@@ -5,6 +5,7 @@
 #include "sim/cmd/scenario/scenario.h"
 
 #include <ctype.h>
+#include <strings.h>
 
 #define COMMAND "simulate"
 
@@ -108,6 +109,35 @@ static char *fit_case(char *name, const char *list, const struct scenario *scena
     return name;
 }
 
+/* Returns the service of which `name` is a member or the clone, or else `name` itself. */
+static const char *find_service(char *name, const struct scenario *scenario)
+{
+    const char *found = name;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        if (streq(scenario->services[i].name, name)) {
+            return name;
+        }
+        found =
+            scenario_service_is_named(scenario, i, &name, 1) ? scenario->services[i].name : found;
+    }
+    return found;
+}
+
+/* Reports and `caucus compare` show a state by its label, such as Draining. */
+static const char *find_state(const char *name)
+{
+    static const char *const states[][2] = {
+#define STATE(id, identifier, part, bar, label, ...) {identifier, label},
+#include "core/states.def"
+    };
+    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
+        if (strcasecmp(states[i][1], name) == 0) {
+            return states[i][0];
+        }
+    }
+    return name;
+}
+
 static int refuse_kind(const char *text, const char *name)
 {
     CAU_OWNED char *hint = xstrdup("see `caucus help faults`");
@@ -181,7 +211,9 @@ static char *parse_keys(const char *text, const struct scenario *scenario, cJSON
             list++;
         }
         if (list < ARRAY_SIZE(lists)) {
-            append_string(keys, lists[list][1], fit_case(value, lists[list][1], scenario));
+            fit_case(value, lists[list][1], scenario);
+            append_string(keys, lists[list][1],
+                          streq(key, "service") ? find_service(value, scenario) : value);
         } else if (json_get(keys, key) != NULL) {
             return xasprintf("%s: appears twice", key);
         } else {
@@ -263,7 +295,7 @@ static char *set_time(cJSON *fault, const struct scenario *scenario)
     *state++ = '\0';
     cJSON *trigger = ensure_member(fault, "when", cJSON_CreateObject);
     set_string(trigger, "node", fit_case(trim(when), "nodes", scenario));
-    set_string(trigger, "state", trim(state));
+    set_string(trigger, "state", find_state(trim(state)));
     set_string(trigger, "after", after != NULL ? after : "0s");
     return NULL;
 }
@@ -371,7 +403,7 @@ void note_unused_faults(const struct added_faults *faults, const struct scenario
 {
     if (scenario->trace.all.count > 0 && outcome->faults[outcome->fault_count - 1] == 0) {
         cau_say(COMMAND, "note: the run met no outage of the failure trace; failure_trace.offset "
-                         "sets where it starts");
+                         "sets where it starts, and failure_trace.origin its date");
     }
     for (uint32_t i = 0; i < faults->texts.count; i++) {
         uint32_t index = faults->indexes[i];

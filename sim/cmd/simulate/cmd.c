@@ -503,6 +503,21 @@ static bool play(const struct request *r, struct sim_measurement *run, struct ca
     return true;
 }
 
+static void note_guessed_downtime(const struct sim_measurement *run)
+{
+    for (uint32_t i = 0; i < run->scenario->role_count; i++) {
+        const struct scenario_role *role = &run->scenario->roles[i];
+        const struct scenario_unknown *timeouts = &role->unknown;
+        bool is_guess = timeouts->stop > 0 || timeouts->start > 0 || timeouts->promote > 0 ||
+                        timeouts->demote > 0;
+        if (is_guess && run->meter.services[role->service].total > 0) {
+            cau_say("simulate", "note: the downtime is a guess, because some operations were never "
+                                "measured; `caucus forecast` gives an upper bound");
+            return;
+        }
+    }
+}
+
 static int simulate(const struct request *r)
 {
     SIM_HISTORY history = {0};
@@ -533,6 +548,7 @@ static int simulate(const struct request *r)
     }
     int result = save_and_print(r, &run, &history, &dir);
     note_unused_faults(&r->question.faults, run.scenario, outcome);
+    note_guessed_downtime(&run);
     if (sim_checker_violations(run.checker) > 0 && r->question.who.rival != NULL) {
         cau_say("simulate", "%s violated an invariant: %s", r->question.who.rival->name,
                 sim_checker_first(run.checker));
