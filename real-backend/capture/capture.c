@@ -12,7 +12,7 @@
 #include "real-backend/capture/describe.h"
 #include "real-backend/capture/history.h"
 #include "real-backend/capture/scenario.h"
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/scheduler/scheduler.h"
 #include "real-backend/capture/sites.h"
 #include "scenarios/format/scenario.h"
 

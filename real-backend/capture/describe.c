@@ -10,7 +10,7 @@
 #include "real-backend/capture/placement.h"
 #include "real-backend/capture/roles.h"
 #include "real-backend/capture/scenario.h"
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/scheduler/scheduler.h"
 #include "real-backend/capture/updates.h"
 #include "real-backend/coordinator/marks/marks.h"
 

@@ -4,7 +4,7 @@
 
 #include "core/util/strv.h"
 #include "core/util/text.h"
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/scheduler/scheduler.h"
 #include "real-backend/coordinator/real.h"
 
 #define CAPTURE_GROUPS_NOTE "conflict groups: " /* begins the note that there are too few */

@@ -4,7 +4,7 @@
 #define CAPTURE_PLACEMENT_H
 
 #include "core/util/text.h"
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/scheduler/scheduler.h"
 #include "real-backend/coordinator/snapshot.h"
 
 struct capture_placement {

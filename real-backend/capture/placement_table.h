@@ -8,7 +8,7 @@
 #define CAPTURE_PLACEMENT_TABLE_H
 
 #include "core/util/text.h"
-#include "real-backend/capture/queue.h"
+#include "real-backend/capture/scheduler/queue.h"
 #include "real-backend/coordinator/snapshot.h"
 #include "scenarios/format/scenario.h"
 

@@ -8,7 +8,7 @@
 #include "real-backend/capture/corosync.h"
 #include "real-backend/capture/input/saved.h"
 #include "real-backend/capture/scenario.h"
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/scheduler/scheduler.h"
 #include "real-backend/protocol/node.h"
 
 #include <stdlib.h>

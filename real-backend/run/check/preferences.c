@@ -4,8 +4,8 @@
  * its scheduler is asked what happens when a node returns with its replicas behind. If a primary
  * moves there, the question is repeated with fewer constraints, to find those that cause it. */
 #include "real-backend/capture/describe.h"
-#include "real-backend/capture/queue.h"
 #include "real-backend/capture/returned.h"
+#include "real-backend/capture/scheduler/queue.h"
 #include "real-backend/run/check/check.h"
 #include "real-backend/run/downtime/failback.h"
 

@@ -3,7 +3,7 @@
 
 #include "real-backend/capture/cib.h"
 #include "real-backend/capture/describe.h"
-#include "real-backend/capture/queue.h"
+#include "real-backend/capture/scheduler/queue.h"
 #include "real-backend/coordinator/snapshot_xml.h"
 #include "real-backend/run/downtime/move_cause.h"
 

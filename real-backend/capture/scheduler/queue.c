@@ -1,10 +1,10 @@
 /* See queue.h. */
-#include "real-backend/capture/queue.h"
+#include "real-backend/capture/scheduler/queue.h"
 
 #include "core/util/jobs.h"
 #include "core/util/owned.h"
 #include "real-backend/capture/cib.h"
-#include "real-backend/capture/transition.h"
+#include "real-backend/capture/scheduler/transition.h"
 
 #include <stdlib.h>
 

@@ -6,7 +6,7 @@
 #ifndef CAPTURE_QUEUE_H
 #define CAPTURE_QUEUE_H
 
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/scheduler/scheduler.h"
 
 /* One question. It must stay at its address while it is in a queue. */
 struct capture_task {

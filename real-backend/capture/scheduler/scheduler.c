@@ -1,6 +1,6 @@
 /* See scheduler.h. */
 #define _GNU_SOURCE 1
-#include "real-backend/capture/scheduler.h"
+#include "real-backend/capture/scheduler/scheduler.h"
 
 #include "core/cli/talk.h"
 #include "core/util/file.h"

@@ -1,5 +1,5 @@
 /* See transition.h. */
-#include "real-backend/capture/transition.h"
+#include "real-backend/capture/scheduler/transition.h"
 
 #include "core/util/owned.h"
 #include "real-backend/capture/tree.h"
