@@ -112,8 +112,11 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
         due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
         behind_trial |= c->turns[n].canary && !c->turns[n].finished && !c->turns[node].canary &&
                         c->run.worked == canary_count(c, &run_options(c)->policy);
-        /* A node with unfinished packages goes first like a marked one [SPEC 10.1]. */
-        behind_trial |= n != node && (c->nodes[n].was_marked || c->judged[n].run.left_unfinished) &&
+        /* A node with unfinished packages goes first like a marked one [SPEC 10.1]. Only the judge
+         * knows its packages; without one, its error has to do. */
+        bool is_unfinished =
+            c->judge.world != NULL ? c->judged[n].run.left_unfinished : c->turns[n].had_error;
+        behind_trial |= n != node && (c->nodes[n].was_marked || is_unfinished) &&
                         (!c->turns[n].finished || had_no_time_after(c, node, n)) &&
                         c->turns[n].answered != CAU_NEVER &&
                         c->turns[n].answered >= c->turns[node].answered;
@@ -172,6 +175,10 @@ static void check_lost_windows(struct sim_checker *c, struct window_state *state
         state->held_at = record->at;
         state->held_node = record->node;
         return;
+    }
+    /* If others use up the window before the node is asked again, none is lost [SPEC 2.13]. */
+    if (record->node != state->held_node && record->state == CAU_NODE_SUSPENDING) {
+        state->held_at = 0;
     }
     if (state->held_at == 0 || record->node != state->held_node) {
         return;
