@@ -159,9 +159,14 @@ static bool await_cluster(struct cau_core *core, struct cau_node *node, enum cau
         cau_service_wait(core, node, obstacle, service, ret);
         return false;
     }
+    enum cau_reason why = obstacle == CAU_WHY_NOT_QUORATE ? CAU_WHY_QUORUM_LOST : obstacle;
     node->attempt.check_skipped = true;
-    cau_service_stop_run(core, obstacle == CAU_WHY_NOT_QUORATE ? CAU_WHY_QUORUM_LOST : obstacle,
-                         service);
+    cau_service_stop_run(core, why, service);
+    /* Only a changed node ends as Unchecked, but one that was merely drained has not recovered. */
+    if (node->error == CAU_WHY_NONE && !node->stored.stopped && !cau_node_was_updated(core, node)) {
+        node->service = service;
+        cau_node_error(core, node, why, ret);
+    }
     return true;
 }
 
