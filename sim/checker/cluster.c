@@ -81,8 +81,9 @@ static void on_installing(struct sim_checker *c, const struct sim_world *world,
 static void on_installed(struct sim_checker *c, const struct sim_world *world,
                          const struct sim_event *event)
 {
-    (void)world;
     c->nodes[event->node].installed_at = event->at;
+    c->turns[event->node].had_unfinished |=
+        event->code != CAU_UPDATE_SUCCEEDED && checker_has_unfinished_update(c, world, event->node);
     c->nodes[event->node].daemon_harmed |=
         c->scenario->updates[event->value].impairs == IMPAIRED_DAEMON;
     c->nodes[event->node].install_failed |= event->code != CAU_UPDATE_SUCCEEDED;

@@ -181,6 +181,7 @@ struct turn_state {
     bool in_doubt;  /* an order of this attempt may have had an effect, as far as the run knows */
     bool unheard;   /* a restart was owed before the run, or a predecessor installed */
     bool had_error; /* in this run */
+    bool had_unfinished; /* likewise: a failed installation left a package unfinished */
     bool canary, succeeded;
 };
 

@@ -112,11 +112,8 @@ void check_last_try(struct sim_checker *c, uint32_t node, bool rests)
         due = c->turns[n].state == CAU_NODE_WAITING && had_last_try(c, n);
         behind_trial |= c->turns[n].canary && !c->turns[n].finished && !c->turns[node].canary &&
                         c->run.worked == canary_count(c, &run_options(c)->policy);
-        /* A node with unfinished packages goes first like a marked one [SPEC 10.1]. Only the judge
-         * knows its packages; without one, its error has to do. */
-        bool is_unfinished =
-            c->judge.world != NULL ? c->judged[n].run.left_unfinished : c->turns[n].had_error;
-        behind_trial |= n != node && (c->nodes[n].was_marked || is_unfinished) &&
+        /* A node with unfinished packages goes first like a marked one [SPEC 10.1]. */
+        behind_trial |= n != node && (c->nodes[n].was_marked || c->turns[n].had_unfinished) &&
                         (!c->turns[n].finished || had_no_time_after(c, node, n)) &&
                         c->turns[n].answered != CAU_NEVER &&
                         c->turns[n].answered >= c->turns[node].answered;
