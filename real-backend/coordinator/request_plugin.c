@@ -91,7 +91,8 @@ static void refuse(struct real_backend *backend, struct op *op, char *why)
     op_finish(op, CAU_RC_FAILED, 0);
 }
 
-/* A rollback pins nothing, because each node returns to its own versions. */
+/* A rollback pins nothing, because each node returns to its own versions. Nor does the completion
+ * of an unfinished package: it may be a downgrade, which would hide the update from other nodes. */
 static bool needs_pin(const struct real_options *options, uint8_t plugin,
                       const struct wire_update *update)
 {
@@ -100,7 +101,7 @@ static bool needs_pin(const struct real_options *options, uint8_t plugin,
             return false;
         }
     }
-    return update->name[0] != '\0' && update->version[0] != '\0';
+    return update->name[0] != '\0' && update->version[0] != '\0' && !update_is_completion(update);
 }
 
 /* Only the package plug-ins leave out such updates themselves. */
@@ -120,7 +121,7 @@ static void note_unapproved(struct real_backend *backend, const struct op *op, c
 static void note_drift(struct real_backend *backend, const struct op *op, uint64_t id)
 {
     const struct real_options *options = &backend->options;
-    const struct wire_update *update = real_texts_get(options->texts, id);
+    const struct wire_update *update = real_texts_get_for_node(options->texts, op->action.node, id);
     if (options->on_reply == NULL || !needs_pin(options, op->action.plugin, update)) {
         return;
     }
@@ -197,7 +198,8 @@ static bool pin_updates(struct real_backend *backend, const struct op *op, bool 
     struct real_texts *texts = backend->options.texts;
     bool drift = false;
     for (uint32_t i = 0; i < op->update_count; i++) {
-        const struct wire_update *update = real_texts_get(texts, op->updates[i].id);
+        const struct wire_update *update =
+            real_texts_get_for_node(texts, op->action.node, op->updates[i].id);
         if (update == NULL || !needs_pin(&backend->options, op->action.plugin, update)) {
             continue;
         }

@@ -67,11 +67,27 @@ touch "$tmp/obstacle"
 ends 1 rollback root@n1 --force --nodes n1 --max-retries-per-node 0
 rm "$tmp/obstacle"
 release tls 2
-night 0
+night 1
 want "app must be configured" [ "$(app_status)" = installed ]
+want "the suspect must be named: $(cat "$tmp/err")" grep -q 'n2.*suspect.*app=2' "$tmp/err"
 ends 0 status root@n1 --format json
 is '.Marks[0].Undone' true
 night 1
 versions_are app '1 1'
+
+echo "the same if no other node is offered the suspect"
+cluster_with_apt 2
+echo "[ ! -e $tmp/obstacle ]" >>"$paper/n1/apt/dpkg/info/app.postinst"
+"$paper/n1/enter" apt-get clean
+release app 2
+night 0
+touch "$tmp/obstacle"
+ends 1 rollback root@n1 --force --nodes n1 --max-retries-per-node 0
+rm "$tmp/obstacle"
+release tls 2
+night 1
+want "app must be configured" [ "$(app_status)" = installed ]
+want "the suspect must be named: $(cat "$tmp/err")" grep -q 'n1.*suspect.*app=2' "$tmp/err"
+versions_are app '1 2'
 
 finish "$checks checks"
