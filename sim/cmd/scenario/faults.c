@@ -1,6 +1,7 @@
 /* --fault KIND[:KEY=VALUE,...]. The fault is written into the scenario's JSON, which is then read
  * again, so the rules of a file apply to it too. */
 #include "core/cli/command.h"
+#include "core/driver/words.h"
 #include "core/util/json.h"
 #include "sim/cmd/scenario/scenario.h"
 
@@ -109,30 +110,12 @@ static char *fit_case(char *name, const char *list, const struct scenario *scena
     return name;
 }
 
-/* Returns the service of which `name` is a member or the clone, or else `name` itself. */
-static const char *find_service(char *name, const struct scenario *scenario)
-{
-    const char *found = name;
-    for (uint32_t i = 0; i < scenario->service_count; i++) {
-        if (streq(scenario->services[i].name, name)) {
-            return name;
-        }
-        found =
-            scenario_service_is_named(scenario, i, &name, 1) ? scenario->services[i].name : found;
-    }
-    return found;
-}
-
 /* Reports and `caucus compare` show a state by its label, such as Draining. */
 static const char *find_state(const char *name)
 {
-    static const char *const states[][2] = {
-#define STATE(id, identifier, part, bar, label, ...) {identifier, label},
-#include "core/states.def"
-    };
-    for (size_t i = 0; i < ARRAY_SIZE(states); i++) {
-        if (strcasecmp(states[i][1], name) == 0) {
-            return states[i][0];
+    for (uint32_t state = 0; state < CAU_NODE_STATES; state++) {
+        if (strcasecmp(cau_state_text((uint8_t)state)->label, name) == 0) {
+            return cau_word_node_state((uint8_t)state);
         }
     }
     return name;
@@ -186,14 +169,30 @@ static void append_string(cJSON *object, const char *key, const char *value)
                          xcheck(cJSON_CreateString(value)));
 }
 
+/* The name of a member or a clone stands for each service that has it. An unknown name is appended
+ * as it is, and the scenario's reader refuses it. */
+static void append_services(cJSON *keys, char *name, const struct scenario *scenario)
+{
+    bool is_exact = false, found = false;
+    for (uint32_t i = 0; i < scenario->service_count; i++) {
+        is_exact |= streq(scenario->services[i].name, name);
+    }
+    for (uint32_t i = 0; i < scenario->service_count && !is_exact; i++) {
+        if (scenario_service_is_named(scenario, i, &name, 1)) {
+            append_string(keys, "services", scenario->services[i].name);
+            found = true;
+        }
+    }
+    if (!found) {
+        append_string(keys, "services", name);
+    }
+}
+
 /* Adds each KEY=VALUE to `keys`. Returns NULL, or a message (malloc'd). */
 static char *parse_keys(const char *text, const struct scenario *scenario, cJSON *keys)
 {
-    static const char *const lists[][2] = {{"node", "nodes"},
-                                           {"nodes", "nodes"},
-                                           {"site", "sites"},
-                                           {"sites", "sites"},
-                                           {"service", "services"}};
+    static const char *const lists[][2] = {
+        {"node", "nodes"}, {"nodes", "nodes"}, {"site", "sites"}, {"sites", "sites"}};
     STRV pairs = {0};
     strv_split(&pairs, text, ",");
     for (uint32_t i = 0; i < pairs.count; i++) {
@@ -210,10 +209,10 @@ static char *parse_keys(const char *text, const struct scenario *scenario, cJSON
         while (list < ARRAY_SIZE(lists) && !streq(key, lists[list][0])) {
             list++;
         }
-        if (list < ARRAY_SIZE(lists)) {
-            fit_case(value, lists[list][1], scenario);
-            append_string(keys, lists[list][1],
-                          streq(key, "service") ? find_service(value, scenario) : value);
+        if (streq(key, "service")) {
+            append_services(keys, fit_case(value, "services", scenario), scenario);
+        } else if (list < ARRAY_SIZE(lists)) {
+            append_string(keys, lists[list][1], fit_case(value, lists[list][1], scenario));
         } else if (json_get(keys, key) != NULL) {
             return xasprintf("%s: appears twice", key);
         } else {

@@ -509,7 +509,7 @@ static void note_guessed_downtime(const struct sim_measurement *run)
         const struct scenario_role *role = &run->scenario->roles[i];
         const struct scenario_unknown *timeouts = &role->unknown;
         bool is_guess = timeouts->stop > 0 || timeouts->start > 0 || timeouts->promote > 0 ||
-                        timeouts->demote > 0;
+                        timeouts->demote > 0 || (role->migrate > 0 && timeouts->migrate > 0);
         if (is_guess && run->meter.services[role->service].total > 0) {
             cau_say("simulate", "note: the downtime is a guess, because some operations were never "
                                 "measured; `caucus forecast` gives an upper bound");
