@@ -118,8 +118,13 @@ static struct member *member_at(struct member *members, uint32_t *count, uint32_
 }
 
 /* "nodelist.node.I.KEY (TYPE) = VALUE" */
-static uint32_t read_members(struct member *members, const char *nodelist)
+static struct member *read_members(const char *nodelist, uint32_t *ret_count)
 {
+    size_t lines = 1; /* each names at most one more member */
+    for (const char *at = nodelist; (at = strchr(at, '\n')) != NULL; at++) {
+        lines++;
+    }
+    struct member *members = xcalloc(lines, sizeof *members);
     uint32_t count = 0;
     for (const char *line = nodelist; *line != '\0';
          line += strcspn(line, "\n"), line += *line == '\n') {
@@ -143,7 +148,8 @@ static uint32_t read_members(struct member *members, const char *nodelist)
             member->votes = (uint32_t)strtoul(text, NULL, 10);
         }
     }
-    return count;
+    *ret_count = count;
+    return members;
 }
 
 /* Returns Corosync's id of a node, or 0 if it is no member or its id in the CIB is no number. */
@@ -192,12 +198,8 @@ static const struct snapshot_node *find_ambiguous_node(const struct snapshot *sn
 static const struct snapshot_node *read_nodelist(struct snapshot *snapshot, const char *nodelist,
                                                  const char *quorum)
 {
-    size_t lines = 1; /* each names at most one more member */
-    for (const char *at = nodelist; (at = strchr(at, '\n')) != NULL; at++) {
-        lines++;
-    }
-    CAU_OWNED struct member *members = xcalloc(lines, sizeof *members);
-    uint32_t count = read_members(members, nodelist);
+    uint32_t count;
+    CAU_OWNED struct member *members = read_members(nodelist, &count);
     uint32_t reporter = number_after(quorum, "Node ID");
     bool is_file = *quorum == '\0'; /* whose ids need not be Corosync's */
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -255,12 +257,35 @@ static uint32_t tie_breaker_of(const struct snapshot *snapshot, const char *node
     return found;
 }
 
+/* Returns the cluster_name of corosync.conf, malloc'd, or an empty string. */
+static char *read_cluster_name(const char *nodelist)
+{
+    const char *name = wire_text(configured(nodelist, "totem.cluster_name (str) = "));
+    return xstrndup(name, strcspn(name, "\n"));
+}
+
+/* Nodes are matched by their ids, which most clusters share, so only names can show that a file
+ * belongs to another cluster. The cluster or some nodes may have been renamed, but not all. */
+static bool is_foreign(const struct snapshot *snapshot, const char *nodelist)
+{
+    CAU_OWNED char *name = read_cluster_name(nodelist);
+    bool has_names = *name != '\0' && *snapshot->cluster_name != '\0';
+    bool matches = has_names && streq(name, snapshot->cluster_name);
+    uint32_t count;
+    CAU_OWNED struct member *members = read_members(nodelist, &count);
+    for (uint32_t i = 0; i < count; i++) {
+        has_names |= *members[i].name != '\0';
+        matches |= snapshot_find_node(snapshot, members[i].name) != NULL ||
+                   snapshot_find_node(snapshot, members[i].address) != NULL;
+    }
+    return has_names && !matches;
+}
+
 /* A cluster that has no name in its CIB is called as in corosync.conf, or like its first node. */
 static void name_cluster(struct snapshot *snapshot, const char *nodelist)
 {
-    const char *name = configured(nodelist, "totem.cluster_name (str) = ");
-    if (*snapshot->cluster_name == '\0' && name != NULL) {
-        cau_replace(&snapshot->cluster_name, xstrndup(name, strcspn(name, "\n")));
+    if (*snapshot->cluster_name == '\0') {
+        cau_replace(&snapshot->cluster_name, read_cluster_name(nodelist));
     }
     if (*snapshot->cluster_name == '\0' && snapshot->node_count > 0) {
         cau_replace(&snapshot->cluster_name, xstrdup(snapshot->nodes[0].name));
@@ -360,6 +385,14 @@ int snapshot_read_file(struct snapshot *ret, const struct wire_cluster *cluster)
                       "node %s; add `name: %s` to its entry in a copy of that file, and "
                       "give the copy with --corosync-conf",
                       ambiguous->name, ambiguous->name);
+        return -EINVAL;
+    }
+    if (ret->node_count > 0 && is_foreign(ret, nodelist)) {
+        ret->refusal = xasprintf("corosync.conf seems to be another cluster's, because it names "
+                                 "neither this cluster nor any of its nodes; if it is the right "
+                                 "file, set `name: %s` in that node's entry in a copy, and give "
+                                 "the copy with --corosync-conf",
+                                 ret->nodes[0].name);
         return -EINVAL;
     }
     name_cluster(ret, nodelist);

@@ -18,6 +18,9 @@ ends 2 simulate shop.json
 want "a simulation must call its downtime a guess" grep -q 'note: the downtime is a guess' err
 ends 2 simulate shop.json --fault failed_monitor:service=web,at=24h --out member
 want "a member must stand for its group" [ "$(jq -c '.faults[0].services' member/scenario.json)" = '["shop"]' ]
+jq '.roles[].parent = "both"' shop.json >both.json
+ends 2 simulate both.json --fault failed_monitor:service=both,at=24h --out both
+want "a clone must stand for each of its services" [ "$(jq '.faults[0].services | length' both/scenario.json)" -gt 1 ]
 ends 0 scenario check shop.json
 expect_wording out '^shop.json: '
 want "Pacemaker's answers are in it, so there is no note" [ "$(wc -l <out)" = 1 ]
@@ -170,7 +173,10 @@ wrong 65 'notes.txt: .*corosync.conf.* totem.* nodelist.* quorum' --cib "$cluste
 sed 's/cluster_name: shop/cluster_name: other/' "$corosync" >renamed.conf
 ends 0 capture --cib "$cluster" --corosync-conf renamed.conf --questions 0
 sed -E 's/(name|ring0_addr): .*/&-2/' "$corosync" >foreign.conf
-wrong 65 'foreign.conf: .*"shop-2".*"shop"' --cib "$cluster" --corosync-conf foreign.conf
+wrong 65 ".*another cluster's.*name: " --cib "$cluster" --corosync-conf foreign.conf
+grep -v 'name="cluster-name"' "$cluster" >unnamed.xml
+ends 0 capture --cib unnamed.xml --corosync-conf renamed.conf --questions 0
+wrong 65 ".*another cluster's.*name: " --cib unnamed.xml --corosync-conf foreign.conf
 
 echo "nodelists without ids"
 # write_pair ID ID ENTRY...: a CIB of anna and bert, and a corosync.conf whose last node has two votes.

@@ -57,27 +57,6 @@ static char *read_corosync(struct capture_file *file, const struct saved_files *
     return parse_corosync(&file->answer, name, saved->corosync);
 }
 
-/* Nodes are matched by their ids, which most clusters share. The cluster or some of its nodes may
- * have been renamed, but not all of them. Returns NULL, or a malloc'd message. */
-static char *check_same_cluster(const struct real_answer *answer, const char *corosync)
-{
-    static const char key[] = "totem.cluster_name (str) = ";
-    const char *line = strstr(answer->nodelist, key);
-    if (line == NULL) {
-        return NULL;
-    }
-    CAU_OWNED char *name = xstrndup(line + strlen(key), strcspn(line + strlen(key), "\n"));
-    bool matches = streq(name, answer->snapshot.cluster_name);
-    for (uint32_t i = 0; i < answer->snapshot.node_count; i++) {
-        CAU_OWNED char *value = xasprintf(" = %s\n", answer->snapshot.nodes[i].name);
-        matches |= strstr(answer->nodelist, value) != NULL;
-    }
-    return matches ? NULL
-                   : xasprintf("%s: belongs to another cluster: its cluster_name is \"%s\" instead "
-                               "of \"%s\", and it names none of the CIB's nodes",
-                               corosync, name, answer->snapshot.cluster_name);
-}
-
 /* Without corosync.conf, assumes what the usual tools set up. */
 static void assume_quorum(struct capture_file *file)
 {
@@ -148,9 +127,6 @@ int capture_file_read(struct capture_file *ret, const char *path, const char *co
     }
     if ((*reterr_why = read_corosync(ret, &saved, path, corosync)) != NULL ||
         (*reterr_why = settle(ret, path, prepared)) != NULL) {
-        return CAU_EXIT_INPUT;
-    }
-    if (corosync != NULL && (*reterr_why = check_same_cluster(&ret->answer, corosync)) != NULL) {
         return CAU_EXIT_INPUT;
     }
     if (!ret->has_corosync) {
