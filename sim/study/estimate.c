@@ -51,8 +51,9 @@ static double pace_of(const struct sim_estimate_options *options, uint64_t run)
         return 1; /* the calendar has one pace */
     }
     double count = from->runs, place = (double)run + 0.5;
-    /* Multiples of the golden ratio spread the runs after the plain ones evenly too. */
-    double rank = run < options->runs ? place / options->runs : fmod(place * GOLDEN_RATIO, 1);
+    /* The timed runs cover all paces. Multiples of the golden ratio spread the later ones too. */
+    uint32_t timed = sim_timed_runs(options->runs);
+    double rank = run < timed ? place / timed : fmod(place * GOLDEN_RATIO, 1);
     double freedom = count > 3 ? count - 1 : 2; /* with 1, two runs would allow anything */
     double seen = from->spread * sqrt(1 + 1 / count) * gsl_cdf_tdist_Pinv(rank, freedom);
     double unseen = from->drift * gsl_cdf_ugaussian_Pinv(rank);
