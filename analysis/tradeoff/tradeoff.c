@@ -99,7 +99,7 @@ static struct stats_interval find_interval(const struct chart *chart, const stru
     struct stats_interval ret = {figure_of(chart, row, criterion), NAN, NAN};
     const struct choice_row *sample = row->case_count > 0 ? row->cases[0] : row;
     bool is_percentile = criterion == MEASURE_DURATION && !chart->mean_duration;
-    if (row == row->best || sample->runs < 2 || sample->values[criterion] == NULL ||
+    if (row == row->best || sample->runs < 2 || !choice_is_sampled(sample, criterion) ||
         is_percentile) {
         return ret;
     }

@@ -12,10 +12,10 @@ static double draw(const struct sim_chance *chance, enum draw what)
     return sim_chance_uniform(chance, CAU_NO_NODE, SIM_FOR_BAD_UPDATE, what, 0);
 }
 
-/* The kinds share one draw, so a run has at most one bad update. Returns BAD_KINDS for none. */
-static enum scenario_bad_kind draw_kind(const struct sim_chance *chance, const double *rates)
+/* The kinds share one draw, so a run has at most one bad update. */
+enum scenario_bad_kind sim_draw_bad_kind(const double rates[BAD_KINDS], uint64_t seed, uint64_t run)
 {
-    double rest = draw(chance, DRAW_KIND);
+    double rest = draw(&(struct sim_chance){.seed = seed, .run = run}, DRAW_KIND);
     enum scenario_bad_kind kind = 0;
     while (kind < BAD_KINDS && (rest -= rates[kind]) >= 0) {
         kind++;
@@ -46,9 +46,9 @@ static uint32_t draw_index(const struct sim_chance *chance, const struct scenari
 
 enum scenario_bad_kind sim_bad_kind_of(const struct scenario *scenario, uint64_t seed, uint64_t run)
 {
-    const struct sim_chance chance = {.seed = seed, .run = run};
-    enum scenario_bad_kind kind =
-        scenario->bad_updates.given ? draw_kind(&chance, scenario->bad_updates.rates) : BAD_KINDS;
+    enum scenario_bad_kind kind = scenario->bad_updates.given
+                                      ? sim_draw_bad_kind(scenario->bad_updates.rates, seed, run)
+                                      : BAD_KINDS;
     return kind < BAD_KINDS && scenario_has_bad_kind(scenario, kind) ? kind : BAD_KINDS;
 }
 

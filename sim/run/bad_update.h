@@ -11,6 +11,10 @@ struct sim_bad_update {
     bool some_nodes;             /* it harms only some of the nodes, which are drawn as well */
 };
 
+/* The kind that a run draws at these rates, even if no update can have it; BAD_KINDS for none. */
+enum scenario_bad_kind sim_draw_bad_kind(const double rates[BAD_KINDS], uint64_t seed,
+                                         uint64_t run);
+
 /* What a run draws. Neither function simulates it. */
 enum scenario_bad_kind sim_bad_kind_of(const struct scenario *scenario, uint64_t seed,
                                        uint64_t run);

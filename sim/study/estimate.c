@@ -19,7 +19,7 @@
 struct work {
     const struct sim_estimate_options *options;
     struct sim_estimate *estimate;
-    uint32_t handed_out;
+    uint32_t handed_out, end;
 };
 
 static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **reterr_why)
@@ -38,7 +38,7 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
 static bool next(void *ctx, struct sim_task *ret)
 {
     struct work *work = ctx;
-    return sim_task_cut(ret, TASK_MAX, &work->handed_out, work->estimate->strata.total);
+    return sim_task_cut(ret, TASK_MAX, &work->handed_out, work->end);
 }
 
 /* Whole runs of a real cluster are slower or faster than others, as its earlier ones show. Those
@@ -78,7 +78,7 @@ static void add(struct sim_count *count, bool happened, const struct sim_strata 
     if (happened) {
         count->first = MIN(count->first, sim_strata_run(strata, index));
         count->hits += index < strata->plain;
-        count->by_stratum[strata->stats.of[index]]++;
+        count->by_stratum[sim_strata_of(strata, index)]++;
     }
 }
 
@@ -97,14 +97,6 @@ static void add_events(struct sim_estimate *estimate, const struct result *resul
     for (uint32_t i = 0; i < CAMPAIGN_EVENTS; i++) {
         add(&estimate->events[i], (events >> i & 1) != 0, strata, index);
         add(&estimate->sound_events[i], (events >> i & 1) != 0 && !unsound, strata, index);
-    }
-}
-
-static void record_length(struct sim_estimate *estimate, uint32_t index, sim_nsec length)
-{
-    estimate->longest = MAX(estimate->longest, length);
-    if (index < SIM_TIMED_RUNS_MAX) {
-        estimate->lengths[index] = length;
     }
 }
 
@@ -127,9 +119,8 @@ static bool collect(void *ctx, uint32_t cell, uint64_t number, const struct resu
     memcpy(&figures, row, options->courses ? sizeof figures : sizeof *row);
     apply_pace(options, index, &figures);
     const struct result *result = &figures.result;
-    double length = result_through(result);
     if (index < estimate->runs) {
-        record_length(estimate, index, isinf(length) ? SIM_NEVER : (sim_nsec)length * MSEC);
+        sim_lengths_add(&estimate->lengths, index, result);
     }
     add_events(estimate, result, index);
     for (uint32_t i = 0; i < options->requirement_count; i++) {
@@ -249,10 +240,19 @@ static int find_defect(const struct sim_estimate *estimate,
     return SIM_ESTIMATE_DEFECT;
 }
 
-int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_options *options,
-                      char **reterr_why)
+void sim_estimate_begin(struct sim_estimate *ret, const struct sim_estimate_options *options)
 {
-    struct work work = {.options = options, .estimate = ret};
+    *ret = (struct sim_estimate){.runs = options->runs};
+    sim_lengths_init(&ret->lengths, options->runs, options->least_share);
+    sim_strata_init(&ret->strata, options->scenario, options->seed, options->first_run,
+                    options->runs);
+    visit_counts(ret, options->requirement_count, reset_count);
+}
+
+int sim_estimate_add(struct sim_estimate *estimate, const struct sim_estimate_options *options,
+                     uint32_t first, uint32_t end, char **reterr_why)
+{
+    struct work work = {.options = options, .estimate = estimate, .handed_out = first, .end = end};
     const struct sim_sample sample = {.ctx = &work,
                                       .engine = options->engine,
                                       .seed = options->seed,
@@ -267,28 +267,34 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                                       .service_down = options->service_down,
                                       .detailed = options->detailed,
                                       .took = collect};
-    uint32_t timed = sim_timed_runs(options->runs);
-    *ret = (struct sim_estimate){.runs = options->runs,
-                                 .lengths = xcalloc(timed, sizeof *ret->lengths)};
-    sim_strata_init(&ret->strata, options->scenario, options->seed, options->first_run,
-                    options->runs);
-    visit_counts(ret, options->requirement_count, reset_count);
-    int rc = sim_sample_run(&sample, reterr_why);
-    sim_sort_times(ret->lengths, timed);
-    visit_counts(ret, options->requirement_count, bound_count);
-    return rc != 0 ? rc : find_defect(ret, options, reterr_why);
+    return sim_sample_run(&sample, reterr_why);
+}
+
+int sim_estimate_finish(struct sim_estimate *estimate, const struct sim_estimate_options *options,
+                        char **reterr_why)
+{
+    sim_lengths_sort(&estimate->lengths);
+    visit_counts(estimate, options->requirement_count, bound_count);
+    return find_defect(estimate, options, reterr_why);
+}
+
+int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_options *options,
+                      char **reterr_why)
+{
+    sim_estimate_begin(ret, options);
+    int rc = sim_estimate_add(ret, options, 0, ret->strata.total, reterr_why);
+    return rc != 0 ? rc : sim_estimate_finish(ret, options, reterr_why);
 }
 
 void sim_estimate_done(struct sim_estimate *estimate)
 {
-    free(estimate->lengths);
+    sim_lengths_clear(&estimate->lengths);
     sim_strata_clear(&estimate->strata);
 }
 
 sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share)
 {
-    uint32_t rank = (uint32_t)ceil(share * sim_timed_runs(estimate->runs));
-    return share >= 1 ? estimate->longest : estimate->lengths[rank > 0 ? rank - 1 : 0];
+    return sim_lengths_quantile(&estimate->lengths, share);
 }
 
 uint32_t sim_runs_needed(const struct sim_requirement *requirements, uint32_t count, uint32_t least)

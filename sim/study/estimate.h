@@ -5,6 +5,7 @@
 
 #include "sim/study/again.h"
 #include "sim/study/evidence.h"
+#include "sim/study/lengths.h"
 #include "sim/study/sample.h"
 
 #include <errno.h>
@@ -13,9 +14,6 @@
 #define SIM_CONFIDENCE 0.95 /* of each bound by itself */
 #define SIM_RUNS_MAX   10000000u
 #define SIM_NO_RUN     UINT32_MAX
-
-/* Quantiles of times come from the first runs, so that memory does not grow beyond this many. */
-#define SIM_TIMED_RUNS_MAX 100000u
 
 /* How often something happened, and its probability with each stratum weighted by its rate. */
 struct sim_count {
@@ -47,6 +45,7 @@ struct sim_estimate_options {
     uint32_t runs_max;          /* and the most that it accepts; 0: SIM_RUNS_MAX */
     uint64_t seed, first_run;
     uint32_t runs, jobs;
+    double least_share;                /* as for sim_lengths_init */
     const volatile sig_atomic_t *stop; /* as in struct sim_pool, or NULL */
     bool courses;                      /* these three as in struct sim_sample */
     int64_t *service_down;
@@ -60,11 +59,10 @@ struct sim_estimate_options {
 struct sim_estimate {
     uint32_t runs; /* the plain ones */
     struct sim_strata strata;
-    uint32_t unasked_out; /* the maximum over the runs; see struct result */
-    bool took_node_out;   /* in any run */
-    bool hides_failure;   /* likewise */
-    sim_nsec *lengths;    /* of the timed runs, ascending; SIM_NEVER: the run was aborted */
-    sim_nsec longest;     /* of all plain runs */
+    uint32_t unasked_out;       /* the maximum over the runs; see struct result */
+    bool took_node_out;         /* in any run */
+    bool hides_failure;         /* likewise */
+    struct sim_lengths lengths; /* of the plain runs */
     struct sim_count events[CAMPAIGN_EVENTS], required[SIM_REQUIREMENTS_MAX];
     /* As `required`, but a run with a guessed placement counts as if the event happened. */
     struct sim_count possible[SIM_REQUIREMENTS_MAX];
@@ -83,16 +81,19 @@ int sim_estimate_make(struct sim_estimate *ret, const struct sim_estimate_option
                       char **reterr_why);
 void sim_estimate_done(struct sim_estimate *estimate);
 
+/* The same in steps. sim_estimate_add simulates the runs with the indexes `first` to `end` - 1, and
+ * must be called for all of ret->strata.total. */
+void sim_estimate_begin(struct sim_estimate *ret, const struct sim_estimate_options *options);
+int sim_estimate_add(struct sim_estimate *estimate, const struct sim_estimate_options *options,
+                     uint32_t first, uint32_t end, char **reterr_why);
+int sim_estimate_finish(struct sim_estimate *estimate, const struct sim_estimate_options *options,
+                        char **reterr_why);
+
 /* Does the scenario have a fault, or anything that fails by chance? */
 bool sim_has_failures(const struct scenario *scenario);
 
 /* The command that replays a run, malloc'd; NULL: there is no file to name. */
 char *sim_estimate_replay(const struct sim_estimate_options *options, uint32_t run);
-
-static inline uint32_t sim_timed_runs(uint32_t runs)
-{
-    return runs < SIM_TIMED_RUNS_MAX ? runs : SIM_TIMED_RUNS_MAX;
-}
 
 /* The length that this share of the timed runs does not exceed; for 1, the longest of all. */
 sim_nsec sim_estimate_length(const struct sim_estimate *estimate, double share);

@@ -13,6 +13,10 @@
 
 #define SIM_COURSE_MAX 256u
 
+/* Policies that are compared run by run all get so many runs before any gets more. Only those are
+ * kept in memory. */
+#define SIM_BLOCK_RUNS 4096u
+
 /* One run. */
 struct sim_run_figures {
     struct result result;                      /* must be first */

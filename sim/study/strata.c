@@ -6,6 +6,7 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 /* However rare it is, a stratum gets this share of the plain runs, within these bounds. */
@@ -33,36 +34,45 @@ static uint32_t wanted_size(double weight, uint32_t plain)
     return weight <= 0 ? 0 : weight >= 1 ? plain : (uint32_t)fmax(ceil(weight * plain), least);
 }
 
+static uint8_t draw_stratum(const struct sim_strata *strata, uint32_t run)
+{
+    enum scenario_bad_kind kind =
+        sim_draw_bad_kind(strata->rates, strata->seed, strata->first + run);
+    return (uint8_t)(strata->stats.weights[kind] > 0 ? kind : BAD_KINDS);
+}
+
 void sim_strata_init(struct sim_strata *ret, const struct scenario *scenario, uint64_t seed,
                      uint64_t first, uint32_t plain)
 {
     struct stats_strata *stats = &ret->stats;
     uint32_t wanted[STATS_STRATA_MAX], missing = 0;
-    *ret = (struct sim_strata){.stats.of = xmalloc(plain + 1), .plain = plain, .total = plain};
+    *ret = (struct sim_strata){.plain = plain, .total = plain, .seed = seed, .first = first};
+    memcpy(ret->rates, scenario->bad_updates.rates, sizeof ret->rates);
     set_weights(stats, scenario);
     for (uint32_t run = 0; run < plain; run++) {
-        stats->of[run] = (uint8_t)sim_bad_kind_of(scenario, seed, first + run);
-        stats->sizes[stats->of[run]]++;
+        stats->sizes[draw_stratum(ret, run)]++;
     }
     for (uint32_t i = 0; i < STATS_STRATA_MAX; i++) {
         wanted[i] = MAX(wanted_size(stats->weights[i], plain), stats->sizes[i]);
         missing += wanted[i] - stats->sizes[i];
     }
-    stats->of = xreallocarray(stats->of, plain + missing + 1, sizeof *stats->of);
     ret->later = xcalloc(missing + 1, sizeof *ret->later);
     for (uint32_t run = plain; ret->total < plain + missing && run < plain + SIM_STRATA_SCANNED_MAX;
          run++) {
-        enum scenario_bad_kind kind = sim_bad_kind_of(scenario, seed, first + run);
+        uint8_t kind = draw_stratum(ret, run);
         if (stats->sizes[kind] < wanted[kind]) {
             stats->sizes[kind]++;
-            ret->later[ret->total - plain] = run;
-            stats->of[ret->total++] = (uint8_t)kind;
+            ret->later[ret->total++ - plain] = run;
         }
     }
 }
 
+uint8_t sim_strata_of(const struct sim_strata *strata, uint32_t index)
+{
+    return draw_stratum(strata, sim_strata_run(strata, index));
+}
+
 void sim_strata_clear(struct sim_strata *strata)
 {
-    free(strata->stats.of);
     free(strata->later);
 }

@@ -14,9 +14,11 @@
 
 /* A stratum is an enum scenario_bad_kind, or BAD_KINDS for no bad update. */
 struct sim_strata {
-    struct stats_strata stats; /* its `of` is owned */
+    struct stats_strata stats; /* without `of`; see sim_strata_of */
     uint32_t plain, total;
     uint32_t *later; /* the numbers of the runs after the plain ones */
+    uint64_t seed, first;
+    double rates[BAD_KINDS];
 };
 
 /* Run numbers count from `first`. */
@@ -29,6 +31,9 @@ static inline uint32_t sim_strata_run(const struct sim_strata *strata, uint32_t 
 {
     return index < strata->plain ? index : strata->later[index - strata->plain];
 }
+
+/* The stratum of the study's run with this index. */
+uint8_t sim_strata_of(const struct sim_strata *strata, uint32_t index);
 
 /* The number of the study's runs that have a bad update. */
 static inline uint32_t sim_strata_bad_runs(const struct sim_strata *strata)

@@ -6,7 +6,8 @@
 # speed-up on sixteen processors from it.
 #
 # Fails if --jobs changes an answer, or if a study of over two seconds gains less than 1.7 times or has a serial share of
-# over 10 %. Beside OLD, `tune` must take at most half the time and the comparison two thirds. ROUNDS is 3 unless it is set.
+# over 10 %. Beside OLD, `tune` must take at most half the time and the comparison two thirds. It also fails if more
+# runs need a tenth more memory. ROUNDS is 3 unless it is set.
 set -euo pipefail
 [ $# -ge 2 ] || { echo "usage: tests/bench/studies.sh BUSY CAUCUS [OLD-CAUCUS [CIB]]" >&2; exit 64; }
 busy=$1 caucus=$2 old=${3-} cib=${4-} rounds=${ROUNDS:-3}
@@ -66,11 +67,20 @@ study plan 1 - plan "$metro" --out "$tmp/out"
 study verify 1 - verify "$metro" --faults 1
 study tune 1 0.5 tune "$metro" --assume typical
 
-for runs in 100000 400000; do
-    run "memory$runs" "$caucus" forecast "$metro" --assume typical --runs $runs
-done
-# shellcheck disable=SC2016
-awk -v few="$(median memory100000 '$4')" -v many="$(median memory400000 '$4')" 'BEGIN {
-    printf "%-14s %d KiB for 100,000 runs of a forecast, and %d KiB for 400,000\n", "memory", few, many
-    exit many > 1.1 * few }' || status=1
+# memory NAME FEW MANY ARGUMENT...: the peak memory with these two values of --runs.
+memory() {
+    local name=$1 few=$2 many=$3
+    shift 3
+    rm -f "$tmp/few" "$tmp/many"
+    run few "$caucus" "$@" --runs "$few"
+    run many "$caucus" "$@" --runs "$many"
+    # shellcheck disable=SC2016
+    awk -v name="$name" -v runs="$few and $many" -v few="$(median few '$4')" -v many="$(median many '$4')" 'BEGIN {
+        printf "%-14s %d and %d KiB for %s runs\n", name, few, many, runs
+        exit many > 1.1 * few }' || status=1
+}
+
+memory forecast 100000 1000000 forecast "$metro" --assume typical
+memory comparison 25000 100000 forecast "$metro" --assume typical --vary max_failed_nodes=0,1,4,11
+memory 'policy check' 25000 100000 policy check --on "$metro" --max-parallel-nodes 3
 exit $status

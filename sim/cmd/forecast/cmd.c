@@ -64,15 +64,13 @@ static int forecast(const struct request *request)
 static int run_rows(struct vary_table *table, struct sim_estimate_options options)
 {
     char *why = NULL;
-    int rc = 0;
+    uint32_t count = table->vary->row_count;
+    bool searches = options.scenario->node_count <= FORECAST_WORST_NODES_MAX;
     options.again.scenario = NULL; /* the command would lack the row's values */
     cau_run_count_begin();
-    for (uint32_t i = 0; rc == 0 && i < table->vary->row_count; i++) {
-        options.engine = table->engines[i];
-        rc = sim_variant_run(&table->rows[i], options, table->required, &why);
-        if (rc == 0 && options.scenario->node_count <= FORECAST_WORST_NODES_MAX) {
-            rc = sim_variant_search(&table->rows[i], &options, &why);
-        }
+    int rc = sim_variants_run(table->rows, table->engines, count, options, table->required, &why);
+    for (uint32_t i = 0; rc == 0 && searches && i < count; i++) {
+        rc = sim_variant_search(&table->rows[i], &options, &why);
     }
     cau_run_count_end();
     return rc == 0 ? 0 : cau_say_why(COMMAND, why, CAU_EXIT_INTERNAL);

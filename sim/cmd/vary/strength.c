@@ -21,18 +21,18 @@ static int choose_at(const struct vary_table *table, struct sim_estimate_options
         options.runs = MAX(options.runs / 8, MIN(options.runs, FEWEST_RUNS));
     }
     for (uint32_t i = 0; i < count && code == 0; i++) {
-        struct sim_variant *variant = &variants[i];
-        char *why = NULL;
-        code = vary_scenario(table->vary, i, table->question->scenario, &variant->scenario);
-        if (code != 0) {
-            break;
+        code = vary_scenario(table->vary, i, table->question->scenario, &variants[i].scenario);
+        if (code == 0) {
+            scenario_scale_rates(variants[i].scenario, factor);
         }
-        scenario_scale_rates(variant->scenario, factor);
-        options.engine = table->engines[i];
-        if (sim_variant_run(variant, options, &(struct sim_requirements){0}, &why) != 0) {
-            code = cau_say_why(table->question->command, why, CAU_EXIT_INTERNAL);
-        }
-        rows[i] = &variant->row;
+    }
+    char *why = NULL;
+    if (code == 0 && sim_variants_run(variants, table->engines, count, options,
+                                      &(struct sim_requirements){0}, &why) != 0) {
+        code = cau_say_why(table->question->command, why, CAU_EXIT_INTERNAL);
+    }
+    for (uint32_t i = 0; i < count && code == 0; i++) {
+        rows[i] = &variants[i].row;
         rows[i]->excluded = table->rows[i].row.excluded;
         rows[i]->dropped = table->rows[i].row.dropped;
         rows[i]->preferred = table->rows[i].row.preferred;

@@ -6,36 +6,67 @@
 
 #include <math.h>
 #include <stdlib.h>
+#include <sys/param.h>
+
+/* The runs that all variants are simulating. */
+struct block {
+    uint32_t first, end;     /* their indexes */
+    uint32_t width;          /* the number of variants */
+    struct choice_run *runs; /* by run, and then by variant */
+};
 
 struct collector {
-    struct sim_variant *variant;
-    int64_t *down; /* by service: in the runs in which it was the worst */
+    struct sim_estimate_options options;
+    struct block *block;
+    uint32_t index; /* of the variant */
+    int64_t *down;  /* by service: in the runs in which it was the worst */
 };
+
+static struct choice_run *block_at(const struct block *block, uint32_t index)
+{
+    return block->runs + (size_t)(index - block->first) * block->width;
+}
 
 static void collect(void *ctx, uint32_t index, const struct sim_run_figures *figures)
 {
     struct collector *collector = ctx;
     const struct result *result = &figures->result;
-    const struct sim_strata *strata = &collector->variant->estimate.strata;
+    struct choice_run *run = block_at(collector->block, index) + collector->index;
     for (enum measure i = 0; i < MEASURES; i++) {
-        float **values = &collector->variant->row.values[i];
-        *values = *values != NULL ? *values : xcalloc(strata->total, sizeof **values);
-        (*values)[index] = (float)measure_of(i, result);
+        run->values[i] = (float)measure_of(i, result);
     }
-    if (index < strata->plain && result->of[RESULT_SERVICES_LOST] == 0) {
+    if (index < collector->options.runs && result->of[RESULT_SERVICES_LOST] == 0) {
         collector->down[result->worst_service] += result->of[RESULT_WORST_DOWN];
     }
 }
 
+/* Results arrive in any order. They are summed in that of their indexes, so that the number of
+ * processes cannot change the rounding. */
+static int run_block(struct sim_variant *variants, const struct collector *collectors,
+                     const struct block *block, char **reterr_why)
+{
+    for (uint32_t i = 0; i < block->width; i++) {
+        struct sim_variant *variant = &variants[i];
+        int rc = sim_estimate_add(&variant->estimate, &collectors[i].options, block->first,
+                                  block->end, reterr_why);
+        if (rc != 0) {
+            return rc;
+        }
+        for (uint32_t run = block->first; run < block->end; run++) {
+            choice_sums_add(variant->row.sums, sim_strata_of(&variant->estimate.strata, run),
+                            block_at(block, run));
+        }
+    }
+    return 0;
+}
+
 static void summarize(struct sim_variant *variant, const int64_t *down)
 {
-    sim_nsec duration = sim_estimate_length(&variant->estimate, MEASURE_DURATION_QUANTILE);
     int64_t most = 0;
     variant->row.runs = variant->estimate.strata.total;
     variant->row.strata = &variant->estimate.strata.stats;
     choice_average(&variant->row);
-    variant->row.figures[MEASURE_DURATION] =
-        duration == SIM_NEVER ? INFINITY : (double)duration / 1e6;
+    variant->row.figures[MEASURE_DURATION] = sim_lengths_figure(&variant->estimate.lengths);
     if (variant->scenario->options.window_count == 0) {
         variant->row.figures[MEASURE_OVERRUN] = NAN;
     }
@@ -48,22 +79,51 @@ static void summarize(struct sim_variant *variant, const int64_t *down)
     }
 }
 
-int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options options,
-                    const struct sim_requirements *required, char **reterr_why)
+static int finish(struct sim_variant *variant, const struct collector *collector,
+                  const struct sim_requirements *required, char **reterr_why)
 {
-    CAU_OWNED int64_t *down = xcalloc(variant->scenario->service_count + 1, sizeof *down);
-    struct collector collector = {variant, down};
-    options.scenario = variant->scenario;
-    options.each = collect;
-    options.ctx = &collector;
-    int rc = sim_estimate_make(&variant->estimate, &options, reterr_why);
+    struct sim_estimate_options options = collector->options;
+    options.each = NULL;
+    int rc = sim_estimate_finish(&variant->estimate, &options, reterr_why);
     if (rc != 0) {
         return rc;
     }
-    summarize(variant, down);
+    summarize(variant, collector->down);
     rc = sim_assess_sample(&variant->assessment, &options, &variant->estimate, reterr_why);
     return rc != 0 ? rc
                    : sim_assess_worst(&variant->assessment, &options, required, false, reterr_why);
+}
+
+int sim_variants_run(struct sim_variant *variants, const enum engine_id *engines, uint32_t count,
+                     struct sim_estimate_options options, const struct sim_requirements *required,
+                     char **reterr_why)
+{
+    CAU_OWNED struct collector *collectors = xcalloc(count, sizeof *collectors);
+    struct block block = {.width = count};
+    options.least_share = MEASURE_DURATION_QUANTILE;
+    options.each = collect;
+    for (uint32_t i = 0; i < count; i++) {
+        options.scenario = variants[i].scenario;
+        options.engine = engines[i];
+        options.ctx = &collectors[i];
+        collectors[i] = (struct collector){
+            options, &block, i, xcalloc(options.scenario->service_count + 1, sizeof(int64_t))};
+        sim_estimate_begin(&variants[i].estimate, &options);
+        variants[i].row.sums = choice_sums_new(i);
+    }
+    uint32_t total = variants[0].estimate.strata.total; /* no policy changes the strata */
+    block.runs = xcalloc((size_t)MIN(total, SIM_BLOCK_RUNS) * count, sizeof *block.runs);
+    int rc = 0;
+    for (; rc == 0 && block.first < total; block.first = block.end) {
+        block.end = MIN(block.first + SIM_BLOCK_RUNS, total);
+        rc = run_block(variants, collectors, &block, reterr_why);
+    }
+    free(block.runs);
+    for (uint32_t i = 0; i < count; i++) {
+        rc = rc != 0 ? rc : finish(&variants[i], &collectors[i], required, reterr_why);
+        free(collectors[i].down);
+    }
+    return rc;
 }
 
 struct choice_worst sim_worst_of(const struct verify_costs *costs)
@@ -102,9 +162,7 @@ int sim_variant_search(struct sim_variant *variant, const struct sim_estimate_op
 
 void sim_variant_done(struct sim_variant *variant)
 {
-    for (enum measure i = 0; i < MEASURES; i++) {
-        free(variant->row.values[i]);
-    }
+    free(variant->row.sums);
     sim_assessment_clear(&variant->assessment);
     sim_estimate_done(&variant->estimate);
     scenario_free(variant->scenario);

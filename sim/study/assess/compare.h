@@ -9,18 +9,20 @@
 struct sim_variant {
     struct scenario *scenario; /* owned */
     struct sim_estimate estimate;
-    struct choice_row row; /* its `values` are owned */
+    struct choice_row row; /* its `sums` are owned */
     uint32_t worst;        /* the service with the most downtime, or CAU_NO_NODE */
     struct sim_assessment assessment;
 };
 
-/* Simulates and judges variant->scenario; the other options are the same for all variants. Returns
- * 0, or < 0 with a message (malloc'd). sim_variant_done is due in any case. */
-int sim_variant_run(struct sim_variant *variant, struct sim_estimate_options options,
-                    const struct sim_requirements *required, char **reterr_why);
+/* Simulates and judges the scenario of each variant, with its engine. The scenarios may differ only
+ * in their policy. Returns 0, or < 0 with a message (malloc'd). sim_variant_done is due in any
+ * case. */
+int sim_variants_run(struct sim_variant *variants, const enum engine_id *engines, uint32_t count,
+                     struct sim_estimate_options options, const struct sim_requirements *required,
+                     char **reterr_why);
 void sim_variant_done(struct sim_variant *variant);
 
-/* Sets the row's worst case by a quick fault search. Returns as sim_variant_run does. */
+/* Sets the row's worst case by a quick fault search. Returns as sim_variants_run does. */
 int sim_variant_search(struct sim_variant *variant, const struct sim_estimate_options *options,
                        char **reterr_why);
 

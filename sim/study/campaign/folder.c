@@ -225,7 +225,7 @@ static void write_weight(FILE *file, const struct sim_strata *strata, uint32_t i
 {
     static const char *const names[] = {WEIGHTED_STRATUM_NAMES};
     _Static_assert(ARRAY_SIZE(names) == BAD_KINDS + 1, "a name for each stratum");
-    uint8_t stratum = strata->stats.of[index];
+    uint8_t stratum = sim_strata_of(strata, index);
     fprintf(file, ",%s,%d,%.15g", names[stratum], index >= strata->plain,
             strata->stats.weights[stratum] / strata->stats.sizes[stratum]);
 }

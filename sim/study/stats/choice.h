@@ -22,6 +22,18 @@ struct choice_worst {
     double downtime;                    /* the longest of a service that comes back, ms */
 };
 
+/* Takes the place of a row's values if all rows have the same runs, and get them in step. Its size
+ * does not depend on the number of runs. */
+struct choice_sums {
+    size_t index; /* of the row */
+    struct stats_sums own[MEASURES];
+    struct stats_sums differences[][MEASURES]; /* from each of the rows 0 to `index` */
+};
+
+struct choice_run {
+    float values[MEASURES];
+};
+
 struct choice_row {
     const char *name;
     const char *const *settings;       /* its value of each of the choice's `options` */
@@ -29,6 +41,7 @@ struct choice_row {
     double figures[CHOICE_CRITERIA];   /* as they are shown; NAN: not measured */
     double errors[CHOICE_CRITERIA];    /* the standard errors of the means, by choice_average */
     float *values[CHOICE_CRITERIA];    /* by run; see choice_difference for their pairs */
+    struct choice_sums *sums;          /* instead of `values`; or NULL */
     size_t runs;                       /* 0: the means are exact, or those of `cases` */
     const struct stats_strata *strata; /* of the runs; NULL: a plain sample */
     struct choice_row **cases;         /* the rows that this one averages, or NULL */
@@ -58,8 +71,16 @@ struct choice {
     struct measure_info risk;       /* describes CHOICE_RISK */
 };
 
-/* Sets the means and figures of a row from those `values` that it has. The figure of MEASURE_HARMED
- * is for each bad update, and its mean for each run, so that a rarer bad update weighs less. */
+/* Returns empty sums for the row with this index, malloc'd. */
+struct choice_sums *choice_sums_new(size_t index);
+/* Adds one run, of which `by_row` has the figures in this row and all earlier ones. */
+void choice_sums_add(struct choice_sums *sums, uint8_t stratum, const struct choice_run *by_row);
+
+/* Do the row's own runs measure this criterion? */
+bool choice_is_sampled(const struct choice_row *row, size_t criterion);
+
+/* Sets the means and figures of a row from its runs. The figure of MEASURE_HARMED is for each bad
+ * update, and its mean for each run, so that a rarer bad update weighs less. */
 void choice_average(struct choice_row *row);
 
 /* Shows the columns in which this row has something to report. */
@@ -84,8 +105,8 @@ static inline bool choice_is_harm(size_t criterion)
 }
 
 /* The confidence interval of a figure that is a share of the runs or a number of nodes. It is NAN
- * for other figures, and for a row that is no sample. */
-struct stats_interval choice_interval(const struct choice_row *row, size_t criterion,
+ * for other figures, and for a row without `sums`. */
+struct stats_interval choice_interval(const struct choice_row *row, enum measure measure,
                                       double confidence);
 
 /* The difference of the means, a - b, from paired runs: the nth run of a stratum in `a` and in `b`.

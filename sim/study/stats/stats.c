@@ -100,43 +100,70 @@ struct stats_interval stats_stratified_share(const uint32_t hits[STATS_STRATA_MA
 /* The mean is a ratio of two weighted sums, so its error follows from the deviations of the values
  * from it, which are 0 for an observation without a value. The degrees of freedom are
  * Satterthwaite's. */
-struct stats_estimate stats_stratified_mean(const float *values, size_t count,
-                                            const struct stats_strata *strata)
+/* Welford's method, which never subtracts two large sums. */
+void stats_moments_add(struct stats_moments *moments, double value)
 {
-    double sizes[STATS_STRATA_MAX] = {0}, found[STATS_STRATA_MAX] = {0};
-    double means[STATS_STRATA_MAX] = {0}, squares[STATS_STRATA_MAX] = {0};
+    double off = value - moments->mean;
+    moments->mean += off / ++moments->count;
+    moments->squares += off * (value - moments->mean);
+}
+
+struct stats_interval stats_moments_interval(const struct stats_moments *moments, double confidence)
+{
+    double n = moments->count, t = gsl_cdf_tdist_Qinv(tail(confidence), n - 1);
+    double half = t * sqrt(moments->squares / (n - 1) / n);
+    return (struct stats_interval){moments->mean, moments->mean - half, moments->mean + half};
+}
+
+void stats_sums_add(struct stats_sums *sums, uint8_t stratum, float value)
+{
+    sums->sizes[stratum]++;
+    sums->positive[stratum] += value > 0;
+    if (isfinite(value)) {
+        stats_moments_add(&sums->finite[stratum], value);
+    }
+}
+
+struct stats_estimate stats_sums_mean(const struct stats_sums *sums,
+                                      const struct stats_strata *strata)
+{
     double weights[STATS_STRATA_MAX] = {1}, sum = 0, variance = 0, spread = 0;
     struct stats_estimate ret = {.freedom = 1};
     if (strata != NULL) {
         memcpy(weights, strata->weights, sizeof weights);
     }
-    for (size_t i = 0; i < count; i++) {
-        uint8_t k = strata != NULL ? strata->of[i] : 0;
-        sizes[k]++;
-        if (isfinite(values[i])) {
-            double off = values[i] - means[k];
-            means[k] += off / ++found[k];
-            squares[k] += off * (values[i] - means[k]);
-        }
-    }
     for (uint32_t k = 0; k < STATS_STRATA_MAX; k++) {
-        double share = found[k] > 0 ? weights[k] * found[k] / sizes[k] : 0;
+        const struct stats_moments *found = &sums->finite[k];
+        double share = found->count > 0 ? weights[k] * found->count / sums->sizes[k] : 0;
         ret.share += share;
-        sum += share * means[k];
+        sum += share * found->mean;
     }
     ret.mean = ret.share > 0 ? sum / ret.share : NAN;
     for (uint32_t k = 0; ret.share > 0 && k < STATS_STRATA_MAX; k++) {
-        if (sizes[k] > 1) {
-            double between = pow(means[k] - ret.mean, 2) * found[k] * (1 - found[k] / sizes[k]);
+        const struct stats_moments *found = &sums->finite[k];
+        double size = sums->sizes[k];
+        if (size > 1) {
+            double between =
+                pow(found->mean - ret.mean, 2) * found->count * (1 - found->count / size);
             double part =
-                pow(weights[k] / ret.share, 2) * (squares[k] + between) / (sizes[k] - 1) / sizes[k];
+                pow(weights[k] / ret.share, 2) * (found->squares + between) / (size - 1) / size;
             variance += part;
-            spread += part * part / fmax(found[k] - 1, 1);
+            spread += part * part / fmax(found->count - 1, 1);
         }
     }
     ret.error = sqrt(variance);
     ret.freedom = spread > 0 ? variance * variance / spread : 1;
     return ret;
+}
+
+struct stats_estimate stats_stratified_mean(const float *values, size_t count,
+                                            const struct stats_strata *strata)
+{
+    struct stats_sums sums = {0};
+    for (size_t i = 0; i < count; i++) {
+        stats_sums_add(&sums, strata != NULL ? strata->of[i] : 0, values[i]);
+    }
+    return stats_sums_mean(&sums, strata);
 }
 
 struct stats_interval stats_interval_of(struct stats_estimate estimate, double confidence)
@@ -193,15 +220,11 @@ struct stats_interval stats_quantile(double *values, uint64_t count, double q, d
 
 struct stats_interval stats_mean(const double *values, uint64_t count, double confidence)
 {
-    double mean = 0, squares = 0; /* after Welford: nothing large is subtracted from its like */
+    struct stats_moments moments = {0};
     for (uint64_t i = 0; i < count; i++) {
-        double off = values[i] - mean;
-        mean += off / (double)(i + 1);
-        squares += off * (values[i] - mean);
+        stats_moments_add(&moments, values[i]);
     }
-    double n = (double)count, t = gsl_cdf_tdist_Qinv(tail(confidence), n - 1);
-    double half = t * sqrt(squares / (n - 1) / n);
-    return (struct stats_interval){mean, mean - half, mean + half};
+    return stats_moments_interval(&moments, confidence);
 }
 
 /* Values in ascending order, and the place in it of each as it was given. */

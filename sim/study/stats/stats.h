@@ -41,7 +41,30 @@ struct stats_estimate {
     double share;   /* the weight of the observations that have a value */
 };
 
-/* The weighted mean of the finite ones of `count` values. `strata` is NULL for a plain sample. */
+/* A running mean and sum of squared deviations. It begins as zeroes. */
+struct stats_moments {
+    double count, mean, squares;
+};
+
+void stats_moments_add(struct stats_moments *moments, double value);
+
+/* The mean of at least 2 values, by Student's t. */
+struct stats_interval stats_moments_interval(const struct stats_moments *moments,
+                                             double confidence);
+
+/* Running sums of a stratified sample. They begin as zeroes. */
+struct stats_sums {
+    uint32_t sizes[STATS_STRATA_MAX], positive[STATS_STRATA_MAX];
+    struct stats_moments finite[STATS_STRATA_MAX];
+};
+
+void stats_sums_add(struct stats_sums *sums, uint8_t stratum, float value);
+
+/* The weighted mean of the finite observations. `strata` is NULL for a plain sample. */
+struct stats_estimate stats_sums_mean(const struct stats_sums *sums,
+                                      const struct stats_strata *strata);
+
+/* The same for `count` values. */
 struct stats_estimate stats_stratified_mean(const float *values, size_t count,
                                             const struct stats_strata *strata);
 

@@ -39,8 +39,11 @@ static const struct {
 struct side {
     struct scenario scenario; /* a view, with the measured minimums of both */
     const char *name;
-    struct tune_sample sample;
+    struct result *block; /* the runs that are being simulated */
     uint32_t handed_out;
+    struct tune_pairs pairs[MEASURES]; /* of the other policy's runs and these */
+    struct sim_lengths lengths;
+    bool took_node_out; /* in any run */
     struct sim_harm harm;
     struct tune_faults faults;
     char *risks[TUNE_RISKS]; /* that the other policy does not have */
@@ -51,6 +54,7 @@ enum { OLD, NEW, SIDES };
 struct pair {
     struct side sides[SIDES];
     struct sim_estimate_options options;
+    uint32_t first, end; /* the runs of the current block */
 };
 
 static void pair_init(struct pair *ret, const struct sim_estimate_options *options,
@@ -66,7 +70,8 @@ static void pair_init(struct pair *ret, const struct sim_estimate_options *optio
 static void pair_clear(struct pair *pair)
 {
     for (struct side *side = pair->sides; side < pair->sides + SIDES; side++) {
-        free(side->sample.rows);
+        free(side->block);
+        sim_lengths_clear(&side->lengths);
         tune_faults_done(&side->faults);
         for (enum tune_risk risk = 0; risk < TUNE_RISKS; risk++) {
             free(side->risks[risk]);
@@ -81,7 +86,7 @@ static bool next_task(void *ctx, struct sim_task *ret)
 {
     struct pair *pair = ctx;
     for (uint32_t cell = 0; cell < SIDES; cell++) {
-        if (sim_task_cut(ret, TASK_RUNS, &pair->sides[cell].handed_out, pair->options.runs)) {
+        if (sim_task_cut(ret, TASK_RUNS, &pair->sides[cell].handed_out, pair->end)) {
             ret->cell = cell;
             return true;
         }
@@ -100,15 +105,29 @@ static bool open_cell(void *ctx, uint32_t cell, struct sim_cell *ret, char **ret
 static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct result *result,
                       char **reterr_why)
 {
-    struct side *side = &((struct pair *)ctx)->sides[cell];
+    struct pair *pair = ctx;
+    struct side *side = &pair->sides[cell];
     if (result == NULL || result->of[RESULT_VIOLATIONS] > 0) {
         *reterr_why = xasprintf("run %" PRIu64 " of the %s policy %s, which is a bug in Caucus",
                                 run, side->name, result == NULL ? "crashed" : "broke an invariant");
         return false;
     }
-    side->sample.rows[run] = *result;
+    side->block[run - pair->first] = *result;
+    side->took_node_out |= result->took_node_out;
+    sim_lengths_add(&side->lengths, (uint32_t)run, result);
     cau_run_count_add();
     return true;
+}
+
+static void add_block(struct pair *pair)
+{
+    struct side *old = &pair->sides[OLD], *new = &pair->sides[NEW];
+    const struct tune_sample before = {old->block, pair->end - pair->first};
+    const struct tune_sample after = {new->block, before.runs};
+    for (enum measure measure = 0; measure < MEASURES; measure++) {
+        tune_pairs_add(&old->pairs[measure], measure, after, before);
+        tune_pairs_add(&new->pairs[measure], measure, before, after);
+    }
 }
 
 /* Simulates the random runs and the bad updates of both policies. */
@@ -125,15 +144,23 @@ static int simulate(struct pair *pair, char **reterr_why)
                                       .shared_cells = SIDES,
                                       .took = store_row};
     for (struct side *side = pair->sides; side < pair->sides + SIDES; side++) {
-        side->sample =
-            (struct tune_sample){xcalloc(options.runs, sizeof(struct result)), options.runs};
+        side->block = xcalloc(MIN(options.runs, SIM_BLOCK_RUNS), sizeof *side->block);
+        sim_lengths_init(&side->lengths, options.runs, MEASURE_DURATION_QUANTILE);
     }
-    int rc = sim_sample_run(&sample, reterr_why);
-    for (struct side *side = pair->sides; rc == 0 && side < pair->sides + SIDES; side++) {
+    for (; pair->first < options.runs; pair->first = pair->end) {
+        pair->end = MIN(pair->first + SIM_BLOCK_RUNS, options.runs);
+        int rc = sim_sample_run(&sample, reterr_why);
+        if (rc != 0) {
+            return rc;
+        }
+        add_block(pair);
+    }
+    for (struct side *side = pair->sides; side < pair->sides + SIDES; side++) {
+        sim_lengths_sort(&side->lengths);
         options.scenario = &side->scenario;
         side->harm = sim_harm_measure(&options);
     }
-    return rc;
+    return 0;
 }
 
 static bool prepare_faults(struct pair *pair, char **reterr_why)
@@ -278,9 +305,8 @@ static void compare_past_canaries(const struct comparison *comparison)
 
 static double figure_of(enum measure measure, const struct side *side)
 {
-    return measure == MEASURE_DURATION
-               ? tune_duration(side->sample, MEASURE_DURATION_QUANTILE).value * RESULT_MINUTE
-               : tune_mean(&(struct tune_limit){.measure = measure}, side->sample);
+    return measure == MEASURE_DURATION ? sim_lengths_figure(&side->lengths)
+                                       : tune_pairs_mean_of_b(&side->pairs[measure]);
 }
 
 /* The duration decides nothing, so its percentiles are compared without a test. */
@@ -290,8 +316,7 @@ static bool is_worse(enum measure measure, const struct side *side, const struct
         double more = figure_of(measure, side) - figure_of(measure, than);
         return isfinite(more) && measure_matters(measure, more, figure_of(measure, than));
     }
-    const struct tune_limit limit = {.measure = measure, .rule = TUNE_NOT_BEATEN};
-    return tune_verdict(&limit, side->sample, than->sample) == SIM_FAIL;
+    return tune_pairs_is_beaten(&than->pairs[measure], measure);
 }
 
 static double to_json_unit(enum measure measure, double figure)
@@ -337,9 +362,7 @@ static void list_findings(struct tune_change *ret, const struct pair *pair)
     compare_past_canaries(&comparison);
     compare_runs(&comparison);
     ret->placements = new->faults.tried;
-    for (uint32_t i = 0; i < new->sample.runs; i++) {
-        ret->took_node_out |= new->sample.rows[i].took_node_out;
-    }
+    ret->took_node_out = new->took_node_out;
 }
 
 int tune_change_compare(struct tune_change *ret, const struct sim_estimate_options *options,

@@ -122,7 +122,8 @@ static bool is_aborted(const struct result *row)
     return isinf(measure_of(MEASURE_DURATION, row));
 }
 
-/* Returns the mean of the finished runs if every update of a node adds to the measure, else 0. */
+/* An abort only postpones the downtime of the remaining nodes to another run. Returns the mean of
+ * the first block's finished runs if every update of a node adds to the measure, else 0. */
 static double cost_of_finishing(const struct tune_limit *limit, struct tune_sample sample)
 {
     if (limit->measure != MEASURE_DOWNTIME && limit->measure != MEASURE_TOTAL_DOWNTIME &&
@@ -130,7 +131,7 @@ static double cost_of_finishing(const struct tune_limit *limit, struct tune_samp
         return 0;
     }
     double sum = 0, count = 0;
-    for (uint32_t i = 0; i < sample.runs; i++) {
+    for (uint32_t i = 0; i < tune_first(sample, SIM_BLOCK_RUNS).runs; i++) {
         double value = measured(limit, &sample.rows[i]);
         if (!is_aborted(&sample.rows[i]) && !isnan(value)) {
             sum += value;
@@ -140,25 +141,56 @@ static double cost_of_finishing(const struct tune_limit *limit, struct tune_samp
     return count > 0 ? sum / count : 0;
 }
 
+/* Adds a - factor * b for each run that both samples have. */
+static void add_excess(struct tune_pairs *pairs, const struct tune_limit *limit,
+                       struct tune_sample a, struct tune_sample b, double factor)
+{
+    for (uint32_t i = 0; i < tune_first(a, b.runs).runs; i++) {
+        double of_b = value_of(limit, &b.rows[i]);
+        pairs->sum_b += isnan(of_b) ? 0 : of_b;
+        pairs->count_b += !isnan(of_b);
+        if (of_b < pairs->finishing && is_aborted(&b.rows[i]) && !is_aborted(&a.rows[i])) {
+            of_b = pairs->finishing;
+        }
+        double excess = value_of(limit, &a.rows[i]) - factor * of_b;
+        excess = isnan(excess) ? 0 : excess; /* one of the runs has no such figure */
+        stats_moments_add(&pairs->excess, excess);
+        pairs->only_a += excess > 0;
+        pairs->only_b += excess < 0;
+    }
+}
+
+void tune_pairs_add(struct tune_pairs *pairs, enum measure measure, struct tune_sample a,
+                    struct tune_sample b)
+{
+    const struct tune_limit limit = {.measure = measure};
+    if (pairs->excess.count == 0) {
+        pairs->finishing = cost_of_finishing(&limit, tune_first(b, a.runs));
+    }
+    add_excess(pairs, &limit, a, b, 1);
+}
+
+double tune_pairs_mean_of_b(const struct tune_pairs *pairs)
+{
+    return pairs->count_b > 0 ? pairs->sum_b / pairs->count_b : NAN;
+}
+
+bool tune_pairs_is_beaten(const struct tune_pairs *pairs, enum measure measure)
+{
+    struct stats_interval more = stats_moments_interval(&pairs->excess, CONFIDENCE);
+    return more.low > 0 && measure_matters(measure, more.value, tune_pairs_mean_of_b(pairs));
+}
+
 /* Like tune_excess(), but where only b is aborted, its value is at least `finishing`. */
 static struct stats_interval paired_excess(const struct tune_limit *limit, struct tune_sample a,
                                            struct tune_sample b, double factor, double finishing)
 {
-    uint32_t runs = tune_first(a, b.runs).runs;
-    CAU_OWNED double *excess = xcalloc(runs, sizeof *excess);
-    uint64_t only_a = 0, only_b = 0;
-    for (uint32_t i = 0; i < runs; i++) {
-        double of_b = value_of(limit, &b.rows[i]);
-        if (of_b < finishing && is_aborted(&b.rows[i]) && !is_aborted(&a.rows[i])) {
-            of_b = finishing;
-        }
-        excess[i] = value_of(limit, &a.rows[i]) - factor * of_b;
-        excess[i] = isnan(excess[i]) ? 0 : excess[i]; /* one of the runs has no such figure */
-        only_a += excess[i] > 0;
-        only_b += excess[i] < 0;
-    }
-    return limit->measure == MEASURES ? stats_paired_proportions(only_a, only_b, runs, CONFIDENCE)
-                                      : stats_mean(excess, runs, CONFIDENCE);
+    struct tune_pairs pairs = {.finishing = finishing};
+    add_excess(&pairs, limit, a, b, factor);
+    return limit->measure == MEASURES
+               ? stats_paired_proportions(pairs.only_a, pairs.only_b, tune_first(a, b.runs).runs,
+                                          CONFIDENCE)
+               : stats_moments_interval(&pairs.excess, CONFIDENCE);
 }
 
 struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sample a,
@@ -177,14 +209,12 @@ enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample
         const struct sim_count count = {.low = p.low, .high = p.high};
         return sim_verdict_of(&count, limit->requirement.below);
     }
-    /* An abort only postpones the downtime of the remaining nodes to another run. */
-    double finishing = cost_of_finishing(limit, tune_first(present, sample.runs));
     if (limit->rule == TUNE_NOT_BEATEN) {
-        struct stats_interval more = paired_excess(limit, sample, present, 1, finishing);
-        double than = tune_mean(limit, tune_first(present, sample.runs));
-        return more.low > 0 && measure_matters(limit->measure, more.value, than) ? SIM_FAIL
-                                                                                 : SIM_PASS;
+        struct tune_pairs pairs = {0};
+        tune_pairs_add(&pairs, limit->measure, sample, present);
+        return tune_pairs_is_beaten(&pairs, limit->measure) ? SIM_FAIL : SIM_PASS;
     }
+    double finishing = cost_of_finishing(limit, tune_first(present, sample.runs));
     double factor = 1 + (limit->measure < MEASURES ? measures[limit->measure].share : 0);
     struct stats_interval excess = paired_excess(limit, sample, present, factor, finishing);
     if (excess.low > 0) {

@@ -60,6 +60,22 @@ struct stats_interval tune_excess(const struct tune_limit *limit, struct tune_sa
 enum sim_verdict tune_verdict(const struct tune_limit *limit, struct tune_sample sample,
                               struct tune_sample present);
 
+/* Running sums for TUNE_NOT_BEATEN, if the runs are not kept. They begin as zeroes. */
+struct tune_pairs {
+    struct stats_moments excess; /* of a over b */
+    uint64_t only_a, only_b;     /* pairs in which that one has more */
+    double sum_b, count_b;       /* of the runs that have the figure */
+    double finishing;            /* if only b's run is aborted, it counts at least so much */
+};
+
+/* Adds further runs of both policies. All calls but the last must add SIM_BLOCK_RUNS or more. */
+void tune_pairs_add(struct tune_pairs *pairs, enum measure measure, struct tune_sample a,
+                    struct tune_sample b);
+/* As tune_mean, for all runs of b. */
+double tune_pairs_mean_of_b(const struct tune_pairs *pairs);
+/* Does a break the limit TUNE_NOT_BEATEN that b sets? */
+bool tune_pairs_is_beaten(const struct tune_pairs *pairs, enum measure measure);
+
 /* Does the estimate suggest that more runs would give PASS? */
 bool tune_is_promising(const struct tune_limit *limit, struct tune_sample sample,
                        struct tune_sample present);

@@ -81,8 +81,8 @@ static void test_strata(void)
     for (uint32_t i = 0; i < strata.total; i++) {
         uint32_t number = sim_strata_run(&strata, i);
         CU_ASSERT_TRUE(i < RUNS ? number == i : number > sim_strata_run(&strata, i - 1));
-        CU_ASSERT_EQUAL(strata.stats.of[i], sim_bad_kind_of(scenario, SEED, 77 + number));
-        sizes[strata.stats.of[i]]++;
+        CU_ASSERT_EQUAL(sim_strata_of(&strata, i), sim_bad_kind_of(scenario, SEED, 77 + number));
+        sizes[sim_strata_of(&strata, i)]++;
     }
     for (uint32_t i = 0; i < STATS_STRATA_MAX; i++) {
         CU_ASSERT_EQUAL(sizes[i], strata.stats.sizes[i]);
