@@ -39,7 +39,7 @@ static void collect(void *ctx, uint32_t run, const struct sim_run_figures *figur
     if (run >= many->options->runs) {
         return; /* it only fills a stratum */
     }
-    if (run % many->stride == 0) {
+    if (run < many->timed && run % many->stride == 0) {
         many->rows[run / many->stride] = *figures;
     }
     count_windows(many->forecast, result);
@@ -118,15 +118,15 @@ static void sum_up(struct many *many)
 static int make_many(struct forecast *ret, const struct sim_estimate_options *options,
                      char **reterr_why)
 {
-    uint32_t stride = (options->runs + KEPT_MAX - 1) / KEPT_MAX;
     uint32_t timed = sim_timed_runs(options->runs);
+    uint32_t stride = (timed + KEPT_MAX - 1) / KEPT_MAX;
     struct many many = {.options = options,
                         .forecast = ret,
                         .ranks = xcalloc(timed, sizeof *many.ranks),
                         .failed = xcalloc(timed, sizeof *many.failed),
                         .timed = timed,
                         .stride = stride,
-                        .kept = (options->runs + stride - 1) / stride};
+                        .kept = (timed + stride - 1) / stride};
     struct sim_estimate_options all = *options;
     many.rows = xcalloc(many.kept, sizeof *many.rows);
     all.courses = true;
