@@ -27,7 +27,9 @@ struct choice_worst {
 struct choice_sums {
     size_t index; /* of the row */
     struct stats_sums own[MEASURES];
-    struct stats_sums differences[][MEASURES]; /* from each of the rows 0 to `index` */
+    struct choice_differences {
+        double sums[MEASURES], squares[MEASURES];
+    } differences[][STATS_STRATA_MAX]; /* from each of the rows 0 to `index` */
 };
 
 struct choice_run {

@@ -88,10 +88,13 @@ void choice_sums_add(struct choice_sums *sums, uint8_t stratum, const struct cho
     for (enum measure m = 0; m < MEASURES; m++) {
         stats_sums_add(&sums->own[m], stratum, own[m]);
     }
-    for (size_t other = 0; other <= sums->index; other++) {
+    /* A wide table has thousands of pairs, for which Welford's division would be too slow. */
+    for (size_t other = 0; other < sums->index; other++) {
+        struct choice_differences *differences = &sums->differences[other][stratum];
         for (enum measure m = 0; m < MEASURES; m++) {
-            stats_sums_add(&sums->differences[other][m], stratum,
-                           subtract_runs(own[m], by_row[other].values[m]));
+            double more = subtract_runs(own[m], by_row[other].values[m]);
+            differences->sums[m] += more;
+            differences->squares[m] += more * more;
         }
     }
 }
@@ -101,10 +104,17 @@ static struct stats_estimate summed_difference(const struct choice_row *a,
 {
     bool swapped = a->sums->index < b->sums->index;
     const struct choice_sums *later = (swapped ? b : a)->sums, *earlier = (swapped ? a : b)->sums;
-    struct stats_estimate estimate =
-        stats_sums_mean(&later->differences[earlier->index][criterion], a->strata);
-    estimate.mean = swapped ? 0 - estimate.mean : estimate.mean; /* without a negative zero */
-    return estimate;
+    struct stats_sums sums = {0};
+    for (size_t k = 0; k < STATS_STRATA_MAX; k++) {
+        const struct choice_differences *differences = &later->differences[earlier->index][k];
+        double count = sums.sizes[k] = a->strata->sizes[k], sum = differences->sums[criterion];
+        double mean = count > 0 ? sum / count : 0;
+        sums.finite[k] = (struct stats_moments){
+            .count = count,
+            .mean = swapped ? -mean : mean,
+            .squares = fmax(0, differences->squares[criterion] - mean * sum)};
+    }
+    return stats_sums_mean(&sums, a->strata);
 }
 
 /* The strata of a row, in which a plain sample is one stratum. */

@@ -97,9 +97,6 @@ struct stats_interval stats_stratified_share(const uint32_t hits[STATS_STRATA_MA
         fmin(1, share + stratified_margin(hits, strata, confidence, true))};
 }
 
-/* The mean is a ratio of two weighted sums, so its error follows from the deviations of the values
- * from it, which are 0 for an observation without a value. The degrees of freedom are
- * Satterthwaite's. */
 /* Welford's method, which never subtracts two large sums. */
 void stats_moments_add(struct stats_moments *moments, double value)
 {
@@ -124,6 +121,9 @@ void stats_sums_add(struct stats_sums *sums, uint8_t stratum, float value)
     }
 }
 
+/* The mean is a ratio of two weighted sums, so its error follows from the deviations of the values
+ * from it, which are 0 for an observation without a value. The degrees of freedom are
+ * Satterthwaite's. */
 struct stats_estimate stats_sums_mean(const struct stats_sums *sums,
                                       const struct stats_strata *strata)
 {

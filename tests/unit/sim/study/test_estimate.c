@@ -69,6 +69,7 @@ static struct result *simulate_all(struct sim_estimate *ret, const struct scenar
 {
     struct sim_estimate_options options = options_for(scenario, RUNS);
     char *why = NULL;
+    options.jobs = 1; /* which must not matter */
     options.each = keep_result;
     options.ctx = xcalloc((size_t)2 * RUNS, sizeof(struct result));
     CU_ASSERT_EQUAL_FATAL(sim_estimate_make(ret, &options, &why), 0);
@@ -100,9 +101,10 @@ static void check_measure(const struct sim_variant *variants, struct result *con
         CU_ASSERT(is_same(variants[i].row.means[measure], rows[i].means[measure]));
     }
     for (size_t i = 0; i < 2; i++) {
-        CU_ASSERT_EQUAL(
-            choice_difference(&variants[i].row, &variants[1 - i].row, measure, 0.95).low,
-            choice_difference(&rows[i], &rows[1 - i], measure, 0.95).low);
+        double low = choice_difference(&rows[i], &rows[1 - i], measure, 0.95).low;
+        CU_ASSERT_DOUBLE_EQUAL(
+            choice_difference(&variants[i].row, &variants[1 - i].row, measure, 0.95).low, low,
+            1e-9 * fabs(low));
     }
 }
 
