@@ -237,6 +237,12 @@ bool cluster_read_file(struct making *making, const char *path)
         return false;
     }
     JSON_OWNED *root = json_parse(text, size, &why);
+    if (root == NULL && strstr(text, "<cib") != NULL) {
+        return cluster_fail(making, CAU_EXIT_INPUT,
+                            "%s: is a saved CIB, but a live cluster was expected, such as "
+                            "root@node1; `caucus plan` and `caucus capture --cib` read such a file",
+                            path);
+    }
     if (root == NULL) {
         return cluster_fail(making, CAU_EXIT_INPUT, "%s: %s%s", path, why,
                             memmem(text, size, "caucus_cluster", strlen("caucus_cluster")) != NULL
