@@ -68,16 +68,6 @@ char *capture_cib_of(const struct real_answer *answer, struct cau_text *notes)
     return cib;
 }
 
-static void note_unlisted(const struct snapshot *snapshot, struct cau_text *notes)
-{
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        if (snapshot->nodes[i].unlisted) {
-            cau_text_printf(notes, "node %s has no vote, since Corosync's nodelist lacks it\n",
-                            snapshot->nodes[i].name);
-        }
-    }
-}
-
 static void note_qdevice(const struct snapshot *snapshot, struct cau_text *notes)
 {
     for (uint32_t i = 0; i < snapshot->node_count; i++) {
@@ -168,7 +158,9 @@ char *capture_describe(const struct capture_subject *subject, struct cau_text *n
         move_by_load(notes, why);
     }
     capture_note_names(&folded, notes);
-    note_unlisted(&answer->snapshot, notes);
+    if (subject->cluster != NULL) { /* a file has these notes already */
+        capture_note_nodelist(&answer->snapshot, notes);
+    }
     note_qdevice(&answer->snapshot, notes);
     note_unreadable_marks(&answer->snapshot, notes);
     CAU_AT_END(capture_members_clear) struct capture_members members;

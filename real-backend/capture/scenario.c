@@ -76,6 +76,21 @@ static char *refuse_quorum(const char *quorum)
     return NULL;
 }
 
+void capture_note_nodelist(const struct snapshot *snapshot, struct cau_text *notes)
+{
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        if (snapshot->nodes[i].unlisted) {
+            cau_text_printf(notes, "node %s has no vote, since Corosync's nodelist lacks it\n",
+                            snapshot->nodes[i].name);
+        }
+    }
+    if (snapshot->absent_nodes != NULL) {
+        cau_text_printf(notes,
+                        "%s: in Corosync's nodelist but not in the CIB, so counted as down\n",
+                        snapshot->absent_nodes);
+    }
+}
+
 const char *capture_name(const struct real_answer *answer)
 {
     const struct snapshot *snapshot = &answer->snapshot;
@@ -205,6 +220,12 @@ static void say_quorum(struct json_writer *json, const struct real_answer *answe
     uint64_t window = cmap_number(quorum, "quorum.last_man_standing_window", 10000);
     uint64_t votes = cmap_number(quorum, "quorum.device.votes", UINT64_MAX);
     CAU_OWNED char *algorithm = device_algorithm(quorum);
+    /* A scenario has only the CIB's nodes, but Corosync expects the votes of the others too. */
+    if (expected == 0 && answer->snapshot.absent_nodes != NULL) {
+        uint64_t listed = answer->snapshot.listed_votes;
+        votes = votes != UINT64_MAX ? votes : listed - 1; /* Corosync's default */
+        expected = listed + (algorithm != NULL ? votes : 0);
+    }
     json_begin_object(json, "quorum");
     capture_put_duration(json, "last_man_standing_window", (cau_msec)window);
     if (expected > 0) {

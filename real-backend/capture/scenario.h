@@ -45,6 +45,9 @@ char *capture_role_name(const struct snapshot *snapshot, uint32_t index);
 /* The cluster's name; of a machine without Pacemaker its own. */
 const char *capture_name(const struct real_answer *answer);
 
+/* Adds a line to `notes` for the nodes that only the CIB or only the nodelist has. */
+void capture_note_nodelist(const struct snapshot *snapshot, struct cau_text *notes);
+
 /* For all that write a part of the scenario: starts the next element of a list on a line of its
  * own, and returns a writer in which that object is begun. */
 struct json_writer capture_begin_row(struct cau_text *text);

@@ -220,6 +220,7 @@ void snapshot_done(struct snapshot *snapshot)
     free(snapshot->marks);
     free(snapshot->with_promoted);
     free(snapshot->unwell);
+    free(snapshot->absent_nodes);
     free(snapshot->refusal);
     free(snapshot->fail_counts);
     *snapshot = (struct snapshot){0};

@@ -63,6 +63,9 @@ struct snapshot {
     char *lock_text, *progress; /* as the store holds them; "" */
     char *holder;               /* who has the lock: base64, or "" */
     char *marks;                /* as stored, see marks/marks.h; or "" */
+    char *absent_nodes;         /* voters in Corosync's nodelist that the CIB lacks; or NULL */
+    uint32_t listed_votes;      /* of the whole nodelist */
+    bool foreign_nodelist;      /* a saved corosync.conf seems to be another cluster's */
     bool maintenance, idle;
     bool has_fencing_history; /* else `fenced_at` and `fencing_pending` are unknown */
     bool has_qdevice;         /* one is configured, whether or not it runs */

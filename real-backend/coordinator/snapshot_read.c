@@ -192,6 +192,20 @@ static const struct snapshot_node *find_ambiguous_node(const struct snapshot *sn
     return NULL;
 }
 
+static void find_absent_nodes(struct snapshot *snapshot, const struct member *members,
+                              uint32_t count)
+{
+    CAU_TEXT(names);
+    for (const struct member *member = members; member < members + count; member++) {
+        snapshot->listed_votes += member->votes;
+        if (!member->matched && member->votes > 0) {
+            cau_text_item(&names, ", ", "%s",
+                          *member->name != '\0' ? member->name : member->address);
+        }
+    }
+    snapshot->absent_nodes = names.size > 0 ? cau_text_take(&names) : NULL;
+}
+
 /* Who the reporter is, and the votes of the nodes: as configured, and as they are for those
  * present. Without a nodelist (multicast, before Corosync 3) each node that is not there has one.
  * Returns the result of find_ambiguous_node. */
@@ -222,6 +236,7 @@ static const struct snapshot_node *read_nodelist(struct snapshot *snapshot, cons
         node->facts.votes = (uint16_t)votes;
         snapshot->observer.node = voter && id == reporter ? i : snapshot->observer.node;
     }
+    find_absent_nodes(snapshot, members, count);
     return find_ambiguous_node(snapshot, members, count);
 }
 
@@ -264,6 +279,19 @@ static char *read_cluster_name(const char *nodelist)
     return xstrndup(name, strcspn(name, "\n"));
 }
 
+/* Is that the name of a node, with or without a domain? */
+static bool names_node(const struct snapshot *snapshot, const char *name)
+{
+    size_t size = strcspn(name, ".");
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const char *other = snapshot->nodes[i].name;
+        if (strcspn(other, ".") == size && strncmp(other, name, size) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Nodes are matched by their ids, which most clusters share, so only names can show that a file
  * belongs to another cluster. The cluster or some nodes may have been renamed, but not all. */
 static bool is_foreign(const struct snapshot *snapshot, const char *nodelist)
@@ -275,8 +303,8 @@ static bool is_foreign(const struct snapshot *snapshot, const char *nodelist)
     CAU_OWNED struct member *members = read_members(nodelist, &count);
     for (uint32_t i = 0; i < count; i++) {
         has_names |= *members[i].name != '\0';
-        matches |= snapshot_find_node(snapshot, members[i].name) != NULL ||
-                   snapshot_find_node(snapshot, members[i].address) != NULL;
+        matches |=
+            names_node(snapshot, members[i].name) || names_node(snapshot, members[i].address);
     }
     return has_names && !matches;
 }
@@ -387,14 +415,7 @@ int snapshot_read_file(struct snapshot *ret, const struct wire_cluster *cluster)
                       ambiguous->name, ambiguous->name);
         return -EINVAL;
     }
-    if (ret->node_count > 0 && is_foreign(ret, nodelist)) {
-        ret->refusal = xasprintf("corosync.conf seems to be another cluster's, because it names "
-                                 "neither this cluster nor any of its nodes; if it is the right "
-                                 "file, set `name: %s` in that node's entry in a copy, and give "
-                                 "the copy with --corosync-conf",
-                                 ret->nodes[0].name);
-        return -EINVAL;
-    }
+    ret->foreign_nodelist = is_foreign(ret, nodelist);
     name_cluster(ret, nodelist);
     ret->tie_breaker = tie_breaker_of(ret, nodelist);
     return 0;

@@ -165,6 +165,8 @@ wrong 65 'missing.xml: No such file or directory' --cib missing.xml
 wrong 65 'empty: .*XML.* 1\b.*`cibadmin --query`.*`crm configure save xml`' --cib empty
 printf '[web]\nanna ansible_host=192.0.2.1\n' >hosts.ini
 wrong 65 'hosts.ini: .*`cibadmin --query`.* root@node1' --cib hosts.ini
+cp "$cluster" saved.xml
+wrong 65 './saved.xml: is a saved CIB.*--cib' ./saved.xml
 cp "$corosync" swapped.conf
 wrong 65 'swapped.conf: .*--corosync-conf' --cib swapped.conf
 wrong 65 'nobody.xml: .*<configuration><nodes>' --cib nobody.xml
@@ -173,10 +175,17 @@ wrong 65 'notes.txt: .*corosync.conf.* totem.* nodelist.* quorum' --cib "$cluste
 sed 's/cluster_name: shop/cluster_name: other/' "$corosync" >renamed.conf
 ends 0 capture --cib "$cluster" --corosync-conf renamed.conf --questions 0
 sed -E 's/(name|ring0_addr): .*/&-2/' "$corosync" >foreign.conf
-wrong 65 ".*another cluster's.*name: " --cib "$cluster" --corosync-conf foreign.conf
+wrong 65 "foreign.conf: .*another cluster's" --cib "$cluster" --corosync-conf foreign.conf
 grep -v 'name="cluster-name"' "$cluster" >unnamed.xml
 ends 0 capture --cib unnamed.xml --corosync-conf renamed.conf --questions 0
-wrong 65 ".*another cluster's.*name: " --cib unnamed.xml --corosync-conf foreign.conf
+wrong 65 "foreign.conf: .*another cluster's" --cib unnamed.xml --corosync-conf foreign.conf
+sed -E 's/^([[:space:]]*name: .*)/\1.example.org/' "$corosync" >domain.conf
+ends 0 capture --cib unnamed.xml --corosync-conf domain.conf --questions 0
+mkdir report
+cp "$cluster" report/cib.xml
+cp foreign.conf report/corosync.conf
+tar -czf report.tar.gz report
+ends 0 capture --cib report.tar.gz --questions 0
 
 echo "nodelists without ids"
 # write_pair ID ID ENTRY...: a CIB of anna and bert, and a corosync.conf whose last node has two votes.
@@ -198,4 +207,16 @@ has_votes '[1,2]' anna 1b4e-28ba 'nodeid: 1\nname: anna' 'nodeid: 2\nname: bert'
 has_votes '[1,1]' anna bert
 write_pair anna bert 'ring0_addr: 192.0.2.1' 'ring0_addr: 192.0.2.2'
 wrong 65 'pair.xml: .*nodelist.*`name: anna`' --cib pair.xml --corosync-conf pair.conf
+
+echo "a nodelist with more nodes than the CIB"
+write_pair 1 2
+printf 'nodelist {\n%s\n}\n' "$(printf 'node {\nnodeid: %s\nname: %s\n}\n' 1 anna 2 bert 3 cora)" >>pair.conf
+ends 0 capture --cib pair.xml --corosync-conf pair.conf --questions 0
+is .cluster.quorum.expected_votes 3
+ends 1 check pair.xml --corosync-conf pair.conf
+want "the absent node must be named" grep -q 'assumed: cora: ' err
+want "no node can be spared" grep -q 'has 2 votes and needs 2' out
+sed -i 's/^provider.*/&\ndevice {\nmodel: net\nnet {\nalgorithm: lms\n}\n}/' pair.conf
+ends 0 capture --cib pair.xml --corosync-conf pair.conf --questions 0
+is '.cluster.quorum | [.expected_votes, .witness.votes]' '[5,2]'
 finish "a saved configuration becomes a scenario"

@@ -129,6 +129,14 @@ int capture_file_read(struct capture_file *ret, const char *path, const char *co
         (*reterr_why = settle(ret, path, prepared)) != NULL) {
         return CAU_EXIT_INPUT;
     }
+    if (corosync != NULL && ret->answer.snapshot.foreign_nodelist) {
+        *reterr_why = xasprintf("%s: seems to be another cluster's, because it names neither the "
+                                "cluster of %s nor any of its nodes; if it is the right file, "
+                                "correct the names in a copy",
+                                corosync, path);
+        return CAU_EXIT_INPUT;
+    }
+    capture_note_nodelist(&ret->answer.snapshot, &ret->notes);
     if (!ret->has_corosync) {
         assume_quorum(ret);
     }
