@@ -13,6 +13,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 /* ---- corosync-cmapctl: "KEY (TYPE) = VALUE", one a line ------------------------------------- */
 
@@ -211,6 +212,25 @@ static bool append_quorum_without_qdevice(struct json_writer *json, const struct
     return false;
 }
 
+/* Corosync can expect more votes than the CIB's nodes and the device have: those of other nodes in
+ * its nodelist, or a number that was set at run time. The scenario must then state both figures.
+ * They come in as configured; 0 and UINT64_MAX if they are not. */
+static void add_missing_votes(const struct snapshot *snapshot, bool has_device, uint64_t *expected,
+                              uint64_t *device_votes)
+{
+    uint64_t known = 0;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        known += snapshot->nodes[i].facts.votes;
+    }
+    uint64_t listed = MAX(snapshot->listed_votes, known);
+    uint64_t device = !has_device ? 0 : *device_votes != UINT64_MAX ? *device_votes : listed - 1;
+    uint64_t actual = MAX(snapshot->votes.expected, *expected > 0 ? *expected : listed + device);
+    if (actual > known + device) {
+        *expected = actual;
+        *device_votes = device;
+    }
+}
+
 static void say_quorum(struct json_writer *json, const struct real_answer *answer)
 {
     static const char *const truths[] = {"two_node", "wait_for_all", "last_man_standing",
@@ -220,12 +240,7 @@ static void say_quorum(struct json_writer *json, const struct real_answer *answe
     uint64_t window = cmap_number(quorum, "quorum.last_man_standing_window", 10000);
     uint64_t votes = cmap_number(quorum, "quorum.device.votes", UINT64_MAX);
     CAU_OWNED char *algorithm = device_algorithm(quorum);
-    /* A scenario has only the CIB's nodes, but Corosync expects the votes of the others too. */
-    if (expected == 0 && answer->snapshot.absent_nodes != NULL) {
-        uint64_t listed = answer->snapshot.listed_votes;
-        votes = votes != UINT64_MAX ? votes : listed - 1; /* Corosync's default */
-        expected = listed + (algorithm != NULL ? votes : 0);
-    }
+    add_missing_votes(&answer->snapshot, algorithm != NULL, &expected, &votes);
     json_begin_object(json, "quorum");
     capture_put_duration(json, "last_man_standing_window", (cau_msec)window);
     if (expected > 0) {

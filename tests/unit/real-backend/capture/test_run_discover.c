@@ -132,6 +132,10 @@ static void test_quorum(void)
     CU_ASSERT_TRUE(scenario->quorum.auto_tie_breaker);
     CU_ASSERT_EQUAL(scenario->quorum.wait_for_all, CAU_QUORUM_UNSET);
     scenario_free(scenario);
+    sample.answer.snapshot.votes.expected = 5; /* as after `corosync-quorumtool -e 5` */
+    scenario = discover(&sample, apt, 1);
+    CU_ASSERT_EQUAL(scenario->quorum.expected_votes, 5);
+    scenario_free(scenario);
     close_sample(&sample);
 }
 
