@@ -477,6 +477,27 @@ static void learn_service_name(struct run *run, const char *name)
     names->service_count = run->service_names.count;
 }
 
+static void warn_about_added_nodes(struct run *run, const struct snapshot *snapshot)
+{
+    if (snapshot->node_count == run->seen_node_count) {
+        return;
+    }
+    run->seen_node_count = snapshot->node_count;
+    for (uint32_t i = 0; i < snapshot->node_count; i++) {
+        const struct snapshot_node *node = &snapshot->nodes[i];
+        bool is_added = node->facts.kind == CAU_KIND_MEMBER;
+        for (uint32_t k = 0; is_added && k < run->plan.node_count; k++) {
+            is_added = !streq(run->names.nodes[k], node->name);
+        }
+        if (is_added) {
+            run_say(run->request,
+                    "warning: %s was added to the cluster after this run began, so only the next "
+                    "run updates it",
+                    node->name);
+        }
+    }
+}
+
 static void on_snapshot(void *ctx, const struct guard *guard, cau_msec seen_at)
 {
     const struct services *services = &guard->snapshot->services;
@@ -485,6 +506,7 @@ static void on_snapshot(void *ctx, const struct guard *guard, cau_msec seen_at)
             learn_service_name(ctx, services->list[i].name);
         }
     }
+    warn_about_added_nodes(ctx, guard->snapshot);
     run_downtime_look(ctx, guard, seen_at);
 }
 

@@ -41,6 +41,7 @@ struct run {
     struct cau_plan plan;
     struct cau_names names;
     struct strv service_names; /* behind `names`, once a service has been added during the run */
+    uint32_t seen_node_count;  /* in the latest snapshot */
     struct real_texts *texts;
     char *pre_script, *post_script;
     const char **sites; /* by node; the names are the scenario's */
