@@ -76,13 +76,17 @@ void cau_facts_add_unnoted_failure(struct cau_node_facts *facts, const struct ca
 {
     bool at_start = failures.kind == CAU_FAILURE_START;
     if (failures.kind == CAU_FAILURE_NONE || (at_start && failures.last == 0) ||
-        !cau_service_is_guarded(service)) {
+        !cau_service_is_wanted(service)) {
         return;
     }
     bool is_repeated = !at_start && failures.count > 1 && failures.count < CAU_SCORE_INFINITY;
     if (is_repeated && failures.last > facts->failing_at) {
         facts->failing_service = service->id;
         facts->failing_at = failures.last;
+    }
+    /* Maintenance mode does not erase the past [SPEC 10.10], but no present failure is judged. */
+    if (!service->managed) {
+        return;
     }
     add_failed_monitor(facts, service, &(struct cau_service_history){.failures = failures});
     if (facts->monitor_failed == service->id) {

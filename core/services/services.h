@@ -79,6 +79,8 @@ struct cau_service_note {
 
 bool cau_service_is_up(const struct cau_service *service, const struct cau_counts *counts);
 bool cau_service_is_guarded(const struct cau_service *service);
+/* The same, whether or not the cluster manages it at the moment. */
+bool cau_service_is_wanted(const struct cau_service *service);
 
 /* With these counts, has its agent yet to choose a primary [SPEC 9.7]? */
 bool cau_service_awaits_election(const struct cau_service *service,

@@ -6,11 +6,15 @@ bool cau_service_is_up(const struct cau_service *service, const struct cau_count
     return (service->needs_primary ? counts->promoted : counts->running) > 0;
 }
 
-bool cau_service_is_guarded(const struct cau_service *service)
+bool cau_service_is_wanted(const struct cau_service *service)
 {
     /* A service may be able to do without what an administrator has stopped. */
-    return service->serves && service->managed &&
-           (!service->stopped || cau_service_is_up(service, &service->planned));
+    return service->serves && (!service->stopped || cau_service_is_up(service, &service->planned));
+}
+
+bool cau_service_is_guarded(const struct cau_service *service)
+{
+    return service->managed && cau_service_is_wanted(service);
 }
 
 bool cau_service_awaits_election(const struct cau_service *service, const struct cau_counts *counts)

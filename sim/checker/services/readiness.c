@@ -26,7 +26,10 @@ static bool keeps_failing_on(const struct sim_checker *c, uint32_t node)
     for (uint32_t i = 0; i < c->scenario->service_count; i++) {
         /* The coordinator may have missed the latest failure, and its clock may differ. */
         uint32_t count = sim_world_fail_count(c->judge.world, i, node);
-        if (c->scenario->services[i].guarded && count > 2 && count < SCENARIO_INFINITY &&
+        struct sim_service_truth service;
+        sim_world_service(c->judge.world, i, &service);
+        if (c->scenario->services[i].guarded && !service.absent && count > 2 &&
+            count < SCENARIO_INFINITY &&
             sim_world_failure_age(c->judge.world, i, node) < RECENT_MS / 2) {
             return true;
         }
