@@ -92,8 +92,9 @@ static bool is_any_node_unfinished(const struct cau_core *core)
 
 bool cau_marks_hold_back(struct cau_core *core, struct cau_node *node)
 {
-    if (!node->stored.unfinished && !cau_is_suspended(node) && !cau_work_none(core, node) &&
-        is_any_node_unfinished(core)) {
+    /* A node that is down cannot begin, and its wait must be able to end. */
+    bool could_begin = node->facts.member && !cau_is_suspended(node) && !cau_work_none(core, node);
+    if (could_begin && !node->stored.unfinished && is_any_node_unfinished(core)) {
         return true;
     }
     if (node->epoch.awaits_verdict) {
