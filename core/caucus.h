@@ -14,7 +14,7 @@
 
 #include <stddef.h>
 
-#define CAU_CORE_VERSION     40u /* rises when equal inputs may give other decisions */
+#define CAU_CORE_VERSION     41u /* rises when equal inputs may give other decisions */
 #define CAU_PROGRESS_VERSION 2u  /* this and the one before can be read */
 
 struct cau_core;
@@ -97,6 +97,11 @@ bool cau_progress_paused(const void *data, size_t size);
 
 /* Why the run was stopping when it was written (enum cau_reason); CAU_WHY_NONE: it was not. */
 uint8_t cau_progress_stopping(const void *data, size_t size);
+
+/* Does it record that writes may have been lost? [SPEC 9.25] */
+bool cau_progress_notes_loss(const void *data, size_t size);
+/* Is there one that does not? `recover` stores none, and reports a loss at once. */
+bool cau_progress_omits_loss(const void *data, size_t size);
 
 /* Is it about these nodes? A digest of 0 is not known, and fits any. */
 bool cau_progress_fits(const void *data, size_t size, uint32_t node_count, uint32_t nodes_digest);

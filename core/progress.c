@@ -10,6 +10,7 @@
 #define POLICY_AT 24u
 #define START_AT  32u
 #define NODES_AT  40u
+#define NOTES_AT  44u
 #define STOP_AT   48u
 #define RESTS_AT  49u
 #define NAMED_AT  52u
@@ -55,6 +56,16 @@ bool cau_progress_is_rollback(const void *data, size_t size)
 uint8_t cau_progress_stopping(const void *data, size_t size)
 {
     return (uint8_t)(has_head(data, size) ? number_at(data, STOP_AT, 1) : CAU_WHY_NONE);
+}
+
+bool cau_progress_notes_loss(const void *data, size_t size)
+{
+    return has_head(data, size) && (number_at(data, NOTES_AT, 4) & CAU_NOTE_LAGGING_PROMOTED) != 0;
+}
+
+bool cau_progress_omits_loss(const void *data, size_t size)
+{
+    return has_head(data, size) && !cau_progress_notes_loss(data, size);
 }
 
 bool cau_progress_fits(const void *data, size_t size, uint32_t node_count, uint32_t nodes_digest)

@@ -393,6 +393,9 @@ bool cau_load_progress(struct cau_core *core, const void *data, size_t size)
 
 void cau_abandon_progress(struct cau_core *core, const void *data, size_t size)
 {
+    if (core->plan.mode == CAU_MODE_RECOVER && cau_progress_notes_loss(data, size)) {
+        core->notes |= CAU_NOTE_LAGGING_PROMOTED; /* nobody else will report it [SPEC 9.25] */
+    }
     /* A rollback marks its nodes before it changes them. */
     if (!has_valid_rows(core, data, size) || cau_progress_is_rollback(data, size)) {
         return;

@@ -100,10 +100,16 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
         record->state = CAU_COPY_UNKNOWN;
         record->has_run = false;
     } else if (record->state == CAU_COPY_CURRENT || copy->note != CAU_COPY_ABSENT) {
-        /* After a drain, a successor may be promoted and lost between two views. */
+        /* A replica may stop receiving as soon as its drain begins. After the drain of a primary,
+         * a successor may be promoted and lost between two views. */
         bool was_drained = copy->suspended || record->stopped_by_run;
-        bool misses_writes = (was_drained ? primaries->listed : primaries->online) > 0;
+        bool misses_writes =
+            was_drained ? record->was_replica || primaries->listed > 0 : primaries->online > 0;
         record->state = misses_writes ? CAU_COPY_OUTDATED : record->state;
+    }
+    if (!copy->drained) {
+        record->was_replica = (copy->instance & CAU_INSTANCE_RUNNING) &&
+                              !is_listed_as_primary(copy) && primaries->online > 0;
     }
 }
 
@@ -157,7 +163,8 @@ static enum cau_ban choose_ban(const struct cau_copy_record *record, const struc
 }
 
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
-                       uint32_t count, const struct cau_service *service, cau_msec now)
+                       uint32_t count, const struct cau_service *service, bool progress_omits_loss,
+                       cau_msec now)
 {
     if (!service->serves || service->configured < 2 || service->stateless) {
         memset(records, 0, count * sizeof *records);
@@ -198,9 +205,11 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
             (records[i].held_for_failure && copies[i].has_hold && !copies[i].suspended);
         /* A later run cannot tell whether a copy has caught up before its promotion. It must not
          * suspect a loss from one that no run has stopped. */
-        records[i].is_confirmed = records[i].state == CAU_COPY_CURRENT || is_loss_noted ||
-                                  (records[i].dropped_out && !records[i].stopped_by_run);
         bool is_current = records[i].state == CAU_COPY_CURRENT;
+        records[i].keeps_hold = is_loss_noted && progress_omits_loss && copies[i].unconfirmed;
+        records[i].is_confirmed =
+            !records[i].keeps_hold &&
+            (is_current || is_loss_noted || (records[i].dropped_out && !records[i].stopped_by_run));
         records[i].hold_is_stale =
             copies[i].has_hold &&
             (records[i].held_for_failure ? is_current || is_spare(&copies[i], service)

@@ -75,11 +75,16 @@ struct cau_copy_record {
     bool dropped_out;       /* it became outdated outside a standby, so it returns without a hold */
     bool lacks_hold;        /* that, and there is a primary that it could displace */
     bool held_for_failure;  /* it has, or is about to get, that hold */
+    bool was_replica;       /* of a primary, in the last view before its drain */
+    bool keeps_hold;        /* that is the only evidence of a loss until the progress has it */
+    uint8_t reserved[6];
 };
 
-/* Updates the records of all `count` copies of a service from a view that has quorum. */
+/* Updates the records of all `count` copies of a service from a view that has quorum.
+ * `progress_omits_loss` is the result of cau_progress_omits_loss for that view. */
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,
-                       uint32_t count, const struct cau_service *service, cau_msec now);
+                       uint32_t count, const struct cau_service *service, bool progress_omits_loss,
+                       cau_msec now);
 
 /* Call this instead while the cluster cannot be seen, since a primary may come and go meanwhile.
  * `lacks_quorum` is true if a member has answered, but without quorum. */

@@ -537,8 +537,9 @@ void sim_store_count_write(struct sim_world *w, const struct op *o);
 void sim_store_settled(struct sim_world *w); /* try the blocked ones again */
 /* What a node's own copy of it says. */
 const struct replica *sim_store_at(const struct sim_world *w, uint32_t node);
-uint32_t sim_store_take(struct sim_world *w, uint32_t replica); /* one more holds it, */
-void sim_store_drop(struct sim_world *w, uint32_t replica);     /* or one less */
+bool sim_store_omits_loss(const struct sim_world *w, uint32_t node); /* in its progress */
+uint32_t sim_store_take(struct sim_world *w, uint32_t replica);      /* one more holds it, */
+void sim_store_drop(struct sim_world *w, uint32_t replica);          /* or one less */
 /* The progress of a lock write, until nobody holds it; NONE: there is none, or no room. */
 uint32_t sim_store_keep(struct sim_world *w, uint32_t coordinator, const struct cau_action *a);
 void sim_store_unref(struct sim_world *w, uint32_t slot);

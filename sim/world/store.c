@@ -8,6 +8,7 @@
  * on a tie the smaller partition's. Replicas survive reboots. Progress blobs lie beside the lock in
  * few slots; when none is free the oldest is thrown away, and whoever still points to it has none.
  */
+#include "core/caucus.h"
 #include "sim/world/truth.h"
 
 #include <string.h>
@@ -157,6 +158,14 @@ static void fill_slot(const struct coord *c, const struct slot *s, unsigned char
 
         memcpy(blob + row, from + row, a->progress_renewed->row_size);
     }
+}
+
+bool sim_store_omits_loss(const struct sim_world *w, uint32_t node)
+{
+    uint32_t slot = sim_store_at(w, node)->slot;
+
+    return slot != NONE &&
+           cau_progress_omits_loss(blobs(w) + slot * w->progress_max, slots(w)[slot].size);
 }
 
 uint32_t sim_store_keep(struct sim_world *w, uint32_t coordinator, const struct cau_action *a)

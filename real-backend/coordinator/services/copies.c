@@ -161,6 +161,13 @@ static cau_msec date_outdated(const struct snapshot *snapshot, uint32_t node, ui
     return last_current != 0 ? last_current : drained_at(host);
 }
 
+static bool progress_omits_loss(const struct snapshot *snapshot)
+{
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
+    return cau_progress_omits_loss(progress, size);
+}
+
 static void update_service(struct copy_tracker *tracker, const struct guard *guard, uint32_t index,
                            cau_msec now)
 {
@@ -177,7 +184,8 @@ static void update_service(struct copy_tracker *tracker, const struct guard *gua
     for (uint32_t i = 0; i < count; i++) {
         copies[i] = describe_copy(guard, i, index);
     }
-    cau_copies_update(tracked->records, copies, count, &guard->rows[index], now);
+    cau_copies_update(tracked->records, copies, count, &guard->rows[index],
+                      progress_omits_loss(guard->snapshot), now);
     for (uint32_t i = 0; i < count; i++) {
         if (tracked->records[i].state == CAU_COPY_OUTDATED &&
             before[i].state != CAU_COPY_OUTDATED) {

@@ -239,7 +239,8 @@ void guard_hold_release(struct hold_changes *changes, const struct guard *guard,
         }
         uint32_t index = (uint32_t)(service - snapshot->services.list);
         uint32_t position = (uint32_t)(node - snapshot->nodes);
-        if (cau_hold_may_end(guard_instance(guard, position, index),
+        if (!guard_copy(guard, position, index)->keeps_hold &&
+            cau_hold_may_end(guard_instance(guard, position, index),
                              is_outdated(guard, node, index))) {
             strv_add(&changes->releases, hold->id);
         }
@@ -289,6 +290,17 @@ bool guard_hold_is_obsolete(const struct guard *guard, const struct hold *hold)
            cau_hold_is_obsolete(own, guard_replica_fact(guard, service, replica->name), measurable);
 }
 
+static bool proves_loss(const struct guard *guard, const struct hold *hold)
+{
+    const struct snapshot *snapshot = guard->snapshot;
+    const struct service *service = services_find(&snapshot->services, hold->service);
+    const struct snapshot_node *replica = snapshot_find_node(snapshot, hold->replica);
+    return service != NULL && replica != NULL &&
+           guard_copy(guard, (uint32_t)(replica - snapshot->nodes),
+                      (uint32_t)(service - snapshot->services.list))
+               ->keeps_hold;
+}
+
 bool guard_hold_is_stale(const struct guard *guard, const struct hold *hold, cau_msec now)
 {
     const struct snapshot *snapshot = guard->snapshot;
@@ -297,5 +309,6 @@ bool guard_hold_is_stale(const struct guard *guard, const struct hold *hold, cau
         primary != NULL ? snapshot_find_node(snapshot, primary->host) : NULL;
     /* A primary on a drained node has yet to move to where it is held. */
     bool moved = node != NULL && guard_is_in_service(node) && !streq(primary->node, hold->primary);
-    return moved || now >= hold->expires || guard_hold_is_obsolete(guard, hold);
+    return !proves_loss(guard, hold) &&
+           (moved || now >= hold->expires || guard_hold_is_obsolete(guard, hold));
 }

@@ -178,13 +178,14 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
         before[i] = records[i];
     }
     sim_baseline_describe(w, coordinator, service, &row);
-    cau_copies_update(records, copies(w), s->role_count, &row,
+    cau_copies_update(records, copies(w), s->role_count, &row, sim_store_omits_loss(w, observer),
                       sim_world_clock(w, coordinator, w->now));
     for (uint32_t i = 0; i < s->role_count; i++) {
         if (may_write && records[i].is_confirmed) {
             roles(w)[s->roles[i]].hold_unconfirmed = roles(w)[s->roles[i]].hold_lapsed = false;
         }
-        if (may_write && (is_hold_void(w, s->roles[i]) || records[i].hold_is_stale)) {
+        if (may_write && !records[i].keeps_hold &&
+            (is_hold_void(w, s->roles[i]) || records[i].hold_is_stale)) {
             sim_hold_delete(w, s->roles[i]);
         }
         if (may_write && records[i].lacks_hold && can_hold(w, coordinator, s->roles[i], &row)) {

@@ -51,6 +51,7 @@ static bool may_release(const struct sim_world *w, uint32_t coordinator, uint32_
                         uint32_t node)
 {
     return roles(w)[role].has_hold && w->scenario->roles[role].node == node &&
+           !sim_copy_record(w, coordinator, role)->keeps_hold &&
            cau_hold_may_end(roles(w)[role].instance,
                             sim_copy_record(w, coordinator, role)->state == CAU_COPY_OUTDATED);
 }

@@ -144,6 +144,20 @@ run_exits 1
 updated n1
 report_is '.Items[0].Id == "LostWrites"'
 
+echo "recover reports a loss that the dead coordinator had found"
+pair Stateful
+printf '#!/bin/sh\nuntil [ -e %s ]; do sleep 0.1; done\n' "$tmp/end" >"$tmp/script" # so that the run cannot end
+chmod 755 "$tmp/script"
+install_on_replica --post-update-script "$tmp/script"
+touch "$tmp/go"
+await recorded n1 ReplicaBehind
+dies n2
+await is_confirmed
+kill_coordinator
+touch "$tmp/end"
+ends 0 recover root@n1 --force
+expect_match "$tmp/out" '^Cause .* writes may be lost'
+
 echo "after the run has ended, status and the next run report such a crash, and only once"
 pair Stateful
 install_on_replica
@@ -166,17 +180,17 @@ cib_lacks caucus-hold-
 
 echo "a primary that the run has returned is held while the failed one is outdated"
 pair Stateful
-# n2 fails as soon as n1 is drained, so n1 has missed nothing.
+# n1 fails in the transition that promotes it, so n2 returns as the primary.
 cat >"$paper/agent" <<END
-case \$1 in *standby@n1*) crm_attribute --node n2 --lifetime reboot --name fail-count-db#start_0 --update INFINITY ;; esac
+case \$1 in *standby@n2*) crm_attribute --node n1 --lifetime reboot --name fail-count-db#start_0 --update INFINITY ;; esac
 END
-start --nodes n1
+start --nodes n2
 await has_ended
-is_placed 'db*n1'
+is_placed 'db*n2'
 touch "$tmp/lag"
-crm_attribute --node n2 --lifetime reboot --name fail-count-db#start_0 --delete
-keep_score n2 3600
-is_placed 'db*n1' db@n2
+crm_attribute --node n1 --lifetime reboot --name fail-count-db#start_0 --delete
+keep_score n1 3600
+is_placed 'db*n2' db@n1
 
 echo "a primary that cannot have its address is replaced only when the copy has caught up"
 pair Stateful
@@ -249,7 +263,7 @@ for exception in galera 'Stateful caucus-stateless=true'; do
     echo "no ban for $exception"
     # shellcheck disable=SC2086 # an agent and its attribute
     pair $exception
-    install_on_replica --recover-limit 3s
+    install_on_replica --recover-limit 3s --max-retries-per-node 0 # n1 may return early, and a retry would wait for n2
     dies n2
     touch "$tmp/go"
     await has_ended

@@ -17,6 +17,7 @@ enum {
 
 static struct cau_service service;
 static cau_msec now = 1000;
+static bool omits_loss;
 static struct cau_copy_record records[2]; /* the tests are about the first */
 
 static void start_coordinator(void)
@@ -24,6 +25,7 @@ static void start_coordinator(void)
     service = (struct cau_service){
         .serves = true, .promotable = true, .needs_primary = true, .configured = 2};
     records[0] = records[1] = (struct cau_copy_record){0};
+    omits_loss = false;
 }
 
 /* Returns the ban that the first copy needs after this view. */
@@ -31,7 +33,7 @@ static uint8_t see(struct cau_copy own, struct cau_copy peer)
 {
     service.now.running = (own.instance != 0) + (uint32_t)(peer.instance != 0);
     service.now.promoted = (own.instance == PRIMARY) + (uint32_t)(peer.instance == PRIMARY);
-    cau_copies_update(records, (struct cau_copy[]){own, peer}, 2, &service, now);
+    cau_copies_update(records, (struct cau_copy[]){own, peer}, 2, &service, omits_loss, now);
     return records[0].ban;
 }
 
@@ -269,7 +271,8 @@ static void copy_that_stops_during_the_run_gets_a_hold(void)
     start_coordinator(); /* it has become a spare node */
     see(UP(REPLICA), UP(PRIMARY));
     service.now.running = 2;
-    cau_copies_update(records, (struct cau_copy[]){UP(0), UP(PRIMARY)}, 2, &service, now);
+    cau_copies_update(records, (struct cau_copy[]){UP(0), UP(PRIMARY)}, 2, &service, omits_loss,
+                      now);
     see(absent, UP(PRIMARY));
     CU_ASSERT_FALSE(records[0].lacks_hold);
 
@@ -280,7 +283,7 @@ static void copy_that_stops_during_the_run_gets_a_hold(void)
     CU_ASSERT_FALSE(records[0].hold_is_stale);
     service.now.running = 2;
     cau_copies_update(records, (struct cau_copy[]){UP(0, .has_hold = true), UP(PRIMARY)}, 2,
-                      &service, now);
+                      &service, omits_loss, now);
     CU_ASSERT_TRUE(records[0].hold_is_stale);
 }
 
@@ -301,6 +304,25 @@ static void failed_primary_may_have_taken_writes(void)
     drain_replica();
     see(failed, DOWN);
     CU_ASSERT_TRUE(records[0].promoted_outdated);
+}
+
+static void hold_stays_until_its_loss_is_stored(void)
+{
+    const struct cau_copy promoted = UP(PRIMARY, .has_hold = true, .unconfirmed = true);
+    drain_replica();
+    omits_loss = true;
+    see(promoted, DOWN);
+    CU_ASSERT(records[0].promoted_outdated && records[0].keeps_hold && !records[0].is_confirmed);
+    omits_loss = false;
+    see(promoted, DOWN);
+    CU_ASSERT(!records[0].keeps_hold && records[0].is_confirmed);
+}
+
+static void replica_is_outdated_from_its_drain(void)
+{
+    start_coordinator();
+    see(UP(REPLICA), UP(PRIMARY));
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_INSTANCE);
 }
 
 static void intended_lack_of_a_primary_is_no_obstacle(void)
@@ -334,6 +356,8 @@ static const struct unit_test tests[] = {
      failed_copy_gets_a_hold_beside_a_returned_primary},
     {"a copy that stops during the run gets a hold", copy_that_stops_during_the_run_gets_a_hold},
     {"a failed primary may have taken writes", failed_primary_may_have_taken_writes},
+    {"a hold stays until its loss is stored", hold_stays_until_its_loss_is_stored},
+    {"a replica is outdated from its drain", replica_is_outdated_from_its_drain},
     {"an intended lack of a primary is no obstacle", intended_lack_of_a_primary_is_no_obstacle},
 };
 
