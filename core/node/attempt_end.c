@@ -1,10 +1,10 @@
 /* How an attempt ends, and how a node: its result, once [SPEC 3.1, 3.6, 8.3]. */
 #include "core/node/node.h"
 
-/* Is the node back in service, with roles that the default failback has not returned? [SPEC 9.6] */
-static bool owes_failback(const struct cau_core *core, const struct cau_node *node)
+/* Is the node back in service, with roles that no failback has returned? [SPEC 9.6] */
+static bool lacks_roles(const struct cau_core *core, const struct cau_node *node)
 {
-    return cau_failback_is_deferred(core, node) && node->facts.roles_away > 0 &&
+    return core->plan.policy.failback != CAU_FAILBACK_NONE && node->facts.roles_away > 0 &&
            node->suspended_ms > 0 && !cau_is_suspended(node);
 }
 
@@ -150,15 +150,17 @@ bool cau_node_will_retry(const struct cau_core *core, const struct cau_node *nod
            cau_window_next_turn(core, node) < cau_begin_until(core);
 }
 
-/* May updates that were withheld from the node be released in this run? [SPEC 10.8] */
+/* May updates that were withheld from the node be released in this run? Those that were only kept
+ * apart from a try are no suspects, so the node cannot succeed without that turn [SPEC 10.8]. */
 static bool needs_further_turn(const struct cau_core *core, const struct cau_node *node)
 {
-    bool may_be_released =
+    bool can_begin =
+        !cau_stopping(core) && cau_window_next_turn(core, node) < cau_begin_until(core);
+    bool is_due =
         cau_has_row(core, node, CAU_ROW_AFTER_RETRY) ||
-        (cau_has_row(core, node, CAU_ROW_ON_TRIAL) && cau_verdict_is_pending(core));
-    return node->stored.withholds && may_be_released && !node->local.had_further_turn &&
-           !cau_stopping(core) && classify(core, node) == CAU_STATUS_SUCCEEDED &&
-           !node->stored.unchecked && cau_window_next_turn(core, node) < cau_begin_until(core);
+        (can_begin && cau_has_row(core, node, CAU_ROW_ON_TRIAL) && cau_verdict_is_pending(core));
+    return node->stored.withholds && is_due && !node->local.had_further_turn &&
+           classify(core, node) == CAU_STATUS_SUCCEEDED && !node->stored.unchecked;
 }
 
 static void await_further_turn(struct cau_core *core, struct cau_node *node,
@@ -310,7 +312,7 @@ void cau_node_finish(struct cau_core *core, struct cau_node *node, enum cau_stat
     if (was_left_by_earlier_run(core, node)) {
         cau_node_mark_suspended(core, node);
     }
-    if (owes_failback(core, node)) {
+    if (lacks_roles(core, node)) {
         cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
     }
     /* A node that was lost has left its turn, and ends that attempt when it is back. */
@@ -432,7 +434,8 @@ void cau_node_wind_down(struct cau_core *core, struct cau_node *node, struct cau
     bool was_out = (node->suspended_ms > 0 || unstored) && node->error == CAU_WHY_NONE &&
                    !node->stored.stopped;
     /* The last attempt has the failback, even if it failed before a drain of its own. */
-    was_out |= owes_failback(core, node) && !cau_node_will_retry(core, node);
+    was_out |= cau_failback_is_deferred(core, node) && lacks_roles(core, node) &&
+               !cau_node_will_retry(core, node);
     /* The failback that an abandoned run has missed tries the node's services [SPEC 10.3]. */
     was_out |= node->local.on_trial && node->facts.roles_away > 0 && node->error == CAU_WHY_NONE &&
                cau_mark_of(node).why == CAU_WHY_UNCHECKED && !cau_stopping(core) &&

@@ -19,7 +19,7 @@ static void new_attempt(struct cau_core *core, struct cau_node *node)
     node->attempts++;
     node->error = CAU_WHY_NONE;
     node->attempt = CAU_NEW_ATTEMPT;
-    node->attempt.is_further = node->epoch.awaits_verdict;
+    node->attempt.is_further = node->stored.passed; /* unlike awaits_verdict, it outlasts a rest */
     node->epoch.awaits_verdict = false;
     node->soak_since = 0;
     node->stored.trouble_s = 0;

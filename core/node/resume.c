@@ -118,9 +118,6 @@ static void advance_resume(struct cau_core *core, struct cau_node *node, struct 
                 cau_op_retry_after(core, node, CAU_RETRY_MS);
             }
         } else if (!waits_for_roles || node->facts.roles_away == 0 || due) {
-            if (waits_for_roles && node->facts.roles_away > 0) {
-                cau_emit_status(core, ret, node, node->state, CAU_WHY_FAILBACK_INCOMPLETE, true);
-            }
             cau_return_begin(core, node, ret);
         }
         return;

@@ -187,7 +187,6 @@ static bool use_try(struct sim_checker *c, const struct sim_world *world,
     if (harm->by_person) {
         return false;
     }
-    c->run.tried_suspect = true;
     if (harm->undone && c->run.lockings == 1 && !was_released(c, event->value) &&
         violates(c, RULE_S89, c->nodes[event->node].got_new_at > c->run.began_at)) {
         checker_violation(c, event->at, "S89: %s gets the suspect %s together with new updates",
@@ -322,8 +321,7 @@ static bool may_be_released_late(const struct sim_checker *c, const struct sim_w
     /* The failed service may be deleted, or move to a marked node because another has left. */
     limited |= (ended && c->judge.happened[SIM_RESOURCE_DELETED]) ||
                c->last_loss >= c->turns[node].scanned_at - SETTLED;
-    /* A try is kept apart from new updates, whose further turn may be cut off [SPEC 10.9]. */
-    return ((ended || c->run.tried_suspect) && limited) || c->run.lockings > 1;
+    return (ended && limited) || c->run.lockings > 1;
 }
 
 bool check_withheld(struct sim_checker *c, const struct sim_world *world, uint32_t node,

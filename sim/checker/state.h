@@ -212,8 +212,7 @@ struct run_state {
     uint32_t moved_back;  /* 1 + a role that should have stayed where it was, or 0 */
     uint32_t unretried;   /* 1 + a node that failed with retries left, or 0 */
     sim_nsec last_drain_at, paused_at, warned_at, moved_back_at; /* or 0 */
-    bool tried_suspect; /* with auto_rollback [SPEC 10.9] */
-    bool must_refuse;   /* a service kept failing when it got the lock [SPEC 10.10] */
+    bool must_refuse; /* a service kept failing when it got the lock [SPEC 10.10] */
     bool scanning_began, needed_retries, recovery_expired;
     bool targets_differ, any_turn;
     bool roles_may_move;   /* during the first scans */
