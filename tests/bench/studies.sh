@@ -67,20 +67,21 @@ study plan 1 - plan "$metro" --out "$tmp/out"
 study verify 1 - verify "$metro" --faults 1
 study tune 1 0.5 tune "$metro" --assume typical
 
-# memory NAME FEW MANY ARGUMENT...: the peak memory with these two values of --runs.
+# memory NAME FEW MANY ARGUMENT... FLAG: the peak memory with these two values of FLAG.
 memory() {
     local name=$1 few=$2 many=$3
     shift 3
     rm -f "$tmp/few" "$tmp/many"
-    run few "$caucus" "$@" --runs "$few"
-    run many "$caucus" "$@" --runs "$many"
+    run few "$caucus" "$@" "$few"
+    run many "$caucus" "$@" "$many"
     # shellcheck disable=SC2016
     awk -v name="$name" -v runs="$few and $many" -v few="$(median few '$4')" -v many="$(median many '$4')" 'BEGIN {
         printf "%-14s %d and %d KiB for %s runs\n", name, few, many, runs
         exit many > 1.1 * few }' || status=1
 }
 
-memory forecast 100000 1000000 forecast "$metro" --assume typical
-memory comparison 25000 100000 forecast "$metro" --assume typical --vary max_failed_nodes=0,1,4,11
-memory 'policy check' 25000 100000 policy check --on "$metro" --max-parallel-nodes 3
+memory forecast 100000 1000000 forecast "$metro" --assume typical --runs
+memory comparison 25000 100000 forecast "$metro" --assume typical --vary max_failed_nodes=0,1,4,11 --runs
+memory 'policy check' 25000 100000 policy check --on "$metro" --max-parallel-nodes 3 --runs
+memory tune 100000 400000 tune "$metro" --assume typical --held-out
 exit $status

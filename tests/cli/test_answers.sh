@@ -99,10 +99,6 @@ expect_wording fields -w 64
 printf 'a {\n%.0s' 1 2 3 4 5 6 7 8 9 >deep.conf
 ends 65 capture --cib "$cib" --corosync-conf deep.conf
 expect_match err -F 'line 9: '
-if prlimit --as=2000000000 "$CAUCUS" --version >out 2>err; then # a sanitizer needs more
-    prlimit --as=2000000000 "$CAUCUS" tune s.json --held-out 10000000 2>err || true
-    wording_part limited
-    mask_wording 's/2000 MB/LIMIT/; s/[0-9]+ MB/SIZE/'
-    expect_wording err '2000 MB'
-fi
+TMPDIR=missing ends 65 tune s.json --held-out 5000
+expect_match err -F 'cannot create a temporary file in missing'
 finish "answers: $checks checks"

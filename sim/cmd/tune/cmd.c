@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #define KNOB_FLAGS_MAX (2 * TUNE_KNOBS_MAX)
-#define SAMPLES_KEPT   6 /* the policies of the chart, a tested one, and space to compare them */
 
 struct arguments {
     struct question question; /* must be first */
@@ -299,14 +298,6 @@ static int execute(void *request)
     if (code != 0 || (code = question_load(question)) != 0 ||
         (code = required_parse(&arguments->required, question, REQUIRED_OWN)) != 0) {
         return code;
-    }
-    uint64_t bytes =
-        ((uint64_t)arguments->held_out + arguments->runs) * sizeof(struct result) * SAMPLES_KEPT;
-    if (bytes > memory_limit()) {
-        return cau_usage_error("tune",
-                               "--held-out and --runs: so many runs may need %" PRIu64
-                               " MB of memory, but the limit is %" PRIu64 " MB",
-                               bytes / 1000000, memory_limit() / 1000000);
     }
     CAU_AT_END(tune_space_done) struct tune_space space;
     tune_space_init(&space, question->scenario);

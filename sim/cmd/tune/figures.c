@@ -75,19 +75,23 @@ const char *tune_format_figure(const struct tune *tune, enum measure measure, ui
                                    buf);
 }
 
-/* `values` has space for each measure of each held-out run. */
-static void init_chart_row(struct choice_row *row, float *values, const struct tune *tune,
-                           uint32_t index)
+/* Adds the held-out runs of these trials to the sums of their rows. */
+static void sum_runs(const struct choice *choice, const struct tune *tune, const uint32_t *trials)
 {
-    struct tune_sample sample = tune->trials[index].samples[TUNE_TEST];
-    *row = (struct choice_row){
-        .runs = sample.runs, .preferred = index == 0, .beaten_in = CHOICE_CRITERIA};
-    for (enum measure i = 0; i < MEASURES; i++) {
-        row->values[i] = i != MEASURE_HARMED ? values + (size_t)i * sample.runs : NULL;
-        for (uint32_t run = 0; row->values[i] != NULL && run < sample.runs; run++) {
-            row->values[i][run] = (float)measure_of(i, &sample.rows[run]);
+    struct choice_run by_row[CHART_ROWS];
+    for (uint32_t run = 0; run < tune->test_runs; run++) {
+        for (size_t i = 0; i < choice->count; i++) {
+            const struct result *result = tune_row(tune->trials[trials[i]].samples[TUNE_TEST], run);
+            for (enum measure measure = 0; measure < MEASURES; measure++) {
+                by_row[i].values[measure] = (float)measure_of(measure, result);
+            }
+            choice_sums_add(choice->rows[i]->sums, 0, by_row);
         }
     }
+}
+
+static void set_figures(struct choice_row *row, const struct tune *tune, uint32_t index)
+{
     choice_average(row);
     row->means[MEASURE_HARMED] = tune_figure_of(tune, MEASURE_HARMED, index);
     for (enum measure i = 0; i < MEASURES; i++) {
@@ -106,20 +110,33 @@ void tune_output_tradeoff(struct output *out, const struct tune *tune, const cha
     tune_append_settings(&safer, tune, tune->safer, TUNE_VALUE_SHOWN);
     const char *const names[CHART_ROWS] = {"no change", best.data, safer.data,
                                            "fastest rejected policy"};
-    size_t size = (size_t)MEASURES * tune->test_runs;
-    CAU_OWNED float *values = xcalloc(CHART_ROWS * size, sizeof *values);
+    const struct stats_strata plain = {.weights = {1}, .sizes = {tune->test_runs}};
     struct choice_row rows[CHART_ROWS], *shown[CHART_ROWS];
+    uint32_t shown_trials[CHART_ROWS];
     struct choice choice = {.rows = shown, .objective = tune_objective_name(tune)};
     for (uint32_t i = 0; i < CHART_ROWS; i++) {
         if (i == 0 || trials[i] != 0) {
-            init_chart_row(&rows[i], values + i * size, tune, trials[i]);
-            rows[i].name = names[i];
+            rows[i] = (struct choice_row){.name = names[i],
+                                          .sums = choice_sums_new(choice.count),
+                                          .runs = tune->test_runs,
+                                          .strata = &plain,
+                                          .has_exact_harm = true,
+                                          .preferred = i == 0,
+                                          .beaten_in = CHOICE_CRITERIA};
             rows[i].best = &rows[tune->best != 0 ? 1 : tune->safer != 0 ? 2 : 0];
-            choice_show_columns(&choice, &rows[i]);
+            shown_trials[choice.count] = trials[i];
             shown[choice.count++] = &rows[i];
         }
     }
+    sum_runs(&choice, tune, shown_trials);
+    for (size_t i = 0; i < choice.count; i++) {
+        set_figures(shown[i], tune, shown_trials[i]);
+        choice_show_columns(&choice, shown[i]);
+    }
     if (choice.count > 1) {
         tradeoff_output(out, &choice, NULL, dir, "tune");
+    }
+    for (size_t i = 0; i < choice.count; i++) {
+        free(shown[i]->sums);
     }
 }

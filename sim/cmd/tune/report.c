@@ -34,7 +34,8 @@ static void costs_of(const struct tune *tune, uint32_t index, double ret[COSTS])
     for (uint32_t run = 0; run < sample.runs; run++) {
         bool any = false;
         for (uint32_t i = 0; i < tune->limits.event_count; i++) {
-            any |= sim_requirement_happened(&tune->limits.list[i].requirement, &sample.rows[run]);
+            any |=
+                sim_requirement_happened(&tune->limits.list[i].requirement, tune_row(sample, run));
         }
         failures += any;
     }
@@ -463,7 +464,7 @@ static void append_minutes(struct cau_text *text, struct tune_sample sample,
 {
     double sum = 0;
     for (uint32_t i = 0; i < sample.runs; i++) {
-        sum += (double)sample.rows[i].of[column];
+        sum += (double)tune_row(sample, i)->of[column];
     }
     append_number(text, sum / sample.runs / RESULT_MINUTE);
 }

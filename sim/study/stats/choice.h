@@ -49,8 +49,9 @@ struct choice_row {
     struct choice_row **cases;         /* the rows that this one averages, or NULL */
     size_t case_count;
     struct choice_worst worst;
-    bool excluded;  /* another row has a better verdict on the requirements */
-    bool preferred; /* the current policy: of the rows that tie, the one closest to it wins */
+    bool has_exact_harm; /* MEASURE_HARMED does not come from its runs */
+    bool excluded;       /* another row has a better verdict on the requirements */
+    bool preferred;      /* the current policy: of the rows that tie, the one closest to it wins */
 
     /* Set by choice_make_checked. */
     const char *loss; /* why `policy check` rejects a change to it; NULL: no, or it was not asked */

@@ -9,7 +9,7 @@
 
 bool choice_is_sampled(const struct choice_row *row, size_t criterion)
 {
-    return row->runs > 0 &&
+    return row->runs > 0 && !(row->has_exact_harm && criterion == MEASURE_HARMED) &&
            (row->sums != NULL ? criterion < MEASURES : row->values[criterion] != NULL);
 }
 

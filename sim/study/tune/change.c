@@ -122,8 +122,8 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
 static void add_block(struct pair *pair)
 {
     struct side *old = &pair->sides[OLD], *new = &pair->sides[NEW];
-    const struct tune_sample before = {old->block, pair->end - pair->first};
-    const struct tune_sample after = {new->block, before.runs};
+    const struct tune_sample before = {.rows = old->block, .runs = pair->end - pair->first};
+    const struct tune_sample after = {.rows = new->block, .runs = before.runs};
     for (enum measure measure = 0; measure < MEASURES; measure++) {
         tune_pairs_add(&old->pairs[measure], measure, after, before);
         tune_pairs_add(&new->pairs[measure], measure, before, after);

@@ -2,6 +2,7 @@
 #include "sim/study/tune/limit.h"
 
 #include "core/util/owned.h"
+#include "sim/study/lengths.h"
 
 #include <math.h>
 
@@ -80,11 +81,6 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
     add_choice_measures(ret, may_fail_more);
 }
 
-struct tune_sample tune_first(struct tune_sample sample, uint32_t runs)
-{
-    return (struct tune_sample){sample.rows, runs < sample.runs ? runs : sample.runs};
-}
-
 static double measured(const struct tune_limit *limit, const struct result *row)
 {
     return limit->measure < MEASURES ? measure_of(limit->measure, row)
@@ -101,7 +97,7 @@ static double sum_of(const struct tune_limit *limit, struct tune_sample sample)
 {
     double sum = 0;
     for (uint32_t i = 0; i < sample.runs; i++) {
-        sum += value_of(limit, &sample.rows[i]);
+        sum += value_of(limit, tune_row(sample, i));
     }
     return sum;
 }
@@ -110,7 +106,7 @@ double tune_mean(const struct tune_limit *limit, struct tune_sample sample)
 {
     double sum = 0, count = 0;
     for (uint32_t i = 0; i < sample.runs; i++) {
-        double value = measured(limit, &sample.rows[i]);
+        double value = measured(limit, tune_row(sample, i));
         sum += isnan(value) ? 0 : value;
         count += !isnan(value);
     }
@@ -132,8 +128,9 @@ static double cost_of_finishing(const struct tune_limit *limit, struct tune_samp
     }
     double sum = 0, count = 0;
     for (uint32_t i = 0; i < tune_first(sample, SIM_BLOCK_RUNS).runs; i++) {
-        double value = measured(limit, &sample.rows[i]);
-        if (!is_aborted(&sample.rows[i]) && !isnan(value)) {
+        const struct result *row = tune_row(sample, i);
+        double value = measured(limit, row);
+        if (!is_aborted(row) && !isnan(value)) {
             sum += value;
             count++;
         }
@@ -146,13 +143,13 @@ static void add_excess(struct tune_pairs *pairs, const struct tune_limit *limit,
                        struct tune_sample a, struct tune_sample b, double factor)
 {
     for (uint32_t i = 0; i < tune_first(a, b.runs).runs; i++) {
-        double of_b = value_of(limit, &b.rows[i]);
+        double of_b = value_of(limit, tune_row(b, i));
         pairs->sum_b += isnan(of_b) ? 0 : of_b;
         pairs->count_b += !isnan(of_b);
-        if (of_b < pairs->finishing && is_aborted(&b.rows[i]) && !is_aborted(&a.rows[i])) {
+        if (of_b < pairs->finishing && is_aborted(tune_row(b, i)) && !is_aborted(tune_row(a, i))) {
             of_b = pairs->finishing;
         }
-        double excess = value_of(limit, &a.rows[i]) - factor * of_b;
+        double excess = value_of(limit, tune_row(a, i)) - factor * of_b;
         excess = isnan(excess) ? 0 : excess; /* one of the runs has no such figure */
         stats_moments_add(&pairs->excess, excess);
         pairs->only_a += excess > 0;
@@ -241,21 +238,40 @@ bool tune_is_promising(const struct tune_limit *limit, struct tune_sample sample
     return tune_verdict(limit, sample, present) == SIM_PASS;
 }
 
-/* To be freed. */
-static double *minutes_of(struct tune_sample sample)
+static double minutes_of(const struct result *row)
 {
-    double *minutes = xcalloc(sample.runs, sizeof *minutes);
-    for (uint32_t i = 0; i < sample.runs; i++) {
-        minutes[i] = measure_of(MEASURE_DURATION, &sample.rows[i]) / RESULT_MINUTE;
+    return measure_of(MEASURE_DURATION, row) / RESULT_MINUTE;
+}
+
+/* Returns the minutes of the first `runs`, malloc'd. */
+static double *list_minutes(struct tune_sample sample, uint32_t runs)
+{
+    double *minutes = xcalloc(runs, sizeof *minutes);
+    for (uint32_t i = 0; i < runs; i++) {
+        minutes[i] = minutes_of(tune_row(sample, i));
     }
     return minutes;
 }
 
+static struct stats_interval quantile_minutes(struct tune_sample sample, double q)
+{
+    uint32_t runs = sim_timed_runs(sample.runs);
+    CAU_OWNED double *minutes = list_minutes(sample, runs);
+    return stats_quantile(minutes, runs, q, CONFIDENCE);
+}
+
+static struct stats_interval mean_minutes(struct tune_sample sample)
+{
+    struct stats_moments moments = {0};
+    for (uint32_t i = 0; i < sample.runs; i++) {
+        stats_moments_add(&moments, minutes_of(tune_row(sample, i)));
+    }
+    return stats_moments_interval(&moments, CONFIDENCE);
+}
+
 struct stats_interval tune_duration(struct tune_sample sample, double q)
 {
-    CAU_OWNED double *minutes = minutes_of(sample);
-    struct stats_interval duration = q > 0 ? stats_quantile(minutes, sample.runs, q, CONFIDENCE)
-                                           : stats_mean(minutes, sample.runs, CONFIDENCE);
+    struct stats_interval duration = q > 0 ? quantile_minutes(sample, q) : mean_minutes(sample);
     return isfinite(duration.value) ? duration
                                     : (struct stats_interval){INFINITY, duration.low, INFINITY};
 }
@@ -283,9 +299,9 @@ struct stats_interval tune_ratio_interval(struct tune_sample a, struct tune_samp
         return (struct stats_interval){1 + more.value / mean, 1 + more.low / mean,
                                        1 + more.high / mean};
     }
-    CAU_OWNED double *first = minutes_of(a);
-    CAU_OWNED double *second = minutes_of(b);
-    uint32_t runs = tune_first(a, b.runs).runs;
+    uint32_t runs = sim_timed_runs(tune_first(a, b.runs).runs);
+    CAU_OWNED double *first = list_minutes(a, runs);
+    CAU_OWNED double *second = list_minutes(b, runs);
     stats_paired_quantiles(first, second, runs, q, CONFIDENCE, &more, &ratio);
     return ratio;
 }

@@ -8,14 +8,10 @@
 #include "sim/study/estimate.h"
 #include "sim/study/stats/measures.h"
 #include "sim/study/stats/stats.h"
+#include "sim/study/tune/rows.h"
 
 #define TUNE_LIMITS_MAX (SIM_REQUIREMENTS_MAX + CAMPAIGN_EVENTS + MEASURES)
 #define TUNE_MARGIN     0.01 /* of TUNE_WITHIN_MARGIN */
-
-struct tune_sample {
-    struct result *rows;
-    uint32_t runs;
-};
 
 enum tune_rule {
     TUNE_BELOW,         /* the probability is shown to be below the requirement's own */
@@ -47,9 +43,6 @@ void tune_limits_init(struct tune_limits *ret, const struct sim_requirement *giv
 /* Removes the limits of TUNE_NOT_BEATEN. As with --vary, requirements come before those. */
 void tune_limits_relax(struct tune_limits *limits);
 
-/* At most the first `runs` of it. */
-struct tune_sample tune_first(struct tune_sample sample, uint32_t runs);
-
 /* The probability of the limit's event, or the mean of its measure. */
 double tune_mean(const struct tune_limit *limit, struct tune_sample sample);
 
@@ -80,7 +73,8 @@ bool tune_pairs_is_beaten(const struct tune_pairs *pairs, enum measure measure);
 bool tune_is_promising(const struct tune_limit *limit, struct tune_sample sample,
                        struct tune_sample present);
 
-/* The quantile `q` of the duration in minutes, or its mean if q is 0. An aborted run never ends. */
+/* The quantile `q` of the duration in minutes, or its mean if q is 0. An aborted run never ends.
+ * A quantile comes from the first SIM_TIMED_RUNS_MAX runs. */
 struct stats_interval tune_duration(struct tune_sample sample, double q);
 
 /* That duration of `a` divided by that of `b`: 1 if neither has one. */

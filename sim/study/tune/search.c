@@ -15,6 +15,7 @@
 #include <gsl/gsl_qrng.h>
 #include <inttypes.h>
 #include <math.h>
+#include <sys/param.h>
 
 #define FIRST_RUNS   64u
 #define CHART_POINTS 12u
@@ -126,9 +127,9 @@ static bool store_row(void *ctx, uint32_t cell, uint64_t run, const struct resul
         sampler->tune->rc = SIM_ESTIMATE_DEFECT;
         return false;
     }
-    sampler->trials[cell].samples[sampler->phase].rows[run] = *result;
     count_runs(sampler->tune, 1);
-    return true;
+    return tune_sample_store(&sampler->trials[cell].samples[sampler->phase], (uint32_t)run, result,
+                             reterr_why);
 }
 
 bool tune_may_continue(struct tune *tune)
@@ -164,10 +165,11 @@ static bool simulate_trials(struct tune *tune, uint32_t first, uint32_t end, enu
                                    .shared_cells = sampler.count == 1,
                                    .took = store_row};
     for (uint32_t i = first; i < end; i++) {
-        struct tune_sample *sample = &tune->trials[i].samples[phase];
-        sample->rows = xreallocarray(sample->rows, runs, sizeof *sample->rows);
-        memset(sample->rows + sample->runs, 0, (runs - sample->runs) * sizeof *sample->rows);
-        sample->runs = runs;
+        if (!tune_sample_grow(&tune->trials[i].samples[phase], runs,
+                              MAX(tune->runs, tune->test_runs), &tune->file, &tune->why)) {
+            tune->rc = -EIO;
+            return false;
+        }
     }
     int rc = sim_sample_run(&how, &tune->why);
     tune->rc = tune->rc != 0 ? tune->rc : rc;
@@ -760,7 +762,7 @@ void tune_done(struct tune *tune)
 {
     for (uint32_t i = 0; i < tune->count; i++) {
         for (uint32_t phase = 0; phase < TUNE_PHASES; phase++) {
-            free(tune->trials[i].samples[phase].rows);
+            tune_sample_done(&tune->trials[i].samples[phase]);
         }
         free(tune->trials[i].rejected);
         free(tune->trials[i].loss);
@@ -773,6 +775,7 @@ void tune_done(struct tune *tune)
         free(tune->weaknesses[i]);
     }
     tune_faults_done(&tune->faults);
+    tune_file_done(&tune->file);
     free(tune->caveat);
     free(tune->trials);
     free(tune->why);

@@ -52,6 +52,7 @@ struct tune {
 
     struct tune_trial *trials; /* the first is the present policy */
     uint32_t count;
+    struct tune_file file;         /* of their samples */
     uint32_t best;                 /* the recommended one; 0: the policy stays */
     uint32_t safer;                /* as fast as the present policy, with less harm; 0: none */
     uint32_t failed_tests, failed; /* winners that failed the final test, and the last of them */

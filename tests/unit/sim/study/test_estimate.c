@@ -156,7 +156,7 @@ static void test_change_in_blocks(void)
     CU_ASSERT_FATAL(i < change.count);
     CU_ASSERT_EQUAL(change.findings[i].effect, TUNE_COST);
     CU_ASSERT_EQUAL(change.findings[i].after,
-                    tune_mean(&unpatched, (struct tune_sample){results, RUNS}));
+                    tune_mean(&unpatched, (struct tune_sample){.rows = results, .runs = RUNS}));
     scenario_free(before);
     scenario_free(after);
 }

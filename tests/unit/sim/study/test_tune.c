@@ -165,7 +165,7 @@ static struct tune_sample sample_of(struct result *rows, enum result_column colu
         rows[i] = (struct result){.of[RESULT_LENGTH] = 6000000};
         rows[i].of[column] = i < hits ? value : rows[i].of[column];
     }
-    return (struct tune_sample){rows, RUNS};
+    return (struct tune_sample){.rows = rows, .runs = RUNS};
 }
 
 /* The worst verdict of all limits on two such samples. `required` may be NULL. */
@@ -368,6 +368,41 @@ static void test_a_fault_may_not_cost_a_service(void)
 
 /* ---- the search ---- */
 
+static struct result numbered_row(uint32_t sample, uint32_t run)
+{
+    return (struct result){.of = {[RESULT_DIGEST] = (int64_t)sample << 32 | run}};
+}
+
+/* Two samples share the file, get their runs in reverse, and grow after they have been read. */
+static void test_runs_beyond_memory(void)
+{
+    static const uint32_t sizes[] = {64, SIM_BLOCK_RUNS + 1, SIM_BLOCK_RUNS + 1000};
+    CAU_AT_END(tune_file_done) struct tune_file file = {0};
+    CAU_OWNED char *why = NULL;
+    struct tune_sample samples[2] = {0};
+    for (size_t step = 0; step < ARRAY_SIZE(sizes); step++) {
+        uint32_t wrong = 0;
+        for (uint32_t i = 0; i < ARRAY_SIZE(samples); i++) {
+            uint32_t old = samples[i].runs;
+            CU_ASSERT_TRUE_FATAL(tune_sample_grow(&samples[i], sizes[step], sizes[2], &file, &why));
+            for (uint32_t run = sizes[step]; run-- > old;) {
+                const struct result row = numbered_row(i, run);
+                wrong += !tune_sample_store(&samples[i], run, &row, &why);
+            }
+        }
+        for (uint32_t run = 0; run < sizes[step]; run++) {
+            for (uint32_t i = 0; i < ARRAY_SIZE(samples); i++) {
+                wrong += tune_row(samples[i], run)->of[RESULT_DIGEST] !=
+                         numbered_row(i, run).of[RESULT_DIGEST];
+            }
+        }
+        CU_ASSERT_EQUAL(wrong, 0);
+        CU_ASSERT_EQUAL(file.is_open, sizes[step] > SIM_BLOCK_RUNS);
+    }
+    tune_sample_done(&samples[0]);
+    tune_sample_done(&samples[1]);
+}
+
 /* Varies nothing but max_parallel_nodes and the retries. */
 static void search(struct tune *ret, struct tune_space *space, uint64_t seed)
 {
@@ -456,6 +491,7 @@ int main(void)
         {"a fault may not cost writes", test_a_fault_may_not_cost_writes},
         {"a fault may not cost quorum", test_a_fault_may_not_cost_quorum},
         {"a fault may not cost a service", test_a_fault_may_not_cost_a_service},
+        {"runs beyond memory", test_runs_beyond_memory},
         {"search", test_search},
         {"other timings", test_other_timings},
     };
