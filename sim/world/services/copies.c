@@ -87,6 +87,22 @@ static bool has_left_while_held(const struct sim_world *w, uint32_t role)
     return false;
 }
 
+/* Pacemaker lists a primary as promoted until its demotion has ended. */
+static bool is_demoting(const struct role *r)
+{
+    return r->counted != 0 && r->phase == REPLICA_DEMOTING;
+}
+
+static bool has_demoting_primary(const struct sim_world *w, const struct scenario_service *service)
+{
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        if (is_demoting(&roles(w)[service->roles[i]])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, uint32_t observer,
                                      uint32_t role)
 {
@@ -101,6 +117,12 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
          noted = sim_baseline_exists(w, coordinator, node);
     uint8_t instance = r->counted != 0 ? r->instance : 0;
 
+    if (is_demoting(r)) {
+        instance |= CAU_INSTANCE_PROMOTED;
+    } else if (w->scenario->roles[role].probed && r->counted != 0 && !r->in_sync &&
+               has_demoting_primary(w, service)) {
+        instance |= CAU_INSTANCE_BEHIND;
+    }
     if (r->state == SIM_ROLE_LOST && r->lost_as_primary) { /* listed until its node is fenced */
         instance = CAU_INSTANCE_RUNNING | CAU_INSTANCE_PROMOTED;
         online = false;
@@ -123,8 +145,9 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
         .left_while_held = has_left_while_held(w, role),
         .note = noted ? r->copy_note : CAU_COPY_LEFT_BEHIND,
         .failed_as_primary = r->failed_as_primary,
-        .will_be_demoted = r->phase == REPLICA_PROMOTED &&
-                           sim_primary_node(w, w->scenario->roles[role].service, node) != node,
+        .will_be_demoted =
+            is_demoting(r) || (r->phase == REPLICA_PROMOTED &&
+                               sim_primary_node(w, w->scenario->roles[role].service, node) != node),
         .strands_follower =
             (instance & CAU_INSTANCE_PROMOTED) && sim_promotion_strands_follower(w, role)};
 }
