@@ -51,15 +51,12 @@ void check_capabilities(struct sim_checker *c, const struct sim_world *world, ui
         return;
     }
     unsigned lost = checker_lost_capabilities(c, world, node);
-    bool demoted_later = turn->returned_as_primary && lost == BIT(IMPAIRED_REPLICATION_QUERY);
     /* Maintenance mode, whose start counts as a loss, suspends the watch [SPEC 11.1]. */
     sim_nsec watched_until =
         sim_world_in_maintenance(world) ? MIN(c->last_loss, turn->claim.at) : turn->claim.at;
     bool too_recent = c->nodes[node].ineligible_at > watched_until - checker_slack(c) &&
                       lost == BIT(IMPAIRED_HOSTING);
-    if (violates_unless(c, RULE_S56, lost != 0,
-                        too_recent ? EXEMPT_UNDETECTED_LOSS
-                                   : exempt_if(demoted_later, EXEMPT_LATE_DEMOTION))) {
+    if (violates_unless(c, RULE_S56, lost != 0, exempt_if(too_recent, EXEMPT_UNDETECTED_LOSS))) {
         checker_violation(c, turn->claim.at, "S56: %s has succeeded, but can do less than before",
                           node_name(c, node));
     }

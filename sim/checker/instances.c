@@ -54,9 +54,6 @@ void check_primary_stays(struct sim_checker *c, const struct sim_world *world,
         return;
     }
     sim_world_service(world, event->value, &now);
-    if (c->turns[event->node].state == CAU_NODE_RESUMING) {
-        c->turns[event->node].returned_as_primary = now.up && now.node == event->node;
-    }
     if (now.up == !c->lacks_primary[event->value]) {
         return;
     }

@@ -151,12 +151,11 @@ struct turn_state {
     bool prepared;                 /* scanned without an error before its turn */
     bool return_unsaved;           /* a predecessor undid its drain, but did not save that */
     bool had_turn;
-    bool had_primary;         /* before the run */
-    uint32_t roles;           /* before the run */
-    bool had_all_clones;      /* they ran there at its latest drain */
-    bool returned_as_primary; /* so no replica there could be queried in its recovery */
-    bool daemon_ran;          /* when an installation was ordered, with or without a drain */
-    uint16_t must_work;       /* a bit for each impairment that it did not have before a drain */
+    bool had_primary;    /* before the run */
+    uint32_t roles;      /* before the run */
+    bool had_all_clones; /* they ran there at its latest drain */
+    bool daemon_ran;     /* when an installation was ordered, with or without a drain */
+    uint16_t must_work;  /* a bit for each impairment that it did not have before a drain */
 
     bool finished; /* its result is decided */
     struct claim {
