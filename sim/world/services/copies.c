@@ -75,6 +75,32 @@ static bool is_silent(const struct sim_world *w, uint32_t coordinator, uint32_t 
     return node != NONE && !(nodes(w)[node].running && sim_connected_place(w, coordinator, node));
 }
 
+/* Pacemaker lists a primary as promoted until its demotion has ended. */
+static bool is_demoting(const struct role *r)
+{
+    return r->counted != 0 && r->phase == REPLICA_DEMOTING;
+}
+
+/* What all copies of a service have in common. */
+struct primary_facts {
+    bool is_silent;
+    bool is_demoting;
+    bool has_lapsed_hold; /* of any replica */
+};
+
+static struct primary_facts describe_primary(const struct sim_world *w, uint32_t coordinator,
+                                             const struct scenario_service *service)
+{
+    struct primary_facts facts = {.is_silent =
+                                      is_silent(w, coordinator, sim_find_primary(w, service))};
+
+    for (uint32_t i = 0; i < service->role_count; i++) {
+        facts.is_demoting |= is_demoting(&roles(w)[service->roles[i]]);
+        facts.has_lapsed_hold |= roles(w)[service->roles[i]].hold_lapsed;
+    }
+    return facts;
+}
+
 static bool has_left_while_held(const struct sim_world *w, uint32_t role)
 {
     const struct scenario_service *s = &w->scenario->services[w->scenario->roles[role].service];
@@ -87,28 +113,10 @@ static bool has_left_while_held(const struct sim_world *w, uint32_t role)
     return false;
 }
 
-/* Pacemaker lists a primary as promoted until its demotion has ended. */
-static bool is_demoting(const struct role *r)
-{
-    return r->counted != 0 && r->phase == REPLICA_DEMOTING;
-}
-
-static bool has_demoting_primary(const struct sim_world *w, const struct scenario_service *service)
-{
-    for (uint32_t i = 0; i < service->role_count; i++) {
-        if (is_demoting(&roles(w)[service->roles[i]])) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, uint32_t observer,
-                                     uint32_t role)
+                                     uint32_t role, const struct primary_facts *primary)
 {
     const struct role *r = &roles(w)[role];
-    const struct scenario_service *service =
-        &w->scenario->services[w->scenario->roles[role].service];
     uint32_t node = r->node != NONE ? r->node : w->scenario->roles[role].node;
     const struct node *n = &nodes(w)[node];
     bool online = sim_part(w, node) == sim_part(w, observer) && n->fence_state != FENCE_RUNNING &&
@@ -120,7 +128,7 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
     if (is_demoting(r)) {
         instance |= CAU_INSTANCE_PROMOTED;
     } else if (w->scenario->roles[role].probed && r->counted != 0 && !r->in_sync &&
-               has_demoting_primary(w, service)) {
+               primary->is_demoting) {
         instance |= CAU_INSTANCE_BEHIND;
     }
     if (r->state == SIM_ROLE_LOST && r->lost_as_primary) { /* listed until its node is fenced */
@@ -128,8 +136,7 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
         online = false;
     }
     if (w->scenario->roles[role].probed && r->counted != 0 && r->phase != REPLICA_PROMOTED &&
-        (is_silent(w, coordinator, role) ||
-         is_silent(w, coordinator, sim_find_primary(w, service)))) {
+        (primary->is_silent || is_silent(w, coordinator, role))) {
         instance |= CAU_INSTANCE_BEHIND | CAU_INSTANCE_UNANSWERED;
     }
     return (struct cau_copy){
@@ -142,7 +149,7 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
         .noted = noted,
         .has_hold = r->has_hold,
         .unconfirmed = r->hold_unconfirmed,
-        .left_while_held = has_left_while_held(w, role),
+        .left_while_held = primary->has_lapsed_hold && has_left_while_held(w, role),
         .note = noted ? r->copy_note : CAU_COPY_LEFT_BEHIND,
         .failed_as_primary = r->failed_as_primary,
         .will_be_demoted =
@@ -168,12 +175,12 @@ static bool is_hold_void(const struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
     uint32_t primary =
-        sim_find_primary(w, &w->scenario->services[w->scenario->roles[role].service]);
+        r->has_hold ? sim_find_primary(w, &w->scenario->services[w->scenario->roles[role].service])
+                    : NONE;
 
-    return r->has_hold && primary != NONE &&
-           (primary == role || is_hold_obsolete(w, role) ||
-            (r->held_primary != primary &&
-             nodes(w)[roles(w)[primary].node].standby == CAU_STANDBY_NO));
+    return primary != NONE && (primary == role || is_hold_obsolete(w, role) ||
+                               (r->held_primary != primary &&
+                                nodes(w)[roles(w)[primary].node].standby == CAU_STANDBY_NO));
 }
 
 static bool can_hold(const struct sim_world *w, uint32_t coordinator, uint32_t role,
@@ -194,10 +201,11 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
     struct coord *c = &coords(w)[coordinator];
     bool may_write =
         sim_store_at(w, observer)->mark == c->lock_mark && !sim_ring_broken(w, observer);
+    struct primary_facts primary = describe_primary(w, coordinator, s);
     struct cau_service row;
 
     for (uint32_t i = 0; i < s->role_count; i++) {
-        copies(w)[i] = describe_copy(w, coordinator, observer, s->roles[i]);
+        copies(w)[i] = describe_copy(w, coordinator, observer, s->roles[i], &primary);
         before[i] = records[i];
     }
     sim_baseline_describe(w, coordinator, service, &row);
