@@ -144,7 +144,10 @@ size_t cau_progress_again(const struct cau_core *core, void *buf, size_t size,
     const struct cau_tally *tally = &core->tally;
     bool older = renewed->version != 0 && renewed->version == tally->version;
     renewed->version = renewed->since = 0;
-    if (core->plan.mode == CAU_MODE_RECOVER || core->state >= CAU_RUN_UNLOCKING) {
+    /* `recover` clears the progress, but a loss must stay stored until it is reported. */
+    bool is_cleared =
+        core->plan.mode == CAU_MODE_RECOVER && !(core->notes & CAU_NOTE_LAGGING_PROMOTED);
+    if (is_cleared || core->state >= CAU_RUN_UNLOCKING) {
         return 0; /* cleared together with the lock */
     }
     size_t need = cau_progress_max(&core->plan);
@@ -393,7 +396,7 @@ bool cau_load_progress(struct cau_core *core, const void *data, size_t size)
 
 void cau_abandon_progress(struct cau_core *core, const void *data, size_t size)
 {
-    if (core->plan.mode == CAU_MODE_RECOVER && cau_progress_notes_loss(data, size)) {
+    if (cau_progress_notes_loss(data, size)) {
         core->notes |= CAU_NOTE_LAGGING_PROMOTED; /* nobody else will report it [SPEC 9.25] */
     }
     /* A rollback marks its nodes before it changes them. */

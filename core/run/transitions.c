@@ -226,6 +226,9 @@ void cau_run_locked(struct cau_core *core, struct cau_actions *ret)
     for (uint32_t i = 0; i < core->plan.node_count; i++) {
         cau_service_check_promotion(core, cau_node_at(core, i));
     }
+    if (core->plan.mode == CAU_MODE_RUN && (core->notes & CAU_NOTE_LAGGING_PROMOTED)) {
+        cau_service_stop_run(core, CAU_WHY_LAGGING_PROMOTED, 0); /* a predecessor has stored it */
+    }
     if (core->plan.mode == CAU_MODE_RECOVER) {
         recover_only(core, ret);
     } else if (core->lock.took_over || core->after_replay) {
