@@ -91,6 +91,7 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
         record->promoted_outdated |= record->state == CAU_COPY_OUTDATED && primaries->listed == 1 &&
                                      !service->score_proves_sync;
         record->state = CAU_COPY_CURRENT;
+        record->was_replica = false; /* it may be promoted as its drain begins */
     } else if (copy->instance & CAU_INSTANCE_RUNNING) {
         if (primaries->online > 0 && copy->online && !(copy->instance & CAU_INSTANCE_BEHIND) &&
             now >= record->score_fresh_at) {

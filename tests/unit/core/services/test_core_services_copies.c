@@ -103,6 +103,11 @@ static void drained_primary_is_current_while_watched(void)
     see(UP(PRIMARY), UP(REPLICA));
     CU_ASSERT_EQUAL(see(DRAINED, COPY(.instance = PRIMARY)), CAU_BAN_INSTANCE);
 
+    start_coordinator(); /* it is promoted just before its standby takes effect */
+    see(UP(REPLICA), UP(PRIMARY));
+    see(OUT(CAU_COPY_LEFT_BEHIND, .instance = PRIMARY), DOWN);
+    CU_ASSERT_EQUAL(see(DRAINED, DOWN), CAU_BAN_NONE);
+
     start_coordinator(); /* its standby has ended while the promotion was under way */
     see(UP(PRIMARY), UP(REPLICA));
     see(DRAINED, UP(REPLICA));
