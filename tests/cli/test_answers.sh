@@ -101,4 +101,8 @@ ends 65 capture --cib "$cib" --corosync-conf deep.conf
 expect_match err -F 'line 9: '
 TMPDIR=missing ends 65 tune s.json --held-out 5000
 expect_match err -F 'cannot create a temporary file in missing'
+code=0
+(ulimit -f 64 && exec "$CAUCUS" tune s.json --held-out 5000) >/dev/null 2>"$tmp/err" || code=$?
+want "tune under a limit on file sizes must exit with 65, not $code" [ "$code" = 65 ]
+expect_match err -F 'cannot write a temporary file'
 finish "answers: $checks checks"

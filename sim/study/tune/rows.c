@@ -1,10 +1,12 @@
 /* See rows.h. */
 #include "sim/study/tune/rows.h"
 
+#include "core/driver/exit.h"
 #include "core/util/owned.h"
 
 #include <errno.h>
 #include <fcntl.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
@@ -46,6 +48,7 @@ static bool create_file(struct tune_file *file, char **reterr_why)
         return false;
     }
     unlink(path);
+    signal(SIGXFSZ, SIG_IGN); /* so that a limit on file sizes is reported like a full disk */
     file->is_open = true;
     return true;
 }
@@ -98,7 +101,7 @@ const struct result *tune_extent_read(struct tune_extent *extent, uint32_t index
             pread(extent->fd, extent->buffer, sizeof extent->buffer, offset_of(extent, index));
         if (size < 0) {
             fprintf(stderr, "caucus tune: %s\n", describe_failure("read", errno));
-            abort();
+            exit(CAU_EXIT_INTERNAL);
         }
         /* As in memory, the runs that an interrupted search lacks are zeroes. */
         memset((char *)extent->buffer + size, 0, sizeof extent->buffer - (size_t)size);
