@@ -306,8 +306,8 @@ static void add_recommendation(struct output *out, const struct tune *tune, cons
     add_trades(out, tune);
     for (uint32_t k = 0; k < tune->space->count; k++) {
         if (tune->reasons[k] != NULL && !isnan(best->candidate.values[k])) {
-            output_field(out, "Reasons", "without %s, %s", tune->space->knobs[k].option->name,
-                         tune->reasons[k]);
+            output_field(out, "Reasons", "with the current %s, %s",
+                         tune->space->knobs[k].option->name, tune->reasons[k]);
         }
     }
     add_strength(out, tune);
