@@ -386,7 +386,8 @@ static void list_services(struct service_checker *c, const struct sim_world *wor
                 entry->before.ready = 0; /* the replicas of other nodes are not promotable */
             }
             list_hosts(entry, world, event->node);
-            entry->changed = sim_world_is_banned(world, role->service, event->node);
+            entry->changed =
+                entry->before.absent || sim_world_is_banned(world, role->service, event->node);
             for (uint32_t k = 0; k < entry->host_count;
                  k++) { /* such an instance is about to stop */
                 entry->changed |= sim_world_is_banned(world, role->service, entry->hosts[k]);
