@@ -156,9 +156,10 @@ static bool needs_further_turn(const struct cau_core *core, const struct cau_nod
 {
     bool can_begin =
         !cau_stopping(core) && cau_window_next_turn(core, node) < cau_begin_until(core);
-    bool is_due =
-        cau_has_row(core, node, CAU_ROW_AFTER_RETRY) ||
-        (can_begin && cau_has_row(core, node, CAU_ROW_ON_TRIAL) && cau_verdict_is_pending(core));
+    /* In a parallel run, the verdict can come after the node's last scan. */
+    bool may_be_released = cau_has_row(core, node, CAU_ROW_ON_TRIAL) &&
+                           (cau_verdict_is_pending(core) || core->acquitted);
+    bool is_due = cau_has_row(core, node, CAU_ROW_AFTER_RETRY) || (can_begin && may_be_released);
     return node->stored.withholds && is_due && !node->local.had_further_turn &&
            classify(core, node) == CAU_STATUS_SUCCEEDED && !node->stored.unchecked;
 }
