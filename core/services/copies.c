@@ -76,6 +76,14 @@ static void update_score_age(struct cau_copy_record *record, const struct cau_co
     }
 }
 
+/* Beside another primary, as with Galera, a promotion is how a copy catches up. */
+static void note_promotion(struct cau_copy_record *record, const struct cau_service *service,
+                           const struct primaries *primaries)
+{
+    record->promoted_outdated |=
+        record->state == CAU_COPY_OUTDATED && primaries->listed == 1 && !service->score_proves_sync;
+}
+
 /* A running copy does not become outdated by a measurement, because every replica looks
  * disconnected while its primary stops. */
 static void update_state(struct cau_copy_record *record, const struct cau_copy *copy,
@@ -87,9 +95,7 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
         record->state = (uint8_t)infer_state(copy, service, primaries);
     }
     if (is_listed_as_primary(copy)) {
-        /* Beside another primary, as with Galera, the promotion is how a copy catches up. */
-        record->promoted_outdated |= record->state == CAU_COPY_OUTDATED && primaries->listed == 1 &&
-                                     !service->score_proves_sync;
+        note_promotion(record, service, primaries);
         record->state = CAU_COPY_CURRENT;
         record->was_replica = false; /* it may be promoted as its drain begins */
     } else if (copy->instance & CAU_INSTANCE_RUNNING) {
@@ -215,6 +221,17 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
             copies[i].has_hold &&
             (records[i].held_for_failure ? is_current || is_spare(&copies[i], service)
                                          : is_current && in_switchover && primaries.staying == 0);
+    }
+}
+
+void cau_copies_check_promotion(struct cau_copy_record *records, const struct cau_copy *copies,
+                                uint32_t count, const struct cau_service *service)
+{
+    const struct primaries primaries = count_primaries(copies, count);
+    for (uint32_t i = 0; i < count; i++) {
+        if (copies[i].online && is_listed_as_primary(&copies[i])) {
+            note_promotion(&records[i], service, &primaries);
+        }
     }
 }
 

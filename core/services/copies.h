@@ -86,8 +86,13 @@ void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *c
                        uint32_t count, const struct cau_service *service, bool progress_omits_loss,
                        cau_msec now);
 
-/* Call this instead while the cluster cannot be seen, since a primary may come and go meanwhile.
- * `lacks_quorum` is true if a member has answered, but without quorum. */
+/* Call this instead for a view without quorum. It only notes the promotion of an outdated copy,
+ * which no-quorum-policy=ignore allows there. */
+void cau_copies_check_promotion(struct cau_copy_record *records, const struct cau_copy *copies,
+                                uint32_t count, const struct cau_service *service);
+
+/* Call this while no view has quorum, since a primary may come and go meanwhile. `lacks_quorum` is
+ * true if a member has answered, but without quorum. */
 void cau_copy_lose_sight(struct cau_copy_record *record, bool lacks_quorum);
 
 /* Returns what a drain records of the copy on its node. */

@@ -75,7 +75,7 @@ location() {
 # cluster COUNT RESOURCES [CONSTRAINTS]: a new one, of the nodes n1, n2, ... Stickiness is 100, and one failure bans.
 cluster() {
     [ ! -e "$paper/n1" ] || mv "$paper"/n[0-9] "$(mktemp -d)" # a helper may still be ending
-    rm -rf "$paper/installer" "$paper/agent" "$paper/qdevice" "$tmp/runs"
+    rm -rf "$paper/installer" "$paper/agent" "$paper/qdevice" "$paper/no_quorum" "$tmp/runs"
     for name in broken history updated logins systemctl; do : >"$paper/$name"; done
     seq -f 'n%g' "$1" | tee "$paper/nodes" >"$paper/members"
     while read -r name; do

@@ -134,16 +134,18 @@ corosync-cmapctl)
     esac
     ;;
 corosync-quorumtool)
-    # A test's PAPER/qdevice has one line with the nodes whose QDevice votes.
-    voters=
+    # A test's PAPER/qdevice has one line with the nodes whose QDevice votes. PAPER/no_quorum ends the quorum.
+    voters='' quorate=Yes
+    [ ! -e "$paper/no_quorum" ] || quorate=No
     [ ! -e "$paper/qdevice" ] || read -r voters <"$paper/qdevice"
     identify
-    exec awk -v self="$node_id" -v voters="$voters" -v pair="$([ -e "$paper/no_two_node" ] || echo 2)" '
+    exec awk -v self="$node_id" -v voters="$voters" -v quorate=$quorate -v pair="$([ -e "$paper/no_two_node" ] || echo 2)" '
         NR == FNR { id[$1] = NR; all = NR; next }
         { table = table id[$1] " 1 " (voters == "" ? "" : index(voters, $1) ? "A,V,NMW " : "NR ") $1 "\n"; present++ }
-        END { printf "Nodes: %d\nNode ID: %d\nRing ID: 1.%d\nQuorate: Yes\n", present, self, 1 + all - present
+        END { printf "Nodes: %d\nNode ID: %d\nRing ID: 1.%d\nQuorate: %s\n", present, self, 1 + all - present, quorate
               printf "Expected votes: %d\nHighest expected: %d\nTotal votes: %d\n", all, all, present
-              printf "Quorum: %d\nFlags: %sQuorate\n\n%s", all == pair ? 1 : all / 2 + 1, all == pair ? "2Node " : "", table }
+              printf "Quorum: %d\nFlags: %s%s\n\n%s", all == pair ? 1 : all / 2 + 1, all == pair ? "2Node " : "",
+                  quorate == "Yes" ? "Quorate" : "", table }
     ' "$paper/nodes" "$paper/members"
     ;;
 systemctl)

@@ -168,6 +168,15 @@ static bool progress_omits_loss(const struct snapshot *snapshot)
     return cau_progress_omits_loss(progress, size);
 }
 
+static struct cau_copy *describe_copies(const struct guard *guard, uint32_t index)
+{
+    struct cau_copy *copies = xcalloc(guard->snapshot->node_count, sizeof *copies);
+    for (uint32_t i = 0; i < guard->snapshot->node_count; i++) {
+        copies[i] = describe_copy(guard, i, index);
+    }
+    return copies;
+}
+
 static void update_service(struct copy_tracker *tracker, const struct guard *guard, uint32_t index,
                            cau_msec now)
 {
@@ -179,11 +188,8 @@ static void update_service(struct copy_tracker *tracker, const struct guard *gua
                                             xcalloc(count, sizeof *tracked->records),
                                             xcalloc(count, sizeof *tracked->outdated_at)};
     }
-    CAU_OWNED struct cau_copy *copies = xcalloc(count, sizeof *copies);
+    CAU_OWNED struct cau_copy *copies = describe_copies(guard, index);
     CAU_OWNED struct cau_copy_record *before = xmemdup(tracked->records, count, sizeof *before);
-    for (uint32_t i = 0; i < count; i++) {
-        copies[i] = describe_copy(guard, i, index);
-    }
     cau_copies_update(tracked->records, copies, count, &guard->rows[index],
                       progress_omits_loss(guard->snapshot), now);
     for (uint32_t i = 0; i < count; i++) {
@@ -208,21 +214,36 @@ static void lose_sight(struct copy_tracker *tracker)
     }
 }
 
+static void check_promotions(struct copy_tracker *tracker, const struct guard *guard)
+{
+    for (uint32_t i = 0; i < guard->snapshot->services.count; i++) {
+        struct tracked_service *tracked = find_service(tracker, guard, i);
+        if (tracked != NULL) {
+            CAU_OWNED struct cau_copy *copies = describe_copies(guard, i);
+            cau_copies_check_promotion(tracked->records, copies, tracked->node_count,
+                                       &guard->rows[i]);
+        }
+    }
+}
+
 void copy_tracker_update(struct copy_tracker *tracker, const struct guard *guard, cau_msec now)
 {
     const struct snapshot *snapshot = guard->snapshot;
+    CAU_TEXT(nodes);
+    for (uint32_t i = 0; snapshot != NULL && i < snapshot->node_count; i++) {
+        cau_text_item(&nodes, " ", "%s", snapshot->nodes[i].name);
+    }
     tracker->bans_differ = false;
     if (snapshot == NULL || !snapshot->observer.quorate) {
         tracker->blind_since = tracker->blind_since != 0 ? tracker->blind_since : now;
         tracker->lacked_quorum |= snapshot != NULL;
+        if (snapshot != NULL && streq(nodes.data, tracker->nodes)) {
+            check_promotions(tracker, guard);
+        }
         return;
     }
     if (tracker->blind_since != 0 && now - tracker->blind_since > BRIEF_GAP_MS) {
         lose_sight(tracker);
-    }
-    CAU_TEXT(nodes);
-    for (uint32_t i = 0; i < snapshot->node_count; i++) {
-        cau_text_item(&nodes, " ", "%s", snapshot->nodes[i].name);
     }
     /* Nobody answers for what happens before a run, or while it rests. */
     if (!streq(nodes.data, tracker->nodes) || snapshot->lock.phase == CAU_LOCK_FREE) {

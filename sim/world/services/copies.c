@@ -192,6 +192,36 @@ static bool can_hold(const struct sim_world *w, uint32_t coordinator, uint32_t r
     return cau_hold_is_needed(row, note != NULL ? note : &(struct cau_service_note){0}, true);
 }
 
+/* Fills the world's scratch list of copies, and the service's row. */
+static void describe_service(struct sim_world *w, uint32_t coordinator, uint32_t observer,
+                             uint32_t service, struct cau_service *ret_row)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+    struct primary_facts primary = describe_primary(w, coordinator, s);
+
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        copies(w)[i] = describe_copy(w, coordinator, observer, s->roles[i], &primary);
+    }
+    sim_baseline_describe(w, coordinator, service, ret_row);
+}
+
+static void check_promotion(struct sim_world *w, uint32_t coordinator, uint32_t observer,
+                            uint32_t service)
+{
+    const struct scenario_service *s = &w->scenario->services[service];
+    struct cau_copy_record *records = records_of(w, coordinator, service);
+    struct cau_service row;
+
+    describe_service(w, coordinator, observer, service, &row);
+    cau_copies_check_promotion(records, copies(w), s->role_count, &row);
+    for (uint32_t i = 0; i < s->role_count; i++) {
+        if (records[i].promoted_outdated) {
+            coords(w)[coordinator].has_copy_facts = true;
+            sim_touch_for(w, coordinator, w->scenario->roles[s->roles[i]].node);
+        }
+    }
+}
+
 static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t observer,
                            uint32_t service)
 {
@@ -201,14 +231,10 @@ static void update_service(struct sim_world *w, uint32_t coordinator, uint32_t o
     struct coord *c = &coords(w)[coordinator];
     bool may_write =
         sim_store_at(w, observer)->mark == c->lock_mark && !sim_ring_broken(w, observer);
-    struct primary_facts primary = describe_primary(w, coordinator, s);
     struct cau_service row;
 
-    for (uint32_t i = 0; i < s->role_count; i++) {
-        copies(w)[i] = describe_copy(w, coordinator, observer, s->roles[i], &primary);
-        before[i] = records[i];
-    }
-    sim_baseline_describe(w, coordinator, service, &row);
+    memcpy(before, records, s->role_count * sizeof *records);
+    describe_service(w, coordinator, observer, service, &row);
     cau_copies_update(records, copies(w), s->role_count, &row, sim_store_omits_loss(w, observer),
                       sim_world_clock(w, coordinator, w->now));
     for (uint32_t i = 0; i < s->role_count; i++) {
@@ -244,6 +270,10 @@ void sim_copies_update(struct sim_world *w, uint32_t coordinator, uint32_t obser
         return;
     }
     if (observer == NONE || !sim_quorate(w, observer)) {
+        for (uint32_t i = 0;
+             observer != NONE && (i = next_service(w, i)) < w->scenario->service_count; i++) {
+            check_promotion(w, coordinator, observer, i);
+        }
         for (uint32_t i = 0; i < w->copy_count; i++) {
             cau_copy_lose_sight(&records[i], observer != NONE);
         }

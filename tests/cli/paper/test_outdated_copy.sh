@@ -144,6 +144,16 @@ run_exits 1
 updated n1
 report_is '.Items[0].Id == "LostWrites"'
 
+echo "a promotion without quorum is noticed, as no-quorum-policy=ignore allows it"
+pair Stateful
+install_on_replica
+touch "$tmp/go"
+await recorded n1 ReplicaBehind
+touch "$paper/no_quorum"
+dies n2
+await grep -qrs --include=trace.txt LaggingPromoted "$tmp/runs"
+kill_coordinator
+
 echo "recover reports a loss that the dead coordinator had found"
 pair Stateful
 printf '#!/bin/sh\nuntil [ -e %s ]; do sleep 0.1; done\n' "$tmp/end" >"$tmp/script" # so that the run cannot end
