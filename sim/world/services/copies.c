@@ -85,7 +85,6 @@ static bool is_demoting(const struct role *r)
 struct primary_facts {
     bool is_silent;
     bool is_demoting;
-    bool has_lapsed_hold; /* of any replica */
 };
 
 static struct primary_facts describe_primary(const struct sim_world *w, uint32_t coordinator,
@@ -96,7 +95,6 @@ static struct primary_facts describe_primary(const struct sim_world *w, uint32_t
 
     for (uint32_t i = 0; i < service->role_count; i++) {
         facts.is_demoting |= is_demoting(&roles(w)[service->roles[i]]);
-        facts.has_lapsed_hold |= roles(w)[service->roles[i]].hold_lapsed;
     }
     return facts;
 }
@@ -149,7 +147,7 @@ static struct cau_copy describe_copy(struct sim_world *w, uint32_t coordinator, 
         .noted = noted,
         .has_hold = r->has_hold,
         .unconfirmed = r->hold_unconfirmed,
-        .left_while_held = primary->has_lapsed_hold && has_left_while_held(w, role),
+        .left_while_held = has_left_while_held(w, role),
         .note = noted ? r->copy_note : CAU_COPY_LEFT_BEHIND,
         .failed_as_primary = r->failed_as_primary,
         .will_be_demoted =
@@ -175,12 +173,12 @@ static bool is_hold_void(const struct sim_world *w, uint32_t role)
 {
     const struct role *r = &roles(w)[role];
     uint32_t primary =
-        r->has_hold ? sim_find_primary(w, &w->scenario->services[w->scenario->roles[role].service])
-                    : NONE;
+        sim_find_primary(w, &w->scenario->services[w->scenario->roles[role].service]);
 
-    return primary != NONE && (primary == role || is_hold_obsolete(w, role) ||
-                               (r->held_primary != primary &&
-                                nodes(w)[roles(w)[primary].node].standby == CAU_STANDBY_NO));
+    return r->has_hold && primary != NONE &&
+           (primary == role || is_hold_obsolete(w, role) ||
+            (r->held_primary != primary &&
+             nodes(w)[roles(w)[primary].node].standby == CAU_STANDBY_NO));
 }
 
 static bool can_hold(const struct sim_world *w, uint32_t coordinator, uint32_t role,
