@@ -79,7 +79,8 @@ static void warn_node(const struct run *run, const struct snapshot_node *node)
          "is unclean: it is not updated until it has been fenced"},
         {facts->standby == CAU_STANDBY_OURS,
          "was taken out of service by a run; see `caucus status`"},
-        {facts->standby == CAU_STANDBY_OTHER,
+        /* Pacemaker also lists a node that is still joining as in standby. */
+        {facts->member && facts->standby == CAU_STANDBY_OTHER,
          "was put on standby by somebody else and stays there after the run"},
         {facts->maintenance && facts->standby == CAU_STANDBY_NO, "is in maintenance mode"},
         {!facts->storage_ok, "has degraded storage: it is not drained until that is repaired"},

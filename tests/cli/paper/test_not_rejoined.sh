@@ -25,4 +25,14 @@ rm "$paper/n1/outside"
 ends 0 status root@n2 --format json
 expect_json "$tmp/out" '[.Items[].Id] | index("Down") and (index("NotJoined") | not)'
 
+echo "only a member's standby is somebody else's, because Pacemaker lists a joining node as in standby too"
+cluster 3 "$(primitive web)"
+for node in n2 n3; do crm_attribute --node $node --name standby --update on; done
+touch "$paper/n3/sessions"
+dies n3
+start --what-if
+wait "$coordinator" || :
+expect_match "$tmp/log" 'note: node n2 .* standby'
+expect_no_match "$tmp/log" 'note: node n3 .* standby'
+
 finish "a node that is up is not called down"
