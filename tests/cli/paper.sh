@@ -205,6 +205,11 @@ error_of() {
     want "the error of $1 must be $2, is $error_id: $(cat "$tmp/log")" [ "$error_id" = "$2" ]
 }
 
+# cib_has PATTERN, cib_lacks PATTERN: they take the tools' lock, because each write truncates the file first.
+cib_has() {
+    want "the CIB must have '$1'" flock "$paper/lock" grep -q -e "$1" "$paper/cib"
+}
+
 cib_lacks() {
-    want "the CIB must not keep '$1'" [ "$(grep -c -e "$1" "$paper/cib")" = 0 ]
+    want "the CIB must not keep '$1'" [ "$(flock "$paper/lock" grep -c -e "$1" "$paper/cib")" = 0 ]
 }

@@ -73,7 +73,7 @@ stamp=$(grep -o 'name="caucus-lock" value="[^"]*' "$paper/cib" | grep -oE '\b[0-
 sed -i "/name=\"caucus-lock\"/s/$stamp/$((stamp - 600000))/" "$paper/cib"
 status
 followed TAKE_OVER "$tmp/out" 0
-expect_no_match "$paper/cib" 'name="standby" value="on"'
+cib_lacks 'name="standby" value="on"'
 
 echo "a run that loses the lock, and the node that it leaves in standby"
 cluster_with_repo 1
@@ -89,7 +89,7 @@ expect_wording "$tmp/log.followed" '^Now       n1 '
 expect_wording "$tmp/log.followed" '^Now .*web'
 followed SHOW_FAILURES "$tmp/log.followed" 0
 followed CHECK_AGAIN "$tmp/log.followed" 0
-expect_no_match "$paper/cib" 'name="standby" value="on"'
+cib_lacks 'name="standby" value="on"'
 
 echo "a pause; then the coordinator's disk fills while a node is in standby"
 cluster_with_repo 3

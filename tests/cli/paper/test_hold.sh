@@ -119,7 +119,7 @@ echo "a later run removes the hold only when the replica has caught up"
 cp "$tmp/held" "$paper/cib"
 score db n2 1
 idle_run
-want "the hold must stay" grep -q 'rsc_location id=.caucus-hold-' "$paper/cib"
+cib_has 'rsc_location id=.caucus-hold-'
 rm "$tmp/lag"
 "$CAUCUS" check root@n1 >"$tmp/log" 2>&1 || :
 expect_wording "$tmp/log" ' db .* n2.*\[holds]'

@@ -56,10 +56,10 @@ never ' db\*n1'
 keep_score n1 50
 crm_attribute --name maintenance-mode --update true # so that the hold outlasts the catch-up
 await recorded n1 ClusterMaintenance
-expect_match "$paper/cib" caucus-unconfirmed
+cib_has caucus-unconfirmed
 rm "$tmp/lag"
 await is_confirmed
-expect_match "$paper/cib" 'rsc_location id=.caucus-hold-db'
+cib_has 'rsc_location id=.caucus-hold-db'
 crm_attribute --name maintenance-mode --delete >/dev/null
 await has_ended
 is_placed 'db*n2'
@@ -237,7 +237,7 @@ touch "$tmp/go"
 start --nodes n2
 await recorded n2 NoPrimary
 kill_coordinator
-expect_match "$paper/cib" 'caucus-hold-ban'
+cib_has 'caucus-hold-ban'
 is_placed web@n2
 
 echo "a probe that finds a crashed primary does not lift the copy's ban"
@@ -250,7 +250,7 @@ await recorded n1 NoPrimary
 converge --op-inject db_monitor_0@n1=9
 await recorded n1 NodeBlocked
 kill_coordinator
-expect_match "$paper/cib" 'caucus-hold-ban'
+cib_has 'caucus-hold-ban'
 expect_no_match "$tmp/runs"/*/trace.txt LaggingPromoted
 
 echo "a banned copy whose node is down gets a hold when the primary returns"
