@@ -64,11 +64,11 @@ static enum cau_copy_state infer_state(const struct cau_copy *copy,
 }
 
 /* A score can date from before the copy's stop until its monitor has run. A hold covers that time,
- * but a ban of promotion stands in for a hold that would be outweighed. */
+ * but a banned copy has no primary that a hold would keep in place. */
 static void update_score_age(struct cau_copy_record *record, const struct cau_copy *copy,
                              const struct cau_service *service, cau_msec now)
 {
-    if (!service->score_proves_sync || copy->ban != CAU_BAN_PROMOTION ||
+    if (!service->score_proves_sync || !cau_ban_is_in_force(copy->ban) ||
         !(copy->instance & CAU_INSTANCE_RUNNING)) {
         record->score_fresh_at = 0;
     } else if (record->score_fresh_at == 0) {

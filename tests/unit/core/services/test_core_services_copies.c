@@ -77,6 +77,18 @@ static void old_score_lifts_no_ban(void)
     CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_NONE);
 }
 
+static void old_score_lifts_no_ban_that_came_during_a_start(void)
+{
+    drain_replica();
+    service.score_proves_sync = true;
+    service.monitor_ms = 30000;
+    const struct cau_copy own = UP(REPLICA, .ban = CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(see(own, UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_INSTANCE);
+    now += 30000;
+    CU_ASSERT_EQUAL(see(own, UP(REPLICA)), CAU_BAN_INSTANCE);
+    CU_ASSERT_EQUAL(records[0].state, CAU_COPY_OUTDATED);
+}
+
 static void exceptions_have_no_ban(void)
 {
     drain_replica();
@@ -346,6 +358,8 @@ static const struct unit_test tests[] = {
     {"a ban lasts until a primary stays", ban_lasts_until_a_primary_stays},
     {"an absent copy gets a hold for its ban", absent_copy_gets_a_hold_for_its_ban},
     {"an old score lifts no ban", old_score_lifts_no_ban},
+    {"an old score lifts no ban that came during a start",
+     old_score_lifts_no_ban_that_came_during_a_start},
     {"exceptions have no ban", exceptions_have_no_ban},
     {"a drained primary is current while it is watched", drained_primary_is_current_while_watched},
     {"a successor uses the note", successor_uses_the_note},
