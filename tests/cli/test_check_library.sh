@@ -24,7 +24,7 @@ for check in 'expect_match data b' 'expect_no_match data a' 'expect_no_match mis
 done
 want "a failed test must write no wording" [ ! -e $stored ]
 
-message() { echo "echo \"\$tmp/a \$PWD/b pid=\$\$: $1\" >text; mask_wording 's/pid=[0-9]+/PID/'; expect_wording text n1"; }
+message() { echo "echo \"\$tmp/a \$PWD/b pid=\$\$: $1\" >text; mask_wording 's/pid=[0-9]+/PID/'; expect_wording text -w n1"; }
 sample 3 "$(message 'n1 is down')"
 sample 0 "$(message 'n1 is down')" 1
 expect_match $stored -x 'TMP/a TOP/b PID: n1 is down'
