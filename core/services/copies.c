@@ -63,12 +63,19 @@ static enum cau_copy_state infer_state(const struct cau_copy *copy,
     return copy->instance & CAU_INSTANCE_BEHIND ? CAU_COPY_OUTDATED : CAU_COPY_CURRENT;
 }
 
+/* A ban that the last view has called for counts from then on, although its write takes time. */
+static enum cau_ban current_ban(const struct cau_copy_record *record, const struct cau_copy *copy)
+{
+    bool is_pending = copy->ban == CAU_BAN_NONE && cau_ban_is_in_force(record->ban);
+    return (enum cau_ban)(is_pending ? record->ban : copy->ban);
+}
+
 /* A score can date from before the copy's stop until its monitor has run. A hold covers that time,
- * but a banned copy has no primary that a hold would keep in place. */
+ * but a ban of promotion stands in for a hold that would be outweighed. */
 static void update_score_age(struct cau_copy_record *record, const struct cau_copy *copy,
                              const struct cau_service *service, cau_msec now)
 {
-    if (!service->score_proves_sync || !cau_ban_is_in_force(copy->ban) ||
+    if (!service->score_proves_sync || current_ban(record, copy) != CAU_BAN_PROMOTION ||
         !(copy->instance & CAU_INSTANCE_RUNNING)) {
         record->score_fresh_at = 0;
     } else if (record->score_fresh_at == 0) {
@@ -99,7 +106,9 @@ static void update_state(struct cau_copy_record *record, const struct cau_copy *
         record->state = CAU_COPY_CURRENT;
         record->was_replica = false; /* it may be promoted as its drain begins */
     } else if (copy->instance & CAU_INSTANCE_RUNNING) {
-        if (primaries->online > 0 && copy->online && !(copy->instance & CAU_INSTANCE_BEHIND) &&
+        /* A ban of the instance stops it again, even if its start was already under way. */
+        bool keeps_running = copy->online && current_ban(record, copy) != CAU_BAN_INSTANCE;
+        if (primaries->online > 0 && keeps_running && !(copy->instance & CAU_INSTANCE_BEHIND) &&
             now >= record->score_fresh_at) {
             record->state = CAU_COPY_CURRENT;
         }
@@ -143,18 +152,19 @@ static enum cau_ban choose_ban(const struct cau_copy_record *record, const struc
                                const struct cau_service *service, const struct primaries *primaries,
                                bool in_switchover)
 {
+    const enum cau_ban ban = current_ban(record, copy);
     if (primaries->staying > primaries->stranding) {
         /* A former primary that returned before its successor was promoted got no hold. A ban of
          * promotion stays, because what failed beside the last primary may fail beside this one. */
         bool missed_hold = record->stopped_by_run && record->dropped_out && copy->in_service;
-        return missed_hold || copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+        return missed_hold || ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
-    if (copy->ban == CAU_BAN_WAIVED) {
+    if (ban == CAU_BAN_WAIVED) {
         return CAU_BAN_WAIVED;
     }
     bool is_returning = record->stopped_by_run || record->lost_sight || copy->has_hold;
     if (primaries->staying > 0) {
-        return is_returning || copy->ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+        return is_returning || ban != CAU_BAN_NONE ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     if (record->outlived_quorum) {
         return CAU_BAN_INSTANCE; /* this stops it, as no-quorum-policy=stop would have done */
@@ -162,11 +172,11 @@ static enum cau_ban choose_ban(const struct cau_copy_record *record, const struc
     /* Until the primary's node is fenced, Pacemaker tells a starting copy that there is a primary.
      * The agent mariadb then does not wait for the other copies. */
     if (service->waits_for_copies && primaries->listed == primaries->online) {
-        return copy->ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
+        return ban == CAU_BAN_PROMOTION ? CAU_BAN_PROMOTION : CAU_BAN_NONE;
     }
     bool is_stopped = !(copy->instance & CAU_INSTANCE_RUNNING);
     bool concerns_run = is_returning || record->dropped_out || in_switchover;
-    return is_stopped && concerns_run ? CAU_BAN_INSTANCE : (enum cau_ban)copy->ban;
+    return is_stopped && concerns_run ? CAU_BAN_INSTANCE : ban;
 }
 
 void cau_copies_update(struct cau_copy_record *records, const struct cau_copy *copies,

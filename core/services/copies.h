@@ -57,7 +57,7 @@ enum cau_copy_state { CAU_COPY_UNKNOWN, CAU_COPY_CURRENT, CAU_COPY_OUTDATED };
 /* What a coordinator has concluded about one copy. It starts as all zero. Records are compared as
  * bytes, so it must have no padding. */
 struct cau_copy_record {
-    /* It runs under a ban, and its score counts from this time; or 0. */
+    /* It runs under a ban of promotion, and its score counts from this time; or 0. */
     cau_msec score_fresh_at;
     uint8_t state;       /* enum cau_copy_state */
     uint8_t ban;         /* enum cau_ban: what it needs. No standby may end while it has another. */

@@ -77,16 +77,22 @@ static void old_score_lifts_no_ban(void)
     CU_ASSERT_EQUAL(see(own, peer), CAU_BAN_NONE);
 }
 
-static void old_score_lifts_no_ban_that_came_during_a_start(void)
+static void ban_outlasts_a_start_that_was_under_way(void)
 {
-    drain_replica();
-    service.score_proves_sync = true;
-    service.monitor_ms = 30000;
-    const struct cau_copy own = UP(REPLICA, .ban = CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(see(own, UP(PRIMARY, .will_be_demoted = true)), CAU_BAN_INSTANCE);
-    now += 30000;
-    CU_ASSERT_EQUAL(see(own, UP(REPLICA)), CAU_BAN_INSTANCE);
-    CU_ASSERT_EQUAL(records[0].state, CAU_COPY_OUTDATED);
+    const struct cau_copy leaving = UP(PRIMARY, .will_be_demoted = true);
+    for (int views_until_written = 0; views_until_written < 3; views_until_written++) {
+        start_coordinator();
+        see(UP(REPLICA), UP(PRIMARY));
+        CU_ASSERT_EQUAL(see(UP(0), leaving), CAU_BAN_INSTANCE);
+        for (int i = 0; i < views_until_written; i++) {
+            CU_ASSERT_EQUAL(see(UP(REPLICA), leaving), CAU_BAN_INSTANCE);
+        }
+        CU_ASSERT_EQUAL(see(UP(REPLICA, .ban = CAU_BAN_INSTANCE), leaving), CAU_BAN_INSTANCE);
+        CU_ASSERT_EQUAL(see(UP(REPLICA, .ban = CAU_BAN_INSTANCE), UP(PRIMARY)), CAU_BAN_NONE);
+        CU_ASSERT_TRUE(records[0].needs_hold);
+        see(UP(REPLICA, .has_hold = true), UP(PRIMARY));
+        CU_ASSERT_EQUAL(records[0].state, CAU_COPY_CURRENT);
+    }
 }
 
 static void exceptions_have_no_ban(void)
@@ -358,8 +364,7 @@ static const struct unit_test tests[] = {
     {"a ban lasts until a primary stays", ban_lasts_until_a_primary_stays},
     {"an absent copy gets a hold for its ban", absent_copy_gets_a_hold_for_its_ban},
     {"an old score lifts no ban", old_score_lifts_no_ban},
-    {"an old score lifts no ban that came during a start",
-     old_score_lifts_no_ban_that_came_during_a_start},
+    {"a ban outlasts a start that was under way", ban_outlasts_a_start_that_was_under_way},
     {"exceptions have no ban", exceptions_have_no_ban},
     {"a drained primary is current while it is watched", drained_primary_is_current_while_watched},
     {"a successor uses the note", successor_uses_the_note},
