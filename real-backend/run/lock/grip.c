@@ -173,6 +173,20 @@ static int write_phase(struct grip *grip, uint64_t epoch, enum cau_lock_phase ph
     return swap(grip, &want, &words);
 }
 
+/* Overwriting a run's lock discards its progress, which may be the only record of a loss
+ * [SPEC 9.25]. The progress of a run that rests is kept. */
+static void warn_of_stored_loss(const struct grip *grip)
+{
+    const struct snapshot *snapshot = &grip->answer.snapshot;
+    size_t size = 0;
+    CAU_OWNED void *progress = wire_base64_read(wire_text(snapshot->progress), &size);
+    if (cau_progress_notes_loss(progress, size) && !run_rests(snapshot, NULL)) {
+        run_say(grip->request,
+                "warning: writes may be lost: the run that held this lock saw a replica promoted "
+                "before it had caught up; check the former primary's data before it rejoins");
+    }
+}
+
 /* ---- taking --------------------------------------------------------------------------------- */
 
 /* Ends early when this process is asked to end. */
@@ -250,6 +264,7 @@ static int try_to_take(struct grip *grip)
     if (can_borrow(grip)) {
         return borrow(grip);
     }
+    warn_of_stored_loss(grip);
     uint64_t epoch = grip->lock.epoch + 1;
     int code = write_phase(grip, epoch, CAU_LOCK_CLAIMED);
     if (code != 0) {
@@ -320,6 +335,7 @@ int grip_release(struct grip *grip)
                                "holds it will stop as having lost it");
         return CAU_EXIT_LOCKED;
     }
+    warn_of_stored_loss(grip);
     int code = grip->lent.who != NULL ? give_back(grip)
                                       : write_phase(grip, grip->lock.epoch, CAU_LOCK_FREE);
     if (code != CAU_EXIT_LOCKED) {

@@ -154,19 +154,33 @@ dies n2
 await grep -qrs --include=trace.txt LaggingPromoted "$tmp/runs"
 kill_coordinator
 
+coordinator_dies_after_a_loss() {
+    pair Stateful
+    rm -f "$tmp/end"
+    printf '#!/bin/sh\nuntil [ -e %s ]; do sleep 0.1; done\n' "$tmp/end" >"$tmp/script" # so that the run cannot end
+    chmod 755 "$tmp/script"
+    install_on_replica --post-update-script "$tmp/script"
+    touch "$tmp/go"
+    await recorded n1 ReplicaBehind
+    dies n2
+    await is_confirmed
+    kill_coordinator
+    touch "$tmp/end"
+}
+
 echo "recover reports a loss that the dead coordinator had found"
-pair Stateful
-printf '#!/bin/sh\nuntil [ -e %s ]; do sleep 0.1; done\n' "$tmp/end" >"$tmp/script" # so that the run cannot end
-chmod 755 "$tmp/script"
-install_on_replica --post-update-script "$tmp/script"
-touch "$tmp/go"
-await recorded n1 ReplicaBehind
-dies n2
-await is_confirmed
-kill_coordinator
-touch "$tmp/end"
+coordinator_dies_after_a_loss
 ends 0 recover root@n1 --force
 expect_match "$tmp/out" '^Cause .* writes may be lost'
+
+for verb in take release; do
+    echo "lock $verb --force warns of such a loss, and only once"
+    coordinator_dies_after_a_loss
+    ends 0 lock $verb root@n1 --force
+    expect_match "$tmp/err" 'warning: writes may be lost'
+    ends 0 lock release root@n1
+    want "the warning must not be repeated" test ! -s "$tmp/err"
+done
 
 echo "after the run has ended, status and the next run report such a crash, and only once"
 pair Stateful
